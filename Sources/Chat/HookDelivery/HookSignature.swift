@@ -19,20 +19,26 @@ package enum HookSignature {
             var code = HMAC<SHA256>(key: SymmetricKey(data: key))
             code.update(data: Array("\(post.id).\(seconds).".utf8))
             code.update(data: post.body)
-            signatures.append("v1," + Data(code.finalize()).base64EncodedString())
+            signatures.append("v1," + code.finalize().withUnsafeBytes { Data($0) }.base64EncodedString())
         }
         let plain = HMAC<SHA256>.authenticationCode(for: post.body, using: SymmetricKey(data: Array(newest.utf8)))
         return [
             ("webhook-id", post.id), ("webhook-timestamp", "\(seconds)"),
             ("webhook-signature", signatures.joined(separator: " ")),
-            ("X-Hub-Signature-256", "sha256=" + plain.hexadecimal),
+            ("X-Hub-Signature-256", "sha256=" + plain.withUnsafeBytes { $0.hexadecimal }),
         ]
     }
 }
 
-extension Sequence<UInt8> {
+extension UnsafeRawBufferPointer {
     fileprivate var hexadecimal: String {
         let digits = Array("0123456789abcdef".utf8)
-        return String(decoding: self.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
+        return String(unsafeUninitializedCapacity: 2 * self.count) { text in
+            for (place, byte) in self.enumerated() {
+                text[2 * place] = digits[Int(byte >> 4)]
+                text[2 * place + 1] = digits[Int(byte & 15)]
+            }
+            return 2 * self.count
+        }
     }
 }

@@ -17,6 +17,12 @@ final class PostSlots: Sendable {
         var lines: [HookTarget.Origin: Line] = [:]
         var lastID: UInt64 = 0
         var isClosed = false
+
+        mutating func take(_ origin: HookTarget.Origin, of slots: Int) -> Bool {
+            guard self.lines[origin]?.taken ?? 0 < slots else { return false }
+            self.lines[origin, default: Line()].taken += 1
+            return true
+        }
     }
 
     private let slotsPerHost: Int
@@ -28,18 +34,19 @@ final class PostSlots: Sendable {
 
     /// - Returns: false where the caller's task was cancelled or the slots were closed; then there is nothing to leave.
     func enter(_ origin: HookTarget.Origin) async -> Bool {
-        let id = self.state.withLock { state in
+        guard !Task.isCancelled else { return false }
+        // Nearly always a slot is free, and nothing has to be prepared for waiting.
+        let id: UInt64? = self.state.withLock { state in
+            if !state.isClosed, state.take(origin, of: self.slotsPerHost) { return nil }
             state.lastID += 1
             return state.lastID
         }
+        guard let id else { return true }
         return await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 let isLetIn: Bool? = self.state.withLock { state in
                     guard !state.isClosed, !Task.isCancelled else { return false }
-                    guard state.lines[origin, default: Line()].taken >= self.slotsPerHost else {
-                        state.lines[origin, default: Line()].taken += 1
-                        return true
-                    }
+                    if state.take(origin, of: self.slotsPerHost) { return true }
                     state.lines[origin]?.waiting.append(Waiter(id: id, continuation: continuation))
                     return nil
                 }

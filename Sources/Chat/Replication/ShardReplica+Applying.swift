@@ -135,6 +135,8 @@ extension ShardReplica {
         }
         self.pendingRows.append(applying.effects.changes)
         applying.rows += applying.effects.changes.count
+        if applying.effects.hasHookNews, self.isLeader { self.recentEvents.append(applying.effects.events) }
+        if !applying.effects.changes.isEmpty { self.recentEvents.invalidate(by: applying.effects.changes) }
         if let proposal {
             if let posted {
                 proposal.complete(posted)
@@ -162,7 +164,7 @@ extension ShardReplica {
         let post = read.post
         self.pendingRows.append(message, post, of: bytes, at: index)
         applying.rows += 1
-        let isHeard = applying.isWitnessed || self.feeds.channels[post.channel] != nil
+        let isHeard = applying.isWitnessed || applying.effects.hasHookNews || self.feeds.channels[post.channel] != nil
         let event: DurableEvent
         if case .command(let logged)? = proposal?.proposed, let own = logged.command.post {
             event = post.event(seq: message.seq, at: message.mark.at, own.content)

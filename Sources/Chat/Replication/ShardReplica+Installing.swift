@@ -52,6 +52,7 @@ extension ShardReplica {
         self.standing = .installing(point, after: mark)
         self.deferredThrough = max(self.deferredThrough, point.index)
         self.generation += 1
+        self.recentEvents = RecentEvents()
         self.dropRows()
         // Whether they are in the snapshot nobody here can say; their askers ask again, and the log recognises them.
         while let first = self.acceptedProposals.first, first.index <= point.index {

@@ -89,6 +89,7 @@ final class ShardReplica {
     let batchBytesMax: Int
 
     var feeds = ShardFeeds()
+    var recentEvents = RecentEvents()
     var applyEffects = ApplyEffects()
     private var effects: [RaftEffect] = []
 

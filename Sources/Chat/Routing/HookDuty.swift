@@ -1,7 +1,9 @@
 import ChatMachine
 import ChatModel
 import ChatService
+import ClusterActors
 import ClusterModel
+import Logging
 import NIOCore
 import Placement
 import Replication
@@ -13,6 +15,8 @@ import Replication
 /// bounded number of posts open, so that a slow receiver delays only its own events.
 final class HookDuty: LeaderDuty, @unchecked Sendable {
     private let poster: HookPoster
+    /// Tasks run on the replication loop, which they ask three times for each post. They wait there without blocking it.
+    private let executor: LoopExecutor
     /// On the loop, as all that is not a constant.
     private var works: [ShardID: HookWork] = [:]
     private var open: [HookID: Int] = [:]
@@ -28,12 +32,16 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
     private static let openForRepeats = 4
     /// Events that are read at once.
     private static let pageLength: UInt32 = 64
-    private static let reportPause = TimeAmount.milliseconds(100)
+    /// A report is an entry of the log on three nodes, so it gathers many posts. A crash repeats those of this time.
+    private static let reportPause = TimeAmount.milliseconds(250)
     private static let refusalPause = TimeAmount.seconds(1)
 
     let ticksBetweenLooks: UInt64 = 5
 
-    init(poster: HookPoster) { self.poster = poster }
+    init(poster: HookPoster, loop: any EventLoop) {
+        self.poster = poster
+        self.executor = LoopExecutor(loop)
+    }
 
     func look(at shard: ShardID, for router: Router) { self.serve(shard, router) }
 
@@ -111,7 +119,7 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
         self.open[hook, default: 0] += 1
         let reported = self.reported
         let errand = HookErrand(hook: hook, shard: shard, life: life, router: router)
-        Task {
+        Task(executorPreference: self.executor) {
             let staysBusy = await body(errand)
             router.loop.execute {
                 self.open[hook, default: 1] -= 1
@@ -125,7 +133,7 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    // MARK: Off the loop
+    // MARK: In tasks
 
     /// Posts what a channel has for the webhook, in the order of its events, until there is no more.
     private func follow(_ channel: ChannelID, from next: UInt64, _ errand: HookErrand) async {
@@ -135,11 +143,9 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
             guard let page = await errand.events(of: channel, after: after, limit: Self.pageLength),
                 var hearing = await self.hearing(of: channel, errand)
             else { return }
-            guard let last = page.events.last else {
-                // Retention has deleted all that waited.
-                _ = await self.report(channel, through: page.head, [], errand)
-                return
-            }
+            let floor = page.events.first.map { $0.seq - 1 } ?? page.head
+            guard floor <= after else { return await self.skipTrimmed(channel, after + 1...floor, errand) }
+            guard let last = page.events.last else { return }
             for event in page.events {
                 guard !hearing.isFull else { return }
                 after = event.seq
@@ -160,6 +166,16 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
                 hasMore = answer?.head ?? 0 > after
             }
         }
+    }
+
+    /// Retention does not wait for a receiver. The delivery log and the node's log say what it has lost by that.
+    private func skipTrimmed(_ channel: ChannelID, _ seqs: ClosedRange<UInt64>, _ errand: HookErrand) async {
+        errand.router.logger.warning(
+            "Retention deleted events that a webhook waited for",
+            metadata: ["webhook": "\(errand.hook)", "channel": "\(channel)", "seqs": "\(seqs)"])
+        let last = MessageID(channel: channel, seq: seqs.upperBound)
+        let delivery = HookPoster.unsent(last, .messageCreated, HookSchedule.trimmed, errand)
+        _ = await self.report(channel, through: last.seq, [delivery], errand)
     }
 
     /// - Returns: false when nothing came of it.
@@ -207,7 +223,7 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
         router.hookAttempts.count(delivery)
         // What was given up without a post says nothing of the receiver.
         guard let attempt = delivery.attempts.last,
-            attempt.failure != HookSchedule.expired, attempt.failure != HookSchedule.unreadable
+            ![HookSchedule.expired, HookSchedule.unreadable, HookSchedule.trimmed].contains(attempt.failure)
         else { return }
         self.failing.note(
             hook, isSuccess: attempt.isSuccess, at: router.loop.now, jitter: .random(in: 0...1))
@@ -218,7 +234,8 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
 
     private func schedule(_ shard: ShardID, _ router: Router) {
         guard self.works[shard]?.beginReport() == true else { return }
-        router.loop.scheduleTask(in: Self.reportPause) { self.propose(shard, router) }
+        let pause = self.works[shard]?.fillsCommand == true ? TimeAmount.zero : Self.reportPause
+        router.loop.scheduleTask(in: pause) { self.propose(shard, router) }
     }
 
     private func propose(_ shard: ShardID, _ router: Router) {

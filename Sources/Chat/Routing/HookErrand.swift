@@ -21,7 +21,8 @@ struct HookErrand: Sendable {
     }
 
     func onLoop<Value: Sendable>(_ body: @escaping @Sendable (Router) -> Value) async -> Value {
-        await withCheckedContinuation { continuation in
+        if self.router.isOnLoop { return body(self.router) }
+        return await withCheckedContinuation { continuation in
             self.router.loop.execute { continuation.resume(returning: body(self.router)) }
         }
     }

@@ -9,6 +9,7 @@ package struct HookSchedule: Sendable, Equatable {
     private static let patienceMilliseconds: Int64 = 3 * 86_400_000
     static let expired = "Not sent: the event had waited for more than three days."
     static let unreadable = "Not sent: the event can not be read any more."
+    static let trimmed = "Not sent: retention has deleted this event and all that waited before it."
     /// `Retry-After` may ask for no longer pause.
     static let pauseSecondsMax: UInt32 = 86_400
 

@@ -35,6 +35,7 @@ struct HookWork {
     init(life: UInt64) { self.life = life }
 
     var hasReports: Bool { !self.reports.isEmpty }
+    var fillsCommand: Bool { self.reports.count >= Self.reportsEach }
     var isFull: Bool { self.reports.count >= Self.reportsMax }
 
     mutating func take(_ report: HookReport) {

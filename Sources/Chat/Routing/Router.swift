@@ -30,7 +30,7 @@ package final class Router: @unchecked Sendable {
 
     private let inbox = Mutex<Inbox>(Inbox())
     let snapshot: Mutex<DirectorySnapshot>
-    /// What `/ready` says; renewed at each tick of half a second.
+    /// What `/ready` says; renewed twice a second, and at each tick while the node is not ready.
     let health = Mutex(Readiness(isReady: false, reasons: ["starting"]))
     let leaders: ShardLeaders
     package let subscriptions: FeedSubscriptions
@@ -102,7 +102,8 @@ package final class Router: @unchecked Sendable {
         self.logger = logger
         var duties: [any LeaderDuty] = [StewardDuty(), TimerDuty(), OutboxDuty(), ReservationDuty()]
         if let posts = settings.posts {
-            duties.append(HookDuty(poster: HookPoster(posts: posts, readAnswer: settings.readHookAnswer)))
+            let poster = HookPoster(posts: posts, readAnswer: settings.readHookAnswer)
+            duties.append(HookDuty(poster: poster, loop: host.loop))
         }
         if let inspector = settings.inspector { duties.append(FileDuty(inspector: inspector)) }
         self.duties = LeaderDuties(duties: duties)

@@ -148,7 +148,7 @@ extension ShardMachine {
         self.note(MessageIndex.Mark(event), in: index)
         effects.events.append(event)
         self.record(.event(event, idempotency: key), &effects)
-        if !self.hookQueues.isEmpty { self.offer(body.kind, id.seq, in: index, &effects) }
+        if !self.hookQueues.isEmpty { self.offer(body.kind, id, in: index, &effects) }
         return event
     }
 

@@ -50,10 +50,11 @@ extension ShardMachine {
     // MARK: Events
 
     /// Notes which webhooks have to be told of an event. Costs a look at each webhook that the shard knows.
-    mutating func offer(_ kind: EventKind, _ seq: UInt64, in index: ChannelPlace, _ effects: inout ApplyEffects) {
-        let channel = self.channels.values[index].record.id
+    mutating func offer(_ kind: EventKind, _ event: MessageID, in index: ChannelPlace, _ effects: inout ApplyEffects) {
+        let (channel, seq) = (event.channel, event.seq)
+        // The cheap question first: `isHeard` copies the channel's entry, and most messages concern no webhook.
         for place in self.hookQueues.indices
-        where self.hookQueues[place].hook.events.contains(EventKinds(kind)) && self.isHeard(index, by: place) {
+        where self.hookQueues[place].asksFor(kind, in: channel) && self.isHeard(index, by: place) {
             effects.hasHookNews = true
             let (lane, isPresent) = self.hookQueues[place].lanes.place(of: channel, by: \.channel)
             guard !isPresent else { continue }
@@ -248,6 +249,12 @@ extension ShardMachine {
 }
 
 extension HookQueue {
+    /// Mutating, so that the array lends its element instead of copying it.
+    fileprivate mutating func asksFor(_ kind: EventKind, in channel: ChannelID) -> Bool {
+        self.hook.channels?.place(of: channel, by: { $0 }).isPresent != false
+            && self.hook.events.contains(EventKinds(kind))
+    }
+
     fileprivate func key(of event: MessageID) -> [UInt8] { RecordKey.of(self.hook.id) + ItemKey.of(event) }
 }
 

@@ -1,0 +1,41 @@
+import ChatMachine
+import ChatModel
+import DequeModule
+
+/// The newest events of a shard that webhooks wait for. Reading them from the projection would force a transaction for each.
+struct RecentEvents {
+    /// A receiver that is further behind reads whole pages from the projection, which is cheap.
+    static let countMax = 128
+
+    private var events: Deque<DurableEvent> = []
+
+    mutating func append(_ events: [DurableEvent]) {
+        self.events.append(contentsOf: events)
+        self.events.removeFirst(max(0, self.events.count - Self.countMax))
+    }
+
+    /// Drops the events of channels in which `changes` erase or trim: a deleted text must not be posted.
+    mutating func invalidate(by changes: [RowChange]) {
+        guard !self.events.isEmpty else { return }
+        for change in changes {
+            switch change {
+            case .erase(let channel, _), .trim(let channel, _): self.events.removeAll { $0.channel == channel }
+            case .put, .delete, .event, .keep, .drop, .clear: break
+            }
+        }
+    }
+
+    /// The events that follow `after` without a gap; nil when the first of them is not here.
+    func page(of channel: ChannelID, after: UInt64, limit: Int) -> [DurableEvent]? {
+        // From the end, where a receiver that keeps up finds it at once.
+        guard let first = self.events.lastIndex(where: { $0.seq - 1 == after && $0.channel == channel }) else {
+            return nil
+        }
+        var page: [DurableEvent] = []
+        for event in self.events[first...] where event.channel == channel {
+            guard page.count < limit, event.seq - 1 == after + UInt64(page.count) else { break }
+            page.append(event)
+        }
+        return page
+    }
+}
