@@ -104,17 +104,18 @@ struct JSONParser {
     private mutating func parseString() throws(JSONError) -> String {
         self.position += 1
         let start = self.position
-        while true {
-            switch try self.peek() {
-            case UInt8(ascii: "\""):
-                let text = String(validating: self.bytes[start..<self.position], as: UTF8.self)
-                guard let text else { throw self.error(.invalidUTF8) }
-                self.position += 1
-                return text
-            case UInt8(ascii: "\\"): return try self.parseEscapedString(from: start)
-            case 0..<0x20: throw self.error(.controlCharacter)
-            default: self.position += 1
-            }
+        self.position = self.bytes.endOfUnescaped(from: start)
+        switch try self.peek() {
+        case UInt8(ascii: "\""):
+            let bytes = UnsafeBufferPointer(rebasing: self.bytes[start..<self.position])
+            // Validating is generic and slow, and ASCII needs none.
+            let isASCII = bytes.reduce(0, |) < 0x80
+            let text = isASCII ? String(decoding: bytes, as: UTF8.self) : String(validating: bytes, as: UTF8.self)
+            guard let text else { throw self.error(.invalidUTF8) }
+            self.position += 1
+            return text
+        case UInt8(ascii: "\\"): return try self.parseEscapedString(from: start)
+        default: throw self.error(.controlCharacter)
         }
     }
 
@@ -276,7 +277,7 @@ private struct NameSet {
 
     mutating func insert(_ name: String, beside members: [JSONObject.Member]) -> Bool {
         guard members.count >= 16 else {
-            return !members.contains { $0.name.utf8.elementsEqual(name.utf8) }
+            return !members.contains { $0.name.hasSameBytes(as: name) }
         }
         if self.names.isEmpty { self.names = Set(members.map { Array($0.name.utf8) }) }
         return self.names.insert(Array(name.utf8)).inserted

@@ -33,7 +33,9 @@ package struct JSONObject: Sendable, Hashable {
     /// Names are the same when their bytes are. Comparing strings would put a stranger's combining marks into their
     /// canonical order first, which takes quadratic time.
     package subscript(name: String) -> JSONValue? {
-        for member in self.members where member.name.utf8.elementsEqual(name.utf8) { return member.value }
+        for place in self.members.indices where self.members[place].name.hasSameBytes(as: name) {
+            return self.members[place].value
+        }
         return nil
     }
 }

@@ -59,7 +59,11 @@ extension JSONWriter {
         self.field("last_reply_at", view.thread?.lastReplyAt)
         self.users("participants", view.thread?.participants ?? [])
         // A deletion is told in one form to all, so a tombstone has no author's form anywhere.
-        if showsClientID, view.deletedAt == nil { self.field("client_id", view.content.clientID) }
+        if showsClientID, view.deletedAt == nil {
+            let start = self.bytes.count
+            self.field("client_id", view.content.clientID)
+            self.authorsPart = start..<self.bytes.count
+        }
         if !absent.isEmpty { self.users("not_in_channel", absent) }
         self.endObject()
     }

@@ -8,8 +8,11 @@ import ClusterModel
 package struct JSONWriter: Sendable {
     package private(set) var bytes: [UInt8]
     private var needsComma = false
+    /// Where the last message has what only its author sees.
+    package internal(set) var authorsPart = 0..<0
 
-    package init(reservingCapacity capacity: Int = 512) {
+    /// The default holds a usual message, and is the largest array that the allocator serves without a lock.
+    package init(reservingCapacity capacity: Int = 992) {
         self.bytes = []
         self.bytes.reserveCapacity(capacity)
     }
@@ -17,6 +20,7 @@ package struct JSONWriter: Sendable {
     package mutating func removeAll(keepingCapacity: Bool = true) {
         self.bytes.removeAll(keepingCapacity: keepingCapacity)
         self.needsComma = false
+        self.authorsPart = 0..<0
     }
 
     package static func object(_ body: (inout JSONWriter) -> Void) -> [UInt8] {
@@ -190,15 +194,13 @@ package struct JSONWriter: Sendable {
     private mutating func escape(_ text: String) {
         var text = text
         text.withUTF8 { utf8 in
-            var runStart = 0
-            for index in 0..<utf8.count {
-                let byte = utf8[index]
-                guard byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") else { continue }
-                self.bytes.append(contentsOf: UnsafeBufferPointer(rebasing: utf8[runStart..<index]))
-                self.escape(byte)
-                runStart = index + 1
+            var start = 0
+            while start < utf8.count {
+                let end = utf8.endOfUnescaped(from: start)
+                self.bytes.append(contentsOf: UnsafeBufferPointer(rebasing: utf8[start..<end]))
+                if end < utf8.count { self.escape(utf8[end]) }
+                start = end + 1
             }
-            self.bytes.append(contentsOf: UnsafeBufferPointer(rebasing: utf8[runStart...]))
         }
     }
 

@@ -72,7 +72,7 @@ package enum MentionText {
     static let nameBytesMax = 32
 
     /// False for a text in which nobody can be named.
-    package static func mayName(_ text: String) -> Bool { text.utf8.contains(UInt8(ascii: "@")) }
+    package static func mayName(_ text: String) -> Bool { text.contains(byte: UInt8(ascii: "@")) }
 
     /// In their order. Linear in the length of the text.
     package static func words(_ text: String) -> [MentionWord] {

@@ -114,12 +114,6 @@ package enum ServerFrame {
 
     // MARK: News
 
-    package static func event(_ event: DurableEvent, showsClientID: Bool) -> [UInt8] {
-        var writer = JSONWriter(reservingCapacity: 640)
-        writer.event(event, showsClientID: showsClientID)
-        return writer.bytes
-    }
-
     /// More was missed than is delivered, or the position was impossible: read the history over REST.
     package static func channelReset(_ channel: ChannelID, head: UInt64) -> [UInt8] {
         JSONWriter.object { writer in

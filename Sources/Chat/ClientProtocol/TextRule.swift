@@ -156,7 +156,8 @@ package struct RequestFingerprint: Sendable {
             self.combine(UInt8(truncatingIfNeeded: length))
             length >>= 8
         }
-        for byte in part.utf8 { self.combine(byte) }
+        var part = part
+        part.withUTF8 { for byte in $0 { self.combine(byte) } }
     }
 
     private mutating func combine(_ byte: UInt8) {

@@ -3,7 +3,7 @@ import DequeModule
 /// One channel's events on their way through a node: gapless and once each, whatever the source does.
 ///
 /// ```
-///            ring (the last 256)        next
+///            ring (at most 256)         next
 /// ├───────────┬─────────────────────────┤
 /// 1           next - ring.count         the only seq that is taken
 /// ```
@@ -116,6 +116,12 @@ package struct ChannelFeed<Event> {
         self.patience = min(self.patience * 2, Self.patienceMax)
         self.isMending = true
         effects.append(.subscribe(after: self.head))
+    }
+
+    /// Drops the events up to `seq` from the ring.
+    package mutating func evict(through seq: UInt64) {
+        let newer = Int(clamping: self.head - min(seq, self.head))
+        self.ring.removeFirst(max(0, self.ring.count - newer))
     }
 
     /// What a reader at `cursor` misses, oldest first, at most `limit` events.

@@ -1,6 +1,8 @@
 import ChatModel
 import ChatService
 import ClusterModel
+import DequeModule
+import NIOCore
 import Synchronization
 
 /// Where the hub hands what an event loop's sockets must hear. Thread-safe, must not block.
@@ -59,6 +61,19 @@ package final class FanoutHub: FeedSink {
         var asks: [Ask] = []
         var isAsking = false
         var effects: [ChannelFeed<PreparedEvent>.Effect] = []
+        /// What the rings of all feeds have taken, oldest first.
+        var kept: Deque<(channel: ChannelID, seq: UInt64, bytes: Int)> = []
+        var keptBytes = 0
+
+        mutating func keep(_ event: PreparedEvent) {
+            let bytes = event.frame.capacity + (event.authorFrame?.capacity ?? 0)
+            self.kept.append((event.channel, event.seq, bytes))
+            self.keptBytes += bytes
+            while self.keptBytes > FanoutHub.keptBytesMax, let oldest = self.kept.popFirst() {
+                self.keptBytes -= oldest.bytes
+                self.feeds[oldest.channel]?.machine.evict(through: oldest.seq)
+            }
+        }
 
         func hearsNotices(of user: UserID) -> Bool {
             self.watchers[user] != nil || self.presenceWatchers[user] != nil
@@ -73,6 +88,8 @@ package final class FanoutHub: FeedSink {
     }
 
     package static let lanesMax = 64
+    /// Of all rings together, however many channels have readers: some thousand messages.
+    package static let keptBytesMax = 8 << 20
 
     private let source: any FeedSource
     private let presence: any PresenceSource
@@ -155,8 +172,9 @@ package final class FanoutHub: FeedSink {
     /// Somebody has learnt that the channel has reached `seq`, from an answer of its shard for example. If the
     /// event does not come soon, the feed asks for it.
     package func note(_ channel: ChannelID, head seq: UInt64) {
-        self.decide { state in
-            state.feeds[channel]?.machine.step(.head(seq: seq), into: &state.effects)
+        self.state.withLock { state in
+            guard let place = state.feeds.index(forKey: channel) else { return }
+            state.feeds.values[place].machine.step(.head(seq: seq), into: &state.effects)
         }
     }
 
@@ -248,7 +266,9 @@ package final class FanoutHub: FeedSink {
         let lanes = state.feeds[channel]?.lanes ?? 0
         for effect in state.effects {
             switch effect {
-            case .deliver(let event): Self.append(.event(event), to: lanes, &outgoing)
+            case .deliver(let event):
+                state.keep(event)
+                Self.append(.event(event), to: lanes, &outgoing)
             case .leapt(let head): Self.append(.leapt(channel, head: head), to: lanes, &outgoing)
             case .subscribe(let seq): state.asks.append(.subscribe(channel, after: seq))
             }

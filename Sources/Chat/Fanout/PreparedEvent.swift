@@ -18,9 +18,10 @@ package final class PreparedEvent: Sendable {
     package init(_ event: DurableEvent) {
         self.channel = event.channel
         self.seq = event.seq
-        self.frame = TextFrame.buffer(ServerFrame.event(event, showsClientID: false))
-        self.authorFrame =
-            event.hasAuthorForm ? TextFrame.buffer(ServerFrame.event(event, showsClientID: true)) : nil
+        var writer = JSONWriter()
+        writer.event(event, showsClientID: event.hasAuthorForm)
+        self.frame = TextFrame.buffer(writer.bytes, without: writer.authorsPart)
+        self.authorFrame = event.hasAuthorForm ? TextFrame.buffer(writer.bytes) : nil
         self.author = event.author
         switch event.body {
         case .memberLeft(let user, _): self.leaver = user
@@ -38,15 +39,15 @@ package final class PreparedEvent: Sendable {
 
 /// Unmasked text frames of RFC 6455 section 5.2, as servers send them: one frame a message.
 package enum TextFrame {
-    package static func buffer(_ payload: [UInt8]) -> ByteBuffer {
-        var buffer = ByteBufferAllocator().buffer(capacity: payload.count + 10)
-        Self.write(payload, into: &buffer)
+    package static func buffer(_ payload: [UInt8], without part: Range<Int> = 0..<0) -> ByteBuffer {
+        let count = payload.count - part.count
+        var buffer = ByteBufferAllocator().buffer(capacity: count + 10)
+        Self.writeHeader(opcode: 1, count: count, into: &buffer)
+        payload.withUnsafeBytes { bytes in
+            buffer.writeBytes(UnsafeRawBufferPointer(rebasing: bytes[..<part.lowerBound]))
+            buffer.writeBytes(UnsafeRawBufferPointer(rebasing: bytes[part.upperBound...]))
+        }
         return buffer
-    }
-
-    package static func write(_ payload: [UInt8], into buffer: inout ByteBuffer) {
-        Self.writeHeader(opcode: 1, count: payload.count, into: &buffer)
-        buffer.writeBytes(payload)
     }
 
     /// The header of an unfragmented, unmasked frame, with the shortest form of its length.

@@ -12,7 +12,7 @@ extension MessageChanges {
     private static let channelsMax = 16
 
     func mayNameChannels(_ text: String) -> Bool {
-        text.utf8.contains(UInt8(ascii: "#")) && self.chat.directory.registry.activeVersion >= .third
+        text.contains(byte: UInt8(ascii: "#")) && self.chat.directory.registry.activeVersion >= .third
             && !ChannelWord.words(in: text).isEmpty
     }
 

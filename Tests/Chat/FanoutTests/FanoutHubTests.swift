@@ -1,5 +1,6 @@
 import ChatModel
 import ChatService
+import ClientProtocol
 import ClusterModel
 import NIOCore
 import Synchronization
@@ -81,6 +82,41 @@ import Testing
         let others = String(buffer: event.frame(for: UserID(high: 9, low: 9)))
         #expect(!others.contains("client_id"))
         #expect(String(buffer: event.frame(for: self.anna)).contains(#""client_id":"key-1""#))
+    }
+
+    @Test func `the form for others is the event written without a client id`() {
+        let content = MessageContent(text: #"a","client_id":"b"#, clientID: "k\"ü", thread: nil)
+        let view = MessageView(
+            id: MessageID(channel: self.channel, seq: 1), author: self.anna, createdAt: .zero, content: content)
+        for body in [EventBody.messageCreated(content), .messageEdited(view), .messageDeleted(view)] {
+            let event = DurableEvent(channel: self.channel, seq: 2, at: .zero, actor: self.anna, body: body)
+            var writer = JSONWriter()
+            writer.event(event, showsClientID: false)
+            #expect(PreparedEvent(event).frame == TextFrame.buffer(writer.bytes))
+        }
+    }
+
+    @Test func `all rings share one bound, and readers of what it drops are sent to the log`() {
+        let hub = FanoutHub(source: RecordingSource())
+        let lane = hub.addLane(RecordingLane())
+        let content = MessageContent(text: String(repeating: "x", count: 16_000), clientID: nil, thread: nil)
+        let channels = (0..<UInt64(300)).map { ChannelID(high: 1, low: $0) }
+        for channel in channels {
+            hub.join(channel, lane: lane, after: 0)
+            let event = DurableEvent(
+                channel: channel, seq: 1, at: .zero, actor: self.anna, body: .messageCreated(content))
+            hub.receive([.event(event)])
+        }
+        var kept: [ChannelID] = []
+        for channel in channels {
+            switch hub.page(channel, after: 0, limit: 1) {
+            case .events: kept.append(channel)
+            case .older(let through): #expect(through == 1)
+            case .current: Issue.record("a reader would miss the event")
+            }
+        }
+        #expect((100...FanoutHub.keptBytesMax / 32_000).contains(kept.count))
+        #expect(kept == channels.suffix(kept.count))
     }
 
     @Test func `notices reach the lanes that watch the user`() {

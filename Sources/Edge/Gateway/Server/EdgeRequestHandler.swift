@@ -349,7 +349,7 @@ extension EdgeRequestHandler {
             let head = HTTPResponseHead(version: .http1_1, status: .switchingProtocols, headers: handshake.reply)
             context.write(self.wrapOutboundOut(.head(head)), promise: nil)
             context.writeAndFlush(self.wrapOutboundOut(.end(nil)), promise: nil)
-            try Self.narrow(context.channel, to: self.edge.settings.socket)
+            try Self.narrow(context.channel, to: self.edge.settings.socket, isSecure: self.isSecure)
             pipeline.removeHandler(context: context, promise: nil)
             pipeline.removeHandler(self.codec.encoder, promise: nil)
             pipeline.removeHandler(self.codec.decoder, promise: nil)
@@ -361,9 +361,11 @@ extension EdgeRequestHandler {
 
     /// Small buffers for what is mostly idle. Without a send buffer of its own the kernel would take megabytes of
     /// events for a client that does not read, and nobody would notice it lagging.
-    private static func narrow(_ channel: any Channel, to settings: SocketSettings) throws {
+    private static func narrow(_ channel: any Channel, to settings: SocketSettings, isSecure: Bool) throws {
         guard let options = channel.syncOptions else { return }
         try options.setOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 512))
+        // Without TLS the socket reads on by itself.
+        try options.setOption(.maxMessagesPerRead, value: UInt(isSecure ? 16 : 1))
         try options.setOption(.socketOption(.so_sndbuf), value: SocketOptionValue(settings.backlogBytesMax))
         let high = settings.backlogBytesMax
         try options.setOption(.writeBufferWaterMark, value: .init(low: high / 2, high: high))

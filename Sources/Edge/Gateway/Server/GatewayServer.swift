@@ -100,6 +100,10 @@ package final class GatewayServer: Sendable {
             .serverChannelInitializer { listener in listener.eventLoop.makeCompletedFuture { try prepare(listener) } }
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
+            // A socket keeps the buffer of its handshake for life.
+            .childChannelOption(
+                .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 64, initial: 1_024, maximum: 65_536)
+            )
             .childChannelInitializer { initializer($0) }
             .bind(host: self.settings.host, port: self.settings.port)
             .get()

@@ -127,17 +127,6 @@ extension ClientSocket {
         self.flush()
     }
 
-    /// Joins frames of a page into buffers of a size that is worth a system call.
-    private func gather(_ frame: ByteBuffer) {
-        if self.pending == nil {
-            self.pending = frame
-            self.loop.flushLater(self)
-        } else {
-            self.pending?.writeImmutableBuffer(frame)
-        }
-        if let pending = self.pending, pending.readableBytes >= Self.chunkBytes { self.flush() }
-    }
-
     /// A page of the log has come: what follows the cursor is taken, anything else is asked for again.
     func took(_ page: SocketLoop.LogPage, of channel: ChannelID) {
         guard let membership = self.memberships[channel] else { return }

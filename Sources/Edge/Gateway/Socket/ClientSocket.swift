@@ -4,14 +4,6 @@ import ClusterModel
 import Fanout
 import NIOCore
 
-#if canImport(Glibc)
-    import Glibc
-#elseif canImport(Musl)
-    import Musl
-#else
-    import Darwin
-#endif
-
 /// A WebSocket of one client: the shell round ``WebSocketDecoder`` and ``ConnectionState``. Costs no task; lives on
 /// its channel's event loop and is touched there only.
 ///
@@ -42,8 +34,9 @@ final class ClientSocket: ChannelInboundHandler {
     private var bearer: String?
     private let isSecure: Bool
     var context: ChannelHandlerContext?
-    /// The connection's descriptor while the kernel may be written to directly, else -1.
-    private var descriptor: CInt = -1
+    /// While the kernel may be called directly.
+    private var transport: PlainTransport?
+    private var hasFilledBuffer = false
     /// Unflushed bytes of this turn.
     var pending: ByteBuffer?
     var bytesInQueue = 0
@@ -93,7 +86,7 @@ final class ClientSocket: ChannelInboundHandler {
             // Only a plain TCP connection has a descriptor to write to, and the event loop owns it: `forget`
             // drops it on this loop before it can be closed and used again.
             try? context.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) {
-                self.descriptor = $0
+                self.transport = PlainTransport(descriptor: $0)
             }
         }
         self.id = self.loop.add(self)
@@ -110,14 +103,28 @@ final class ClientSocket: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        var input = self.unwrapInboundIn(data)
+        let input = self.unwrapInboundIn(data)
+        self.hasFilledBuffer = input.writableBytes == 0
+        self.decode(input)
+    }
+
+    private func decode(_ bytes: ByteBuffer) {
+        var input = bytes
+        let now = SocketServices.now()
         while let output = self.decoder.next(&input) {
-            self.step(.received(output, self.allowance(for: output)))
+            self.step(.received(output, self.allowance(for: output, at: now)), at: now)
         }
         if self.isAway { self.judgePresence() }
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
+        // A socket's own buffer is small, since most are idle. A busy one reads the rest into its loop's buffer.
+        if self.hasFilledBuffer, !self.isReadingPaused, let transport = self.transport {
+            self.loop.input.clear()
+            transport.read(into: &self.loop.input)
+            self.decode(self.loop.input)
+        }
+        self.hasFilledBuffer = false
         self.flush()
         context.fireChannelReadComplete()
     }
@@ -154,24 +161,24 @@ final class ClientSocket: ChannelInboundHandler {
     private func forget() {
         guard let context = self.context else { return }
         self.context = nil
-        self.descriptor = -1
+        self.transport = nil
         self.pending = nil
         self.leaveAll()
         self.loop.remove(self)
         context.close(promise: nil)
     }
 
-    private func allowance(for output: WebSocketDecoder.Output) -> ConnectionState.Allowance {
+    private func allowance(for output: WebSocketDecoder.Output, at now: SocketTime) -> ConnectionState.Allowance {
         switch output {
         case .violation, .close: .granted
-        case .text, .ping, .pong: self.actor == nil ? .granted : self.loop.spend(self.user)
+        case .text, .ping, .pong: self.actor == nil ? .granted : self.loop.spend(self.user, at: now.wall)
         }
     }
 
     // MARK: Steps
 
-    func step(_ input: ConnectionState.Input) {
-        self.state.step(input, at: SocketServices.now(), into: &self.effects)
+    func step(_ input: ConnectionState.Input, at now: SocketTime = SocketServices.now()) {
+        self.state.step(input, at: now, into: &self.effects)
         // Carrying out an effect may step again; what that appends is carried out here, in order.
         guard !self.isPerforming else { return }
         self.isPerforming = true
@@ -269,32 +276,32 @@ final class ClientSocket: ChannelInboundHandler {
     /// Whole frames, shared with other sockets.
     func deliver(_ frames: ByteBuffer) {
         if self.pending == nil { return self.send(frames) }
-        self.pending?.writeImmutableBuffer(frames)
-        self.boundBacklog()
+        self.gather(frames)
+    }
+
+    /// The same where more may follow in this turn: frames are joined until they are worth a system call.
+    func gather(_ frames: ByteBuffer) {
+        if self.pending == nil {
+            self.pending = frames
+            self.loop.flushLater(self)
+        } else {
+            self.pending?.writeImmutableBuffer(frames)
+        }
+        if self.pending?.readableBytes ?? 0 >= Self.chunkBytes { self.flush() }
     }
 
     func flush() {
         if let buffer = self.pending.take() { self.send(buffer) }
+        // The turn is over: an idle socket keeps no room for effects.
+        if !self.isPerforming { self.effects = [] }
         self.cutWhenFlushed()
     }
 
     private func send(_ frames: ByteBuffer) {
         guard let context = self.context, frames.readableBytes > 0 else { return }
         var rest = frames
-        if self.descriptor >= 0, self.bytesInQueue == 0 {
-            let sent = rest.withUnsafeReadableBytes { bytes in
-                #if canImport(Darwin)
-                    Darwin.send(self.descriptor, bytes.baseAddress, bytes.count, CInt(MSG_DONTWAIT))
-                #elseif canImport(Musl)
-                    Musl.send(self.descriptor, bytes.baseAddress, bytes.count, CInt(MSG_DONTWAIT) | CInt(MSG_NOSIGNAL))
-                #else
-                    Glibc.send(self.descriptor, bytes.baseAddress, bytes.count, CInt(MSG_DONTWAIT) | CInt(MSG_NOSIGNAL))
-                #endif
-            }
-            if sent == rest.readableBytes { return }
-            // A refusal (full buffer, broken connection) is NIO's to notice: it gets everything that is left.
-            if sent > 0 { rest.moveReaderIndex(forwardBy: sent) }
-        }
+        if self.bytesInQueue == 0 { self.transport?.write(&rest) }
+        guard rest.readableBytes > 0 else { return }
         self.enqueue(rest, context)
     }
 
@@ -347,7 +354,7 @@ final class ClientSocket: ChannelInboundHandler {
         if self.isCutting { return context.close(promise: nil) }
         guard self.hasClosedOutput, !self.isSecure else { return }
         self.hasClosedOutput = false
-        self.descriptor = -1
+        self.transport = nil
         context.close(mode: .output, promise: nil)
     }
 }

@@ -20,13 +20,15 @@ final class Room {
     private var membersLeft = 0
 
     /// Readers served in one turn of the loop: a big room must not hold up the small ones.
-    static let sliceMax = 512
+    static let sliceMax = 256
     /// Events that go out as one buffer.
     static let runBytesMax = 32 * 1024
 
     init(channel: ChannelID) { self.channel = channel }
 
     var isEmpty: Bool { self.members.isEmpty }
+    /// Events wait for `pump`.
+    var isBusy: Bool { !self.runs.isEmpty }
 
     /// - Returns: the member's place, which changes when others leave (`placed` tells the socket).
     func add(_ socket: ClientSocket, cursor: UInt64) -> Int {
@@ -56,19 +58,22 @@ final class Room {
 
     /// Serves up to a slice of readers.
     ///
+    /// - Parameter gathers: other rooms wait, and may have events for the same sockets.
     /// - Returns: whether there is more to do.
-    func pump() -> Bool {
+    func pump(gathers: Bool) -> Bool {
         var budget = Self.sliceMax
         while let run = self.runs.first {
             if self.membersLeft == 0 { self.membersLeft = self.members.count }
-            let batch = Batch(run)
+            // Readers that still wait get newer events in the same write.
+            let isContinued = self.runs.count > 1 && self.runs[1][0].seq == run[run.count - 1].seq &+ 1
+            let batch = Batch(isContinued ? run + self.runs[1] : run)
             // Who left may have made the room smaller than what was left to serve.
             self.membersLeft = min(self.membersLeft, self.members.count)
             while self.membersLeft > 0, budget > 0 {
                 self.membersLeft = min(self.membersLeft, self.members.count) - 1
                 guard self.membersLeft >= 0 else { break }
                 budget -= 1
-                self.serve(batch, to: self.membersLeft)
+                self.serve(batch, to: self.membersLeft, gathers: gathers)
             }
             guard self.membersLeft <= 0 else { return true }
             self.membersLeft = 0
@@ -111,14 +116,14 @@ final class Room {
         }
     }
 
-    private func serve(_ batch: Batch, to place: Int) {
+    private func serve(_ batch: Batch, to place: Int, gathers: Bool) {
         let member = self.members[place]
         guard member.cursor < batch.last else { return }
         let socket = member.socket
         guard socket.takesEvents else { return socket.fallBehind(in: self.channel) }
         if member.cursor &+ 1 == batch.first, let buffer = batch.buffer, !batch.special.contains(socket.user) {
             self.members[place].cursor = batch.last
-            return socket.deliver(buffer)
+            return gathers ? socket.gather(buffer) : socket.deliver(buffer)
         }
         guard member.cursor &+ 1 >= batch.first else { return socket.fallBehind(in: self.channel) }
         for event in batch.events where event.seq > member.cursor {
@@ -127,7 +132,7 @@ final class Room {
             guard place < self.members.count, self.members[place].socket === socket else { return }
             guard socket.takesEvents else { return socket.fallBehind(in: self.channel) }
             self.members[place].cursor = event.seq
-            socket.deliver(event.frame(for: socket.user))
+            socket.gather(event.frame(for: socket.user))
             // Its own removal is the last it hears; its place may be another's now.
             if socket.left(event) { return }
         }

@@ -55,6 +55,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     /// Pages of the log on their way, and who waits for a turn.
     var pagesOpen = 0
     var pageQueue = PageQueue()
+    /// Sockets read into it one after the other.
+    var input = ByteBufferAllocator().buffer(capacity: 32 * 1024)
 
     // Clocks: each socket is looked at once a heartbeat, in the turn of its number, and in every tick while
     // something of it is due soon.
@@ -109,7 +111,6 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             }
         }
         self.pump()
-        self.flushDirty()
     }
 
     // MARK: Events
@@ -118,8 +119,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         switch delivery {
         case .event(let event):
             guard let room = self.rooms[event.channel] else { return }
+            if !room.isBusy { self.busyRooms.append(room) }
             room.append(event)
-            self.busyRooms.append(room)
         case .leapt(let channel, _):
             guard let room = self.rooms[channel] else { return }
             for member in room.members { member.socket.fallBehind(in: channel) }
@@ -132,23 +133,16 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         }
     }
 
-    /// Hands out a slice of what waits; the rest gets another turn, so that HTTP and small rooms get theirs.
+    /// Hands out a slice of what waits and writes it; the rest gets another turn, so that HTTP and small rooms get theirs.
     private func pump() {
-        var slices = 4
         while let room = self.busyRooms.popFirst() {
-            guard room.pump() else { continue }
+            guard room.pump(gathers: !self.busyRooms.isEmpty) else { continue }
             self.busyRooms.append(room)
-            slices -= 1
-            guard slices > 0 else { break }
+            break
         }
         self.catchUpLaggards()
-        guard !self.busyRooms.isEmpty || !self.laggards.isEmpty, !self.isPumpScheduled else { return }
-        self.isPumpScheduled = true
-        self.loop.execute {
-            self.isPumpScheduled = false
-            self.pump()
-            self.flushDirty()
-        }
+        self.flushDirty()
+        if !self.busyRooms.isEmpty || !self.laggards.isEmpty { self.wakePump() }
     }
 
     func catchUpLater(_ socket: ClientSocket) {
@@ -159,10 +153,10 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     private func wakePump() {
         guard !self.isPumpScheduled else { return }
         self.isPumpScheduled = true
-        self.loop.execute {
+        // Not `execute`: NIO reads no socket while a task is ready, so a large room would stop all input until its end.
+        self.loop.scheduleTask(in: .microseconds(20)) {
             self.isPumpScheduled = false
             self.pump()
-            self.flushDirty()
         }
     }
 
@@ -248,9 +242,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     func attend(to socket: ClientSocket) { self.impatient[socket.id] = socket }
 
     /// The user's budget, shared by its sockets on this loop.
-    func spend(_ user: UserID) -> ConnectionState.Allowance {
+    func spend(_ user: UserID, at now: Timestamp) -> ConnectionState.Allowance {
         guard self.services.rateLimits, var entry = self.users[user] else { return .granted }
-        let now = SocketServices.now().wall
         defer { self.users[user] = entry }
         guard !entry.frames.take(SocketServices.framePolicy, at: now).isAllowed else { return .granted }
         return entry.patience.take(SocketServices.patiencePolicy, at: now).isAllowed ? .refused : .persistent

@@ -11,6 +11,9 @@ struct UTF8Validator: Sendable {
 
     /// - Returns: false when `bytes` can not go on what came before.
     mutating func accept(_ bytes: some Sequence<UInt8>) -> Bool {
+        // Without an early exit the compiler turns this into vector instructions.
+        let bits = bytes.withContiguousStorageIfAvailable { $0.reduce(0, |) }
+        if self.missing == 0, let bits, bits < 0x80 { return true }
         for byte in bytes {
             if self.missing == 0, byte < 0x80 { continue }
             guard self.accept(byte) else { return false }

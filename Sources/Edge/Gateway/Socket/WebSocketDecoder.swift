@@ -176,16 +176,25 @@ struct WebSocketDecoder: Sendable {
         _ input: inout ByteBuffer, _ count: Int, _ mask: UInt32, from offset: UInt64, into output: inout [UInt8]
     ) {
         guard count > 0 else { return }
-        var place = offset
-        let key = mask.bigEndian
-        withUnsafeBytes(of: key) { key in
-            input.readWithUnsafeReadableBytes { bytes in
-                output.reserveCapacity(output.count + count)
-                for byte in bytes.prefix(count) {
-                    output.append(byte ^ key[Int(place & 3)])
-                    place &+= 1
-                }
-                return count
+        let start = output.count
+        input.readWithUnsafeReadableBytes { bytes in
+            output.append(contentsOf: UnsafeRawBufferPointer(rebasing: bytes[..<count]))
+            return count
+        }
+        // The key twice, with the byte that applies at `offset` as its lowest.
+        let turn = 8 * (offset & 3)
+        let twice = UInt64(mask.byteSwapped) &* 0x1_0000_0001
+        var key = twice >> turn | twice << (64 - turn)
+        output.withUnsafeMutableBytes { bytes in
+            var place = start
+            while place + 8 <= bytes.count {
+                let word = bytes.loadUnaligned(fromByteOffset: place, as: UInt64.self)
+                bytes.storeBytes(of: word ^ key.littleEndian, toByteOffset: place, as: UInt64.self)
+                place += 8
+            }
+            for place in place..<bytes.count {
+                bytes[place] ^= UInt8(truncatingIfNeeded: key)
+                key >>= 8
             }
         }
     }

@@ -22,7 +22,7 @@ import Testing
     /// The same in every cutting.
     private func decode(_ bytes: [UInt8], max: Int = 65_536) -> [Output] {
         let whole = self.decode(bytes, step: Swift.max(bytes.count, 1), max: max)
-        for step in [1, 2, 3, 7] { #expect(self.decode(bytes, step: step, max: max) == whole) }
+        for step in [1, 2, 3, 7, 21] { #expect(self.decode(bytes, step: step, max: max) == whole) }
         return whole
     }
 
