@@ -2,18 +2,19 @@
 """Roost, NATS JetStream and etcd under the same work, on this machine, one after the other.
 
   compare.py [--cases log,a16k] [--peers nats-ids,nats-default-ids,nats,nats-default,etcd] [--runs 2] [--seconds 6] [--shards 32] [--led all,one]
-             [--calm] [--rates 1000,5000] [--json]
+             [--calm] [--rates 1000,5000] [--hooks 1000] [--json]
 
 Cases: aN = N connections with 64 in flight each, sN = N connections with one; the suffix k = 1,000 channels
 (subjects), else one a connection. `log` and `logk` are Roost below its HTTP edge, in the peers' protocol, beside the
 same NATS and etcd runs as a16 and a16k; `log1k` and `log256k` are `logk` with 1 and 256 in flight each. --calm adds Roost at a tenth of its rate, to see the latency; --rates measures Roost at these rates only, whatever is in
 flight, and no peers. Of each NATS there is one with `-streams` at the end, 32 of them, as Roost has 32 shards; NATS places
-their leaders; and one with `-tls` at the end, whose servers encrypt what they say to each other, as Roost's always do."""
+their leaders; and one with `-tls` at the end, whose servers encrypt what they say to each other, as Roost's always do.
+--hooks adds Roost while it also makes so many deliveries a second to outgoing webhooks."""
 import argparse
+import contextlib
 import json
 import os
 import re
-import subprocess
 import sys
 import tempfile
 import time
@@ -23,8 +24,10 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
 
-from peerlib import Procs, fsync_us, log, need_deb, need_pip, need_tool, tool, wait_port  # noqa: E402
+from hooks import Deliveries  # noqa: E402
+from peerlib import Procs, certificate, fsync_us, log, need_deb, need_pip, need_tool, tool, wait_port  # noqa: E402
 from roostkit.nodes import Cluster, free_ports  # noqa: E402
+from roostkit.receiver import Receiver  # noqa: E402
 from roostkit.rest import register  # noqa: E402
 
 # connections, in flight each, channels, through the log alone
@@ -65,11 +68,14 @@ def settle(pids):
     return time.monotonic() - began - 3
 
 
-def measured(argv, pids):
+def measured(argv, pids, beside=None):
     """Runs the load client. Adds bytes written and CPU a message until the servers are idle again, with what they put off
     until after the load; warm-up included on both sides of the division."""
     written, used = written_bytes(pids), cpu_seconds(pids)
-    figures = tool([*argv, "--pids", ",".join(map(str, pids))], timeout=300)
+    with beside or contextlib.nullcontext():
+        figures = tool([*argv, "--pids", ",".join(map(str, pids))], timeout=300)
+    if beside:
+        figures |= beside.figures(figures["wall_s"])
     figures["settled_s"] = settle(pids)
     messages = max(1, figures["acked_per_s"] * (figures["wall_s"] + 2))
     figures["written_per_message"] = (written_bytes(pids) - written) / messages
@@ -95,11 +101,11 @@ def fetch(port, token):
         return answer.read().decode()
 
 
-def roost(load, case, rate, seconds, shards, is_spread=True):
+def roost(load, case, rate, seconds, shards, is_spread=True, deliveries=0):
     """One fresh three-node cluster, one run."""
     connections, window, channels, through_log = CASES[case]
-    with Cluster(3, options=["--registration", "open", "--rate-limits", "off", "--log-level", "warning",
-                             "--shards", str(shards)]) as cluster:
+    options = ["--registration", "open", "--rate-limits", "off", "--log-level", "warning", "--shards", str(shards)]
+    with Receiver() as receiver, Cluster(3, [*options, "--webhook-allow", receiver.allowed]) as cluster:
         cluster.start()
         admin = register(cluster.nodes[0])
         cluster.wait_replicated(admin.token)
@@ -112,17 +118,13 @@ def roost(load, case, rate, seconds, shards, is_spread=True):
                 "--warmup", 2]
         if through_log:
             argv += ["--peers", ",".join(n.peer for n in cluster.nodes), "--cluster-key-file", cluster.key_file, "--shards", shards]
-        return measured(argv, [n.pid for n in cluster.nodes])
+        return measured(argv, [n.pid for n in cluster.nodes], Deliveries(admin, receiver, deliveries) if deliveries else None)
 
 
-def certificate(folder):
-    """One certificate for all servers, its own authority: NATS asks both ends for one that it trusts."""
-    need_deb("openssl")
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
-                    "-subj", "/CN=bench", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", f"{folder}/key.pem",
-                    "-out", f"{folder}/cert.pem"], check=True, capture_output=True)
-    return (f', tls {{ cert_file: "{folder}/cert.pem", key_file: "{folder}/key.pem", ca_file: "{folder}/cert.pem", '
-            'verify: true, timeout: 10 }')
+def route_tls(folder):
+    """One certificate for all servers: NATS asks both ends for one that it trusts."""
+    chain, key = certificate(folder)
+    return f', tls {{ cert_file: "{chain}", key_file: "{key}", ca_file: "{chain}", verify: true, timeout: 10 }}'
 
 
 def nats(load, case, seconds, sync, has_ids, streams, is_encrypted=False):
@@ -135,7 +137,7 @@ def nats(load, case, seconds, sync, has_ids, streams, is_encrypted=False):
     ports = free_ports(6)
     client, route = ports[:3], ports[3:]
     with Procs("nats") as processes:
-        tls = certificate(processes.dir) if is_encrypted else ""
+        tls = route_tls(processes.dir) if is_encrypted else ""
         for i in range(3):
             conf = os.path.join(processes.dir, f"n{i}.conf")
             with open(conf, "w") as f:
@@ -260,6 +262,7 @@ def main():
     parser.add_argument("--led", default="all", help="by all nodes, by one as in a cluster's first half minute, or `all,one`")
     parser.add_argument("--calm", action="store_true")
     parser.add_argument("--rates", default="", help="messages a second, comma-separated; a latency counts from when its message was due")
+    parser.add_argument("--hooks", type=int, default=0, help="deliveries a second")
     parser.add_argument("--roost-only", action="store_true")
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
@@ -270,21 +273,23 @@ def main():
     results = {}
     for case in options.cases.split(","):
         # Alternating, so that a slow minute of the machine meets all.
-        ours = {f"roost, {shards} shards, led by {led}" + (f", at {rate:,.0f}/s" if rate else ""): (rate, shards, led == "all")
-                for rate in rates for shards in options.shards.split(",") for led in options.led.split(",")}
+        ours = {f"roost, {shards} shards, led by {led}" + (f", at {rate:,.0f}/s" if rate else "")
+                + (", with webhooks" if deliveries else ""): (rate, shards, led == "all", deliveries)
+                for rate in rates for shards in options.shards.split(",") for led in options.led.split(",")
+                for deliveries in sorted({0, options.hooks})}
         runs = {name: [] for name in [*ours, *peers]}
         for _ in range(options.runs):
             for name in runs:
                 if name in ours:
-                    rate, shards, is_spread = ours[name]
-                    figures = roost(load, case, rate, options.seconds, shards, is_spread)
+                    rate, shards, is_spread, deliveries = ours[name]
+                    figures = roost(load, case, rate, options.seconds, shards, is_spread, deliveries)
                 else:
                     figures = peer(name, case, options.seconds)
                 runs[name].append(figures)
                 log(case, name, figures)
         results[case] = {name: middle(figures) for name, figures in runs.items()}
         if options.calm:
-            first, (_, shards, is_spread) = next(iter(ours.items()))
+            first, (_, shards, is_spread, _) = next(iter(ours.items()))
             rate = results[case][first]["acked_per_s"] / 10
             results[case]["roost at a tenth"] = roost(load, case, rate, options.seconds, shards, is_spread)
 
@@ -299,6 +304,9 @@ def main():
             print(f"| {case} | {who} | {r['acked_per_s']:,.0f} | {r['lat_us']['p50'] / 1000:.2f} | "
                   f"{r['lat_us']['p99'] / 1000:.2f} | {r.get('srv_cpu_us_per_message', float('nan')):.1f} | "
                   f"{r['settled_cpu_us_per_message']:.1f} | {r['settled_s']:.0f} | {r['written_per_message']:,.0f} | {r['cli_cores']:.2f} |")
+            if "deliveries_per_s" in r:
+                print(f"| {case} | its deliveries | {r['deliveries_per_s']:,.0f} | {r['delay_ms']['p50']:.2f} | "
+                      f"{r['delay_ms']['p99']:.2f} |" + " |" * 5)
             if r.get("refused", r.get("errors", 0)):
                 print(f"{case} {who}: {r.get('refused', r.get('errors'))} refused: {r.get('first_refusal', '')}",
                       file=sys.stderr)

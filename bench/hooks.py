@@ -1,75 +1,54 @@
-#!/usr/bin/env python3
-"""Deliveries of outgoing webhooks: one node, one receiver, and how much slower messages are written meanwhile.
-
-  hooks.py [--hooks 8] [--messages 6000]
-
-Four clients write to four channels over REST, first without webhooks, then with so many, shared among the channels. The
-clients and the receiver are Python on the same machine: what they take of the processors is missing on the other side."""
-import argparse
-import os
-import sys
+"""Deliveries to outgoing webhooks at a steady rate, beside another load: `compare.py --hooks`."""
+import json
+import select
+import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
+from datetime import datetime
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "ThirdParty"))
+from rawsocket import dial, frame
 
-from roostkit import cleartext  # noqa: E402
-from roostkit.nodes import Cluster  # noqa: E402
-from roostkit.receiver import Receiver  # noqa: E402
-from roostkit.rest import register  # noqa: E402
-
-CHANNELS = 4
+CHANNELS, HOOKS = 20, 100
+SECONDS_MAX = 300
 
 
-def processor(node):
-    """Seconds that the process has used."""
-    fields = Path(f"/proc/{node.pid}/stat").read_text().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+class Deliveries:
+    """Makes the webhooks, five to a channel. As a context manager it writes the messages that cause `rate` deliveries a second."""
 
+    def __init__(self, person, receiver, rate):
+        self.person, self.receiver = person, receiver
+        self.pause = HOOKS / CHANNELS / rate
+        self.channels = [person.channel()["id"] for _ in range(CHANNELS)]
+        for number in range(HOOKS):
+            person.post("/v1/webhooks/outgoing", {
+                "url": receiver.url("live", f"hook-{number}"), "channel_ids": [self.channels[number % CHANNELS]]}).raise_for_status()
+        self.thread = threading.Thread(target=self.write, daemon=True)
+        self.ended = None
 
-def write(node, ada, channels, count):
-    """Seconds until all are acknowledged."""
-    def say(channel):
-        with cleartext.Client(base_url=node.http, headers={"Authorization": f"Bearer {ada.token}"}) as client:
-            for number in range(count // CHANNELS):
-                answer = client.post("/v1/messages", json={"channel_id": channel, "text": str(number)})
-                assert answer.status_code == 202, answer.text
-    began = time.monotonic()
-    with ThreadPoolExecutor(CHANNELS) as pool:
-        list(pool.map(say, channels))
-    return time.monotonic() - began
+    def __enter__(self):
+        self.thread.start()
+        return self
 
+    def __exit__(self, *_):
+        self.ended = time.time()
+        self.thread.join()
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--hooks", type=int, default=8)
-    parser.add_argument("--messages", type=int, default=6000)
-    options = parser.parse_args()
-    with Receiver() as receiver, Cluster(1, ["--rate-limits", "off", "--webhook-allow", receiver.allowed]) as cluster:
-        node = cluster.start().nodes[0]
-        ada = register(node, "ada")
-        channels = [ada.channel()["id"] for _ in range(CHANNELS)]
-        used = processor(node)
-        alone = write(node, ada, channels, options.messages)
-        used_alone = processor(node) - used
-        for number in range(options.hooks):
-            made = ada.post("/v1/webhooks/outgoing", {
-                "url": receiver.url("live", f"hook-{number}"), "channel_ids": [channels[number % CHANNELS]]})
-            assert made.status_code == 201, made.text
-        time.sleep(1)
-        receiver.take()
-        wanted = options.messages * options.hooks // CHANNELS
-        used, began, posts = processor(node), time.time(), []
-        beside = write(node, ada, channels, options.messages)
-        while len(posts) < wanted and time.time() < began + 120:
-            time.sleep(0.2)
-            posts += receiver.take()
-        took = max(post.at for post in posts) - began
-        cost = (processor(node) - used - used_alone) / len(posts)
-        print(f"{len(posts)} of {wanted} deliveries, {len(posts) / took:,.0f}/s, {1000 * cost:.2f} ms of the node's CPU each")
-        print(f"messages: {options.messages / alone:,.0f}/s without webhooks, {options.messages / beside:,.0f}/s beside them")
+    def write(self):
+        frames = [frame({"type": "send", "channel_id": channel, "text": "x" * 256}) for channel in self.channels]
+        with dial(self.person.node.http_port, self.person.token) as connection:
+            began = time.monotonic()
+            for number in range(int(SECONDS_MAX / self.pause)):
+                time.sleep(max(0, began + number * self.pause - time.monotonic()))
+                if self.ended:
+                    return
+                connection.sendall(frames[number % CHANNELS])
+                if number % CHANNELS == 0 and select.select([connection], [], [], 0)[0]:
+                    connection.recv(1 << 17)
 
-
-if __name__ == "__main__":
-    main()
+    def figures(self, seconds):
+        """Of the last seconds, in which the other load was measured."""
+        delays = sorted(1000 * (post.at - datetime.fromisoformat(json.loads(post.body)["timestamp"]).timestamp())
+                        for post in self.receiver.take() if self.ended - seconds < post.at <= self.ended)
+        if not delays:
+            raise SystemExit("no webhook was delivered")
+        return {"deliveries_per_s": len(delays) / seconds,
+                "delay_ms": {"p50": delays[len(delays) // 2], "p99": delays[len(delays) * 99 // 100]}}

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What a cluster of three costs that nobody uses: CPU, memory, wake-ups and writes of each node, and what its program takes on
+"""What a node alone and a cluster of three cost while nobody uses them: CPU, memory, wake-ups and writes of each node, and what its program takes on
 disk; and how soon a node alone is ready.
 
     ROOST_BIN=.build/release/roost bench/idle.py [--seconds 60] [--settle 100] [--json]
@@ -84,15 +84,13 @@ def main():
     with tempfile.TemporaryDirectory(prefix="roost-idle-") as name:
         folder = pathlib.Path(name)
         alone = Node(program, folder, 3, None)
+        nodes = [alone]
         try:
             report["ready_alone_s"] = alone.wait_ready()
-        finally:
-            alone.stop()
-        subprocess.run([program, "key", "new", "--out", str(folder / "key")], check=True, stdout=subprocess.DEVNULL)
-        seeds = ",".join(f"127.0.0.1:{peer}" for _, peer in PORTS[:3])
-        nodes = [Node(program, folder, number, seeds) for number in range(3)]
-        try:
-            report["ready_cluster_s"] = max(node.wait_ready() for node in nodes)
+            subprocess.run([program, "key", "new", "--out", str(folder / "key")], check=True, stdout=subprocess.DEVNULL)
+            seeds = ",".join(f"127.0.0.1:{peer}" for _, peer in PORTS[:3])
+            nodes += [Node(program, folder, number, seeds) for number in range(3)]
+            report["ready_cluster_s"] = max(node.wait_ready() for node in nodes[1:])
             time.sleep(options.settle)
             before, began = [node.figures() for node in nodes], time.monotonic()
             time.sleep(options.seconds)
@@ -114,10 +112,10 @@ def main():
     print(f"ready, alone      {report['ready_alone_s']:.2f} s")
     print(f"ready, three      {report['ready_cluster_s']:.2f} s")
     print("node   CPU %   wake-ups/s   written KB/s   Rss MB   of it anonymous")
-    for number, node in enumerate(report["nodes"], 1):
+    for number, node in zip(("alone", 1, 2, 3), report["nodes"]):
         memory = node["memory_mb"]
         print(
-            f"{number}      {node['cpu_percent']:.2f}    {node['wakes_per_s']:<10.0f}   {node['written_kb_per_s']:<12.1f}"
+            f"{number:<7}{node['cpu_percent']:.2f}    {node['wakes_per_s']:<10.0f}   {node['written_kb_per_s']:<12.1f}"
             f"   {memory['Rss']:<6.0f}   {memory['Anonymous']:.0f}")
 
 

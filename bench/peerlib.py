@@ -48,6 +48,16 @@ def need_tool(name, libs=()):
     return out
 
 
+def certificate(folder):
+    """Paths of a new certificate for 127.0.0.1, which is its own authority, and of its key."""
+    need_deb("openssl")
+    chain, key = f"{folder}/cert.pem", f"{folder}/key.pem"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
+                    "-subj", "/CN=bench", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", chain],
+                   check=True, capture_output=True)
+    return chain, key
+
+
 class Procs:
     """The server processes this script started; ended by pid when it leaves."""
 

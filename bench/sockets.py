@@ -1,109 +1,125 @@
 #!/usr/bin/env python3
-"""One node's memory for an idle socket, and what a delivery to many sockets of one channel costs it.
+"""Sockets of one node: the memory of an idle one, plain and with TLS, and deliveries to one large channel beside uWebSockets.
 
-  sockets.py [--sockets 5000] [--members 1000] [--seconds 5]
+  sockets.py [--only plain,tls,fanout] [--sockets 20000] [--members 10000] [--window 2] [--seconds 5] [--runs 3]
 
-An account has sixteen sockets, so that five thousand need 313 sign-ups, each a second of hashing at most: a few
-minutes in all. The client is Python: it may be the limit of the rate, never of the CPU a delivery."""
+The accounts are bots with sixteen sockets each, which need no password hashed. Where the limit of open files is too low for
+--sockets, fewer are opened. Roost's frame is a whole event round a text of 256 bytes; uWebSockets sends frames of the same
+length, and of 256 bytes."""
 import argparse
-import base64
 import json
 import os
-import select
-import socket
-import struct
+import resource
+import ssl
+import statistics
 import sys
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
 
-from peerlib import cpu_s  # noqa: E402
-from roostkit.nodes import Cluster  # noqa: E402
-from roostkit.rest import register  # noqa: E402
+from peerlib import Procs, certificate, need_deb, need_pip, need_tool, tool, wait_port  # noqa: E402
+from rawsocket import dial, frame  # noqa: E402
+from roostkit.load import until  # noqa: E402
+from roostkit.nodes import Cluster, free_ports  # noqa: E402
+from roostkit.rest import register, unique  # noqa: E402
 
-SOCKETS_AN_ACCOUNT = 16
-
-
-def frame(message):
-    """A masked text frame; messages here are shorter than 64 KiB."""
-    body = json.dumps(message).encode()
-    mask = b"\1\2\3\4"
-    length = bytes([0x80 | len(body)]) if len(body) < 126 else bytes([0xFE]) + struct.pack(">H", len(body))
-    return b"\x81" + length + mask + bytes(byte ^ mask[i & 3] for i, byte in enumerate(body))
+SOCKETS_AN_ACCOUNT, BOTS_AN_OWNER, TEXT_BYTES = 16, 20, 256
+# What a node has open beside its sockets, and what it keeps free.
+OTHER_DESCRIPTORS = 1_000
 
 
-def dial(port, token):
-    """A signed-in socket."""
-    s = socket.create_connection(("127.0.0.1", port))
-    s.sendall(b"GET /ws HTTP/1.1\r\nHost: roost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: "
-              + base64.b64encode(os.urandom(16)) + b"\r\nSec-WebSocket-Version: 13\r\n\r\n")
-    seen = b""
-    while b"\r\n\r\n" not in seen:
-        seen += s.recv(4096) or sys.exit("the node hung up")
-    s.sendall(frame({"type": "auth", "token": token}))
-    seen = b""
-    while b'"ready"' not in seen:
-        seen += s.recv(65536) or sys.exit(f"the node hung up: {seen[:200]}")
-    return s
+def members(node, count):
+    """A channel, and tokens of as many members as `count` sockets need."""
+    channel = register(node).channel()["id"]
+    tokens = []
+    for number in range(-(-count // SOCKETS_AN_ACCOUNT)):
+        if number % BOTS_AN_OWNER == 0:
+            owner = register(node)
+        token = owner.post("/v1/bots", {"username": unique("bot")}).raise_for_status().json()["token"]
+        owner.post(f"/v1/channels/{channel}/join", headers={"Authorization": f"Bearer {token}"}).raise_for_status()
+        tokens.append(token)
+    return channel, tokens
 
 
-def idle(node, people, count):
-    before = node.rss_kb()
-    sockets = [dial(node.http_port, people[i // SOCKETS_AN_ACCOUNT].token) for i in range(count)]
+def restart(node, options):
+    """A new process has no freed memory that sockets could use unseen."""
+    node.terminate()
+    node.options = options
+    until(node.start().ready_line, 60, "the node's start")
+    time.sleep(2)
+
+
+def idle(node, tokens, count, tls=None):
+    dial(node.http_port, tokens[0], tls).close()
+    before, pinged, sockets = node.rss_kb(), time.monotonic(), []
+    for number in range(count):
+        sockets.append(dial(node.http_port, tokens[number // SOCKETS_AN_ACCOUNT], tls))
+        # The node closes a socket that is silent for a minute.
+        if time.monotonic() > pinged + 30:
+            pinged = time.monotonic()
+            for connection in sockets:
+                connection.sendall(frame({"type": "ping"}))
     time.sleep(3)
-    after = node.rss_kb()
-    print(f"{count} idle sockets: {before} to {after} KB, {(after - before) / count:.2f} KB each", flush=True)
-    return sockets
+    print(f"{count:,} idle sockets, {'TLS' if tls else 'plain'}: {(node.rss_kb() - before) * 1.024 / count:.2f} kB each", flush=True)
+    for connection in sockets:
+        connection.close()
 
 
-def fan_out(node, sockets, members, sender, channel, window, seconds):
-    """Keeps `window` messages of the sender unanswered and counts what arrives anywhere."""
-    poll = select.epoll()
-    by_number = {s.fileno(): s for s in [*sockets, sender]}
-    for s in by_number.values():
-        s.setblocking(False)
-        poll.register(s.fileno(), select.EPOLLIN)
-    message = frame({"type": "send", "ref": 1, "channel_id": channel, "text": "x" * 200})
-    arrived = 0
-    spent, began = cpu_s([node.pid]), time.monotonic()
-    sender.sendall(message * window)
-    while time.monotonic() - began < seconds:
-        for number, _ in poll.poll(0.5):
-            data = by_number[number].recv(1 << 18)
-            if number == sender.fileno():
-                sender.sendall(message * data.count(b'"type":"ok"'))
-            else:
-                arrived += data.count(b"message.created")
-    took, spent = time.monotonic() - began, cpu_s([node.pid]) - spent
-    print(f"{members} sockets of one channel, {window} in flight: {arrived / took:,.0f} deliveries/s, "
-          f"{spent * 1e6 / max(arrived, 1):.2f} us of the node's CPU each", flush=True)
-    poll.close()
+def fan_out(node, channel, tokens, options):
+    def deliver(url, pid, *more):
+        return tool([need_tool("wsload"), "--url", url, "--conns", options.members, "--src", "127.0.0.2-127.0.0.9", "--pids", pid,
+                     "--window", options.window, "--duration", options.seconds, *more], timeout=300)
+
+    need_deb("libuv1")
+    python = os.path.join(need_pip("socketify==0.0.31"), "python")
+    (node.folder / "tokens").write_text("\n".join(tokens))
+    send = json.dumps({"type": "send", "channel_id": channel, "text": "%m%p"})
+    runs = {}
+    with Procs("uws") as processes:
+        port, = free_ports(1)
+        peer = processes.start("uws", [python, str(HERE / "uws_server.py"), str(port)])
+        wait_port(port)
+        for _ in range(options.runs):
+            ours = deliver(node.ws, node.pid, "--tokens", node.folder / "tokens", "--step", '{"type":"auth","token":"%t"}',
+                           "--expect", '"ready"', "--publish", send, "--size", len(send) - len("%m%p") + TEXT_BYTES,
+                           "--ignore", '{"type":"ok"')
+            runs.setdefault("Roost", []).append(ours)
+            for name, size in ("the same length", ours["bytes_in"] // ours["frames"]), (f"{TEXT_BYTES} bytes", TEXT_BYTES):
+                runs.setdefault(f"uWebSockets, frames of {name}", []).append(deliver(
+                    f"ws://127.0.0.1:{port}/", peer.pid, "--step", "sub", "--expect", "ok", "--publish", "%m%p", "--size", size))
+    print(f"{options.members:,} sockets of one channel, {options.window} messages in flight, medians:")
+    for name, figures in runs.items():
+        rate, per_cpu = (statistics.median(run[key] for run in figures) for key in ("deliveries_per_s", "deliveries_per_srv_cpu_s"))
+        print(f"  {name}: {rate:,.0f} deliveries/s, {per_cpu:,.0f} a second of the server's CPU", flush=True)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--sockets", type=int, default=5000)
-    parser.add_argument("--members", type=int, default=1000)
+    parser.add_argument("--only", default="plain,tls,fanout")
+    parser.add_argument("--sockets", type=int, default=20_000)
+    parser.add_argument("--members", type=int, default=10_000)
+    parser.add_argument("--window", type=int, default=2)
     parser.add_argument("--seconds", type=float, default=5)
+    parser.add_argument("--runs", type=int, default=3)
     options = parser.parse_args()
+    parts = options.only.split(",")
+    _, limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
+    count = min(options.sockets, limit - OTHER_DESCRIPTORS)
     with Cluster(1, options=["--registration", "open", "--rate-limits", "off", "--log-level", "warning"]) as cluster:
-        cluster.start()
-        node = cluster.nodes[0]
-        owner = register(node)
-        channel = owner.channel("fan-out")["id"]
-        accounts = -(-options.sockets // SOCKETS_AN_ACCOUNT)
-        with ThreadPoolExecutor(8) as pool:
-            people = list(pool.map(lambda _: register(node), range(accounts)))
-        for person in people[:-(-options.members // SOCKETS_AN_ACCOUNT)]:
-            person.post(f"/v1/channels/{channel}/join").raise_for_status()
-        time.sleep(3)
-        sockets = idle(node, people, options.sockets)
-        sender = dial(node.http_port, owner.token)
-        for window in (1, 16):
-            fan_out(node, sockets, options.members, sender, channel, window, options.seconds)
+        node = cluster.start().nodes[0]
+        channel, tokens = members(node, max(count, options.members))
+        if "fanout" in parts:
+            fan_out(node, channel, tokens, options)
+        if "plain" in parts:
+            restart(node, cluster.options)
+            idle(node, tokens, count)
+        if "tls" in parts:
+            chain, key = certificate(cluster.folder)
+            restart(node, [*cluster.options, "--tls-cert", chain, "--tls-key", key])
+            idle(node, tokens, count, ssl.create_default_context(cafile=chain))
 
 
 if __name__ == "__main__":

@@ -18,7 +18,9 @@ final class LoadSocket: ChannelInboundHandler {
     private var context: ChannelHandlerContext?
     private var hasSignedIn = false
     private var isLive = false
-    private var needsFlush = false
+    private var encoder: ChannelHandlerContext?
+    private var text = ByteBuffer()
+    private var output = ByteBuffer()
     private var sent = 0
     /// When each send in flight was due, by its ref.
     private var due: [Int: NIODeadline] = [:]
@@ -30,7 +32,7 @@ final class LoadSocket: ChannelInboundHandler {
         self.plan = plan
         self.state = state
         self.ready = ready
-        self.keyPrefix = String(UInt64.random(in: 0 ... .max), radix: 36)
+        self.keyPrefix = String(UInt64.random(in: 0 ... .max), radix: 36) + "-"
         let letters = Array("abcdefghijklmnopqrstuvwxyz0123456789")
         self.padding = String((0..<state.size).map { _ in letters[Int.random(in: letters.indices)] })
     }
@@ -41,6 +43,7 @@ final class LoadSocket: ChannelInboundHandler {
         let dialed = SocketDial.open(plan.endpoint, on: loop) { channel in
             let socket = LoadSocket(plan: plan, state: state.value, ready: ready)
             try channel.pipeline.syncOperations.addHandler(socket)
+            socket.encoder = try channel.pipeline.syncOperations.context(handlerType: WebSocketFrameEncoder.self)
             state.value.add(socket)
         }
         do { try await dialed.get() } catch {
@@ -58,7 +61,7 @@ final class LoadSocket: ChannelInboundHandler {
     func signIn() {
         guard !self.hasSignedIn else { return }
         self.hasSignedIn = true
-        self.write(#"{"type":"auth","token":"\#(self.plan.token)"}"#)
+        self.write(ByteBuffer(string: #"{"type":"auth","token":"\#(self.plan.token)"}"#))
         self.flush()
     }
 
@@ -68,24 +71,39 @@ final class LoadSocket: ChannelInboundHandler {
         let ref = self.sent
         self.sent += 1
         self.due[ref] = due
+        let number = String(ref)
+        self.text.clear()
+        self.text.writeStaticString(#"{"type":"send","ref":"#)
+        self.text.writeString(number)
+        self.text.writeStaticString(#","channel_id":""#)
+        self.text.writeString(channel)
         // Its own number in front, so that no two texts are alike.
-        let text = "\(ref) " + self.padding.dropLast(String(ref).utf8.count + 1)
-        self.write(
-            #"{"type":"send","ref":\#(ref),"channel_id":"\#(channel)","text":"\#(text)","client_id":"\#(self.keyPrefix)-\#(ref)"}"#
-        )
+        self.text.writeStaticString(#"","text":""#)
+        self.text.writeString(number)
+        self.text.writeStaticString(" ")
+        self.text.writeString(self.padding)
+        self.text.moveWriterIndex(to: self.text.writerIndex - number.utf8.count - 1)
+        self.text.writeStaticString(#"","client_id":""#)
+        self.text.writeString(self.keyPrefix)
+        self.text.writeString(number)
+        self.text.writeStaticString(#""}"#)
+        self.write(self.text)
     }
 
+    /// Past NIO's encoder, in one write: this client shares its cores with the servers.
     func flush() {
-        if self.needsFlush { self.context?.flush() }
-        self.needsFlush = false
+        guard self.output.readableBytes > 0 else { return }
+        if self.context != nil { self.encoder?.writeAndFlush(NIOAny(self.output), promise: nil) }
+        self.output.clear()
     }
 
-    private func write(_ text: String) {
-        guard let context = self.context else { return }
-        let data = context.channel.allocator.buffer(string: text)
-        context.write(
-            self.wrapOutboundOut(.init(fin: true, opcode: .text, maskKey: .random(), data: data)), promise: nil)
-        self.needsFlush = true
+    /// A text frame with a mask of zeros, which costs the server what any other does.
+    private func write(_ text: ByteBuffer) {
+        let count = text.readableBytes
+        self.output.writeMultipleIntegers(UInt8(0x81), UInt8(0x80 | min(count, 126)))
+        if count >= 126 { self.output.writeInteger(UInt16(count)) }
+        self.output.writeInteger(UInt32(0))
+        self.output.writeImmutableBuffer(text)
     }
 
     // MARK: - Receiving
@@ -97,7 +115,7 @@ final class LoadSocket: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let frame = self.unwrapInboundIn(data)
         switch frame.opcode {
-        case .text: self.receive(frame.unmaskedData.readableBytesView)
+        case .text: frame.unmaskedData.withUnsafeReadableBytes { self.receive($0) }
         case .ping:
             let pong = WebSocketFrame(fin: true, opcode: .pong, maskKey: .random(), data: frame.unmaskedData)
             context.writeAndFlush(self.wrapOutboundOut(pong), promise: nil)
@@ -110,7 +128,7 @@ final class LoadSocket: ChannelInboundHandler {
     }
 
     /// Answers are found by their first bytes and their `ref`; every other frame is an event and only costs its read.
-    private func receive(_ bytes: ByteBufferView) {
+    private func receive(_ bytes: UnsafeRawBufferPointer) {
         if bytes.starts(with: Self.okStart) || bytes.starts(with: Self.errorStart) {
             guard let ref = Self.ref(in: bytes), let due = self.due.removeValue(forKey: ref) else { return }
             let refusal = bytes.starts(with: Self.okStart) ? nil : String(decoding: bytes.prefix(300), as: UTF8.self)
@@ -126,9 +144,10 @@ final class LoadSocket: ChannelInboundHandler {
     private static let readyStart = Array(#"{"type":"ready""#.utf8)
     private static let refKey = Array(#""ref":"#.utf8)
 
-    private static func ref(in bytes: ByteBufferView) -> Int? {
-        guard let range = bytes.prefix(200).firstRange(of: Self.refKey) else { return nil }
-        let digits = bytes[range.upperBound...].prefix { (0x30...0x39).contains($0) }
+    private static func ref(in bytes: UnsafeRawBufferPointer) -> Int? {
+        let key = Self.refKey
+        guard let start = bytes.indices.prefix(200).first(where: { bytes[$0...].starts(with: key) }) else { return nil }
+        let digits = bytes[(start + key.count)...].prefix { (0x30...0x39).contains($0) }
         guard !digits.isEmpty, digits.count < 16 else { return nil }
         return digits.reduce(0) { $0 * 10 + Int($1 - 0x30) }
     }

@@ -1,0 +1,36 @@
+"""A WebSocket client that costs next to nothing, for benchmarks that share their cores with the servers."""
+import base64
+import json
+import os
+import socket
+import struct
+
+
+def frame(message):
+    """A text frame shorter than 64 KiB, masked with zeros."""
+    body = json.dumps(message).encode()
+    length = bytes([0x80 | len(body)]) if len(body) < 126 else bytes([0xFE]) + struct.pack(">H", len(body))
+    return b"\x81" + length + bytes(4) + body
+
+
+def read_until(connection, mark):
+    seen = b""
+    while mark not in seen:
+        more = connection.recv(65536)
+        if not more:
+            raise SystemExit(f"the node hung up: {seen[:200]}")
+        seen += more
+
+
+def dial(port, token, tls=None):
+    """A signed-in socket. `tls` is an `ssl.SSLContext`."""
+    connection = socket.create_connection(("127.0.0.1", port), 30)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    if tls:
+        connection = tls.wrap_socket(connection, server_hostname="127.0.0.1")
+    connection.sendall(b"GET /ws HTTP/1.1\r\nHost: roost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: "
+                       + base64.b64encode(os.urandom(16)) + b"\r\nSec-WebSocket-Version: 13\r\n\r\n")
+    read_until(connection, b"\r\n\r\n")
+    connection.sendall(frame({"type": "auth", "token": token}))
+    read_until(connection, b'"ready"')
+    return connection
