@@ -10,18 +10,13 @@ struct HookDialer: Sendable {
 
     private let settings: HookSenderSettings
     private let group: any EventLoopGroup
-    private let tls: NIOSSLContext
+    private let tls: ClientTLS
     private let threads = NIOThreadPool(numberOfThreads: Self.lookupThreads)
 
-    init(settings: HookSenderSettings, group: any EventLoopGroup) throws {
+    init(settings: HookSenderSettings, group: any EventLoopGroup) {
         self.settings = settings
         self.group = group
-        var tls = TLSConfiguration.makeClientConfiguration()
-        tls.minimumTLSVersion = .tlsv12
-        tls.applicationProtocols = ["http/1.1"]
-        tls.trustRoots = settings.trustRoots
-        tls.shutdownTimeout = .seconds(1)
-        self.tls = try NIOSSLContext(configuration: tls)
+        self.tls = ClientTLS(settings)
         self.threads.start()
     }
 
@@ -53,7 +48,8 @@ struct HookDialer: Sendable {
     private func connect(_ address: IPAddress, _ origin: HookTarget.Origin, within time: TimeAmount) async throws
         -> any Channel
     {
-        let (tls, settings, loop) = (self.tls, self.settings, self.group.next())
+        let tls = origin.isEncrypted ? try await self.tls.context(making: self.threads) : nil
+        let (settings, loop) = (self.settings, self.group.next())
         // Until the receiver's certificate has been accepted: a post that is written before would fail without its reason.
         let opened = loop.makePromise(of: Void.self)
         let timer = loop.scheduleTask(in: time) { opened.fail(ChannelError.connectTimeout(time)) }
@@ -62,7 +58,7 @@ struct HookDialer: Sendable {
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     let pipeline = channel.pipeline.syncOperations
-                    if origin.isEncrypted {
+                    if let tls {
                         // Without a name the certificate must be for the address.
                         let name: String? = if case .name(let name) = origin.host { name } else { nil }
                         try pipeline.addHandler(NIOSSLClientHandler(context: tls, serverHostname: name))

@@ -17,12 +17,11 @@ package final class HookSender: OutgoingPosts {
     private let dialer: HookDialer
     private let logger: Logger
 
-    /// - Throws: where the system's certificates of authorities can not be read.
-    package init(settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, logger: Logger) throws {
+    package init(settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, logger: Logger) {
         self.settings = settings
         self.rule = AddressRule(allowed: Set(settings.allowed))
         self.slots = PostSlots(perHost: settings.postsPerHost)
-        self.dialer = try HookDialer(settings: settings, group: eventLoopGroup)
+        self.dialer = HookDialer(settings: settings, group: eventLoopGroup)
         self.logger = logger
     }
 

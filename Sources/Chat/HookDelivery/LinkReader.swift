@@ -19,10 +19,9 @@ package final class LinkReader: LinkPreviews {
     private let slots = PostSlots(perHost: LinkReader.readsMax)
     private let logger: Logger
 
-    /// - Throws: where the system's certificates of authorities can not be read.
-    package init(settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, logger: Logger) throws {
+    package init(settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, logger: Logger) {
         self.rule = AddressRule(allowed: Set(settings.allowed), allowsUnencrypted: true)
-        self.dialer = try HookDialer(settings: settings, group: eventLoopGroup)
+        self.dialer = HookDialer(settings: settings, group: eventLoopGroup)
         self.timeout = settings.timeout
         self.logger = logger
     }

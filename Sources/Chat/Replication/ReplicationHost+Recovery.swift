@@ -32,9 +32,7 @@ extension ReplicationHost {
                 if let replica = try self.recognise(shard, recovered) { known.append(replica) }
             }
             try self.bringBack(known)
-            if founding {
-                for shard in self.shardMap.shardsAndDirectory where self.isUnknown(shard) { try self.found(shard) }
-            }
+            if founding { try self.found(Array(self.shardMap.shardsAndDirectory).filter { self.isUnknown($0) }) }
             return .success(())
         } catch {
             return .failure(error)
@@ -80,20 +78,26 @@ extension ReplicationHost {
         return nil
     }
 
-    /// Their states are what a start takes its time for: they are read on all processors.
     private func bringBack(_ known: [KnownReplica]) throws(ReplicationFailure) {
         let log = self.currentLog
-        let disks = Mutex([Result<ReplicaDisk, ReplicationFailure>?](repeating: nil, count: known.count))
-        self.platform.forEach(below: known.count) { number in
-            let replica = known[number]
-            let disk = Result { () throws(ReplicationFailure) in
-                try self.readDisk(of: replica.shard, replica.recovered, replica.configurations, log)
-            }
-            disks.withLock { $0[number] = disk }
+        let disks = try self.readDisks(of: known) { replica throws(ReplicationFailure) in
+            try self.readDisk(of: replica.shard, replica.recovered, replica.configurations, log)
         }
-        for (replica, disk) in zip(known, disks.withLock { $0 }) {
-            if let disk { try self.bringBack(replica, try disk.get()) }
+        for (replica, disk) in zip(known, disks) { try self.bringBack(replica, disk) }
+    }
+
+    /// States are what a start takes its time for: they are read, or made, on all processors.
+    private func readDisks<Subject: Sendable>(
+        of subjects: [Subject], _ read: @Sendable (Subject) throws(ReplicationFailure) -> ReplicaDisk
+    ) throws(ReplicationFailure) -> [ReplicaDisk] {
+        let results = Mutex([Result<ReplicaDisk, ReplicationFailure>?](repeating: nil, count: subjects.count))
+        self.platform.forEach(below: subjects.count) { number in
+            let disk = Result { () throws(ReplicationFailure) in try read(subjects[number]) }
+            results.withLock { $0[number] = disk }
         }
+        var disks: [ReplicaDisk] = []
+        for case let result? in results.withLock({ $0 }) { disks.append(try result.get()) }
+        return disks
     }
 
     private func bringBack(_ replica: KnownReplica, _ disk: ReplicaDisk) throws(ReplicationFailure) {
@@ -166,10 +170,17 @@ extension ReplicationHost {
         }
     }
 
+    private func found(_ shards: [ShardID]) throws(ReplicationFailure) {
+        let log = self.currentLog
+        let disks = try self.readDisks(of: shards) { shard throws(ReplicationFailure) in
+            try self.readDisk(of: shard, nil, [], log)
+        }
+        for (shard, disk) in zip(shards, disks) { self.found(shard, disk) }
+    }
+
     /// The first replica of a group that this node founds.
-    private func found(_ shard: ShardID) throws(ReplicationFailure) {
+    private func found(_ shard: ShardID, _ disk: ReplicaDisk) {
         let founding = RecoveredLog.founding(.founding(self.node, epoch: .zero))
-        let disk = try self.readDisk(of: shard, nil, [], self.currentLog)
         self.install(ReplicaID(1), of: shard, disk, founding)
         // Ticket 0 comes before every mark of the core: the log takes one shard's records in order.
         self.enqueue(

@@ -67,7 +67,7 @@ extension Router: ReplicationObserver {
         self.sweep(now)
         if self.isDue(every: 2) { self.presences.tick(isSecond: self.isDue(every: 20)) }
         self.duties.tick(self)
-        if self.isDue(every: 10) { self.renewHealth() }
+        if self.isDue(every: 10) || !self.health.withLock({ $0.isReady }) { self.renewHealth() }
         if self.isDue(every: 20) {
             self.subscriptions.retry()
             self.subscriptions.renewQuiet(turn: self.ticks / 20)
@@ -84,8 +84,15 @@ extension Router: ReplicationObserver {
     /// Deadlines, lost frames, and a new try for what found no leader.
     private func sweep(_ now: NIODeadline) {
         guard !self.pending.isEmpty else { return }
+        let late = self.pending.filter { _, entry in
+            switch entry.state {
+            case .parked: true
+            case .proposed: now >= entry.deadline
+            case .forwarded(_, let since): now >= min(entry.deadline, since + self.settings.forwardTimeout)
+            }
+        }
         // In the order of their arrival, so that the order of what is sent follows from it.
-        for (request, entry) in self.pending.sorted(by: { $0.key < $1.key }) {
+        for (request, entry) in late.sorted(by: { $0.key < $1.key }) {
             if now >= entry.deadline {
                 self.finish(
                     request, .failure(entry.mayBeApplied ? .outcomeUnknown : .unavailable(retryAfterSeconds: 1)))
@@ -154,5 +161,13 @@ extension Router: ReplicationObserver {
         self.leaders.registry = machine.registry
         self.snapshot.withLock { $0 = snapshot }
         self.onDirectory?(snapshot)
+        if self.isFounding { self.duties.hasNews(of: .directory, for: self) }
+    }
+
+    /// This node is the only one, and has not let itself in yet.
+    var isFounding: Bool {
+        let registry = self.directory.registry
+        return registry.nodes.count == 1 && registry[self.nodeID]?.state == .joining
+            && self.host.isLeader(of: .directory)
     }
 }

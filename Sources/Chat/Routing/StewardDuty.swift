@@ -76,6 +76,11 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
 
     func leave(_ shard: ShardID) { self.stewarding = nil }
 
+    /// A founder lets itself in without waiting for the next look.
+    func hasNews(of shard: ShardID, for router: Router) {
+        if router.isFounding { self.look(at: shard, for: router) }
+    }
+
     func look(at shard: ShardID, for router: Router) {
         guard let standing = router.host.directoryStanding, let machine = router.host.directoryMachine else {
             return

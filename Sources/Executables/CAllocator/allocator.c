@@ -14,3 +14,9 @@ void roost_keep_freed_memory(int map_threshold, int trim_threshold) {
     (void)trim_threshold;
 #endif
 }
+
+void roost_release_freed_memory(void) {
+#if defined(M_TRIM_THRESHOLD)
+    malloc_trim(0);
+#endif
+}

@@ -19,7 +19,7 @@ import Testing
         var settings = HookSenderSettings(allowed: [receiver.allowed])
         settings.lookup = { _ in [.v4(0x7F00_0001)] }
         change(&settings)
-        let sender = try HookSender(
+        let sender = HookSender(
             settings: settings, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: Logger(label: "test"))
         try await body(receiver) { path in
             let url = path.hasPrefix("/") ? "http://127.0.0.1:\(receiver.port)\(path)" : path
@@ -177,7 +177,7 @@ import Testing
         let receiver = try await Receiver.start()
         var settings = HookSenderSettings(allowed: [receiver.allowed])
         settings.postsPerHost = 1
-        let sender = try HookSender(
+        let sender = HookSender(
             settings: settings, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: Logger(label: "test"))
         let url = "http://127.0.0.1:\(receiver.port)/silent"
         let post = OutgoingPost(id: "evt_1", url: url, secrets: [Self.secret], body: [])

@@ -35,7 +35,7 @@ import X509
         var settings = HookSenderSettings(allowed: [receiver.allowed])
         settings.lookup = { _ in [.v4(0x7F00_0001)] }
         settings.trustRoots = .certificates(isTrusted ? [own] : [])
-        let sender = try HookSender(
+        let sender = HookSender(
             settings: settings, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: Logger(label: "test"))
         let url = "https://hook.example:\(receiver.port)/status/200"
         let post = OutgoingPost(id: "evt_1", url: url, secrets: ["whsec_AAEC"], body: Array("{}".utf8))

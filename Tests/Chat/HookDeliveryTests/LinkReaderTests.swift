@@ -16,7 +16,7 @@ import Testing
         var settings = HookSenderSettings(allowed: [receiver.allowed])
         settings.timeout = .milliseconds(500)
         settings.lookup = { _ in [.v4(0x7F00_0001)] }
-        let reader = try LinkReader(
+        let reader = LinkReader(
             settings: settings, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: Logger(label: "test"))
         try await body(receiver) { path in await reader.preview(of: "http://127.0.0.1:\(receiver.port)\(path)") }
         reader.shutdown()

@@ -5,4 +5,7 @@
 /// end of a heap is kept. Does nothing with another C library. Before the first thread.
 void roost_keep_freed_memory(int map_threshold, int trim_threshold);
 
+/// Gives all whole pages of freed memory back to the kernel.
+void roost_release_freed_memory(void);
+
 #endif

@@ -21,7 +21,9 @@ extension Member {
     ///
     /// - Throws: `NodeFailure` when the directory has decided against this data directory or this program.
     func enrol(_ enrolment: Enrolment) async throws {
-        while try await !self.takeStep(enrolment) { try await Task.sleep(for: .milliseconds(50)) }
+        // A founder asks only itself.
+        let pause = Duration.milliseconds(self.identity.isFounding ? 10 : 50)
+        while try await !self.takeStep(enrolment) { try await Task.sleep(for: pause) }
         if self.identity.isFounding {
             var identity = self.identity
             identity.isFounding = false

@@ -189,6 +189,7 @@ final class Member: Sendable {
     /// Gives every leadership away and waits, for at most five seconds, until others have them.
     func handOver() async {
         await self.beginDraining()
+        guard self.router.directory.registry.nodes.count > 1 else { return }
         for round in 0..<100 {
             let led: Int? = try? await self.host.loop.submit {
                 // One that found no heir, or was won meanwhile, is offered again.

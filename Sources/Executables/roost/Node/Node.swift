@@ -98,14 +98,14 @@ final class Node: Sendable {
             onEvent: { peers.handle($0) })
         peers.use(transport)
 
-        let posts = try HookSender(
+        let posts = HookSender(
             settings: HookSenderSettings(allowed: settings.webhookAllow), eventLoopGroup: group,
             logger: Logger(label: "roost.webhooks"))
         var linkSettings = HookSenderSettings(allowed: settings.webhookAllow)
         linkSettings.timeout = .seconds(5)
         let links =
             settings.linkPreviews
-            ? try LinkReader(settings: linkSettings, eventLoopGroup: group, logger: Logger(label: "roost.links")) : nil
+            ? LinkReader(settings: linkSettings, eventLoopGroup: group, logger: Logger(label: "roost.links")) : nil
         let service = NodeService(descriptors: descriptors, posts: posts, links: links)
         let now: @Sendable () -> Timestamp = { .wallClock }
         let authenticator = Authenticator(directory: { service.directory }, now: now)
@@ -213,7 +213,7 @@ final class Node: Sendable {
                 print("ready node=\(member.identity.node) http=\(self.httpAddress) peers=\(bound)")
                 fflush(nil)
                 // The other task says when to end.
-                while true { try await Task.sleep(for: .seconds(3_600)) }
+                try await Allocator.releaseAtRest()
             }
             tasks.addTask { try await member.stay(enrolment) { await self.gateway.drain() } }
             defer { tasks.cancelAll() }

@@ -1,4 +1,5 @@
 import CAllocator
+import Glibc
 
 /// How the C library's allocator deals with a server's large buffers.
 enum Allocator {
@@ -8,4 +9,19 @@ enum Allocator {
     /// one beyond 128 KiB is mapped anew, and the kernel zeroes its pages: 15 % of a loaded node's CPU.
     /// Called once, before the first thread.
     static func keepLargeBuffers() { roost_keep_freed_memory(32 << 20, 64 << 20) }
+
+    /// Gives freed memory back whenever the process has worked and come to rest. Runs until it is cancelled.
+    static func releaseAtRest() async throws {
+        // Microseconds of CPU: two hundredths of a look's period.
+        let busy = 200_000
+        var releasedAt = 0
+        while true {
+            let before = clock()
+            try await Task.sleep(for: .seconds(10))
+            let now = clock()
+            guard now - before < busy, now - releasedAt > busy else { continue }
+            roost_release_freed_memory()
+            releasedAt = clock()
+        }
+    }
 }

@@ -1,0 +1,39 @@
+import NIOCore
+import NIOPosix
+import NIOSSL
+import Synchronization
+
+/// The TLS context of outgoing connections, made for the first of them: the system's certificates take a tenth of a second
+/// to read, and megabytes to keep.
+final class ClientTLS: Sendable {
+    private let configuration: TLSConfiguration
+    private let made = Mutex<NIOSSLContext?>(nil)
+
+    init(_ settings: HookSenderSettings) {
+        var configuration = TLSConfiguration.makeClientConfiguration()
+        configuration.minimumTLSVersion = .tlsv12
+        configuration.applicationProtocols = ["http/1.1"]
+        configuration.trustRoots = settings.trustRoots
+        configuration.shutdownTimeout = .seconds(1)
+        self.configuration = configuration
+    }
+
+    func context(making threads: NIOThreadPool) async throws -> NIOSSLContext {
+        if let context = self.made.withLockIfAvailable({ $0 }) ?? nil { return context }
+        return try await threads.runIfActive {
+            try self.made.withLock { made in
+                let context = try made ?? self.make()
+                made = context
+                return context
+            }
+        }
+    }
+
+    private func make() throws -> NIOSSLContext {
+        do {
+            return try NIOSSLContext(configuration: self.configuration)
+        } catch {
+            throw HookFailure("The node can not read its system's certificates of authorities: \(error).")
+        }
+    }
+}
