@@ -4,7 +4,7 @@ import Testing
 @testable import ChatMachine
 @testable import ChatModel
 
-@Suite struct LaterFormTests {
+@Suite struct CommandLimitTests {
     private let user = UserID(high: 1, low: 2)
     private let channel = ChannelID(high: 5, low: 6)
     private var actor: Actor { Actor(user: self.user, role: .member, session: SessionID(high: 3, low: 4)) }
