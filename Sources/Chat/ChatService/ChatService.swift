@@ -192,7 +192,10 @@ package struct ClusterStatus: Sendable, Hashable {
         package let record: NodeRecord
         /// What gossip says: alive, suspect, dead; empty when it says nothing.
         package let gossip: String
-        package init(record: NodeRecord, gossip: String) {
+        /// nil when the node does not answer.
+        package let usage: NodeUsage?
+        package init(record: NodeRecord, gossip: String, usage: NodeUsage? = nil) {
+            self.usage = usage
             self.record = record
             self.gossip = gossip
         }

@@ -86,6 +86,7 @@ package distributed actor HostActor {
     }
 
     package distributed func groups() async -> GroupList { GroupList(groups: await self.router.groupsLedHere()) }
+    package distributed func usage() async -> UsageReply { UsageReply(usage: self.router.settings.usage()) }
     package distributed func find(_ batch: SearchBatch) async -> SearchReply {
         await withCheckedContinuation { continuation in
             self.router.serve(batch) { continuation.resume(returning: $0) }
@@ -112,6 +113,14 @@ package distributed actor MembershipActor {
 
     /// Whom this node's gossip believes gone.
     package distributed func deadMembers() async -> NodeIDList { await self.router.deadMembers() }
+}
+
+package struct UsageReply: Wire {
+    let usage: NodeUsage?
+
+    init(usage: NodeUsage?) { self.usage = usage }
+    package func encode(into writer: inout ByteWriter) { writer.write(self.usage) }
+    package init(from reader: inout ByteReader) throws(WireError) { self.init(usage: try reader.readOptional()) }
 }
 
 package struct GroupList: Wire {
@@ -180,6 +189,7 @@ package struct NodeActors: Sendable {
         system.register(.ephemeralTyping, on: PresenceActor.self) { try await $0.typing($1) }
         system.register(.presenceAsk, on: PresenceActor.self) { try await $0.ask($1) }
         system.register(.hostGroups, on: HostActor.self) { try await $0.groups() }
+        system.register(.hostUsage, on: HostActor.self) { try await $0.usage() }
         system.register(.hostFind, on: HostActor.self) { try await $0.find($1) }
         system.register(.hostRebuildIndices, on: HostActor.self) { try await $0.rebuildIndices() }
         system.register(.membershipDead, on: MembershipActor.self) { try await $0.deadMembers() }

@@ -1,6 +1,7 @@
 // How the node's parts reach other nodes: numbered calls of the actor system, each on its lane.
 
 import ChatModel
+import ChatService
 import ClusterActors
 import ClusterModel
 import Distributed
@@ -131,6 +132,15 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
 
     package func groups(ledBy node: NodeID, completion: @escaping @Sendable ([GroupStatus]?) -> Void) {
         self.ask(HostActor.self, at: ActorAddress(node: node, kind: .host), completion) { try await $0.groups().groups }
+    }
+
+    package func usage(of node: NodeID) async -> NodeUsage? {
+        let address = ActorAddress(node: node, kind: .host)
+        let reply: UsageReply? = await withCheckedContinuation { continuation in
+            let resume: @Sendable (UsageReply?) -> Void = { continuation.resume(returning: $0) }
+            self.ask(HostActor.self, at: address, resume) { try await $0.usage() }
+        }
+        return reply?.usage
     }
 
     package func hasFilesLeft(_ node: NodeID, completion: @escaping @Sendable (Bool?) -> Void) {

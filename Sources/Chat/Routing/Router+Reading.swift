@@ -142,6 +142,7 @@ extension Router: ChatService {
             (self.host.groups(ledOnly: true), self.host.groups(ledOnly: false))
         }.get()
         let directory = self.directory
+        async let asked = self.usages(of: directory.registry.nodes.map { $0.id })
         var shards: [ShardID: GroupStatus] = [:]
         for group in here?.all ?? [] { shards[group.shard] = group }
         // A leader knows best; a newer term wins over an older leader's belief.
@@ -155,6 +156,7 @@ extension Router: ChatService {
             for await groups in tasks { take(groups) }
         }
         take(here?.own ?? [])
+        let usages = await asked
         let ring = Ring(directory.registry, shardCount: self.shardMap.shardCount)
         return ClusterStatus(
             cluster: self.host.cluster, epoch: directory.registry.epoch,
@@ -162,7 +164,8 @@ extension Router: ChatService {
                 active: directory.registry.activeVersion, supported: directory.registry.supportedVersion),
             nodes: directory.registry.nodes.map { node in
                 ClusterStatus.Node(
-                    record: node, gossip: node.id == self.nodeID ? "alive" : self.links.gossip(about: node.id))
+                    record: node, gossip: node.id == self.nodeID ? "alive" : self.links.gossip(about: node.id),
+                    usage: usages[node.id])
             },
             shards: shards.values.sorted { $0.shard < $1.shard }.map { group in
                 ClusterStatus.Shard(
@@ -172,6 +175,18 @@ extension Router: ChatService {
                     },
                     ideal: ring.replicas(of: group.shard))
             })
+    }
+
+    private func usages(of nodes: [NodeID]) async -> [NodeID: NodeUsage] {
+        await withTaskGroup(of: (NodeID, NodeUsage?).self) { tasks in
+            for node in nodes where node != self.nodeID && self.links.isConnected(node) {
+                tasks.addTask { (node, await self.links.usage(of: node)) }
+            }
+            var usages: [NodeID: NodeUsage] = [:]
+            usages[self.nodeID] = self.settings.usage()
+            for await (node, usage) in tasks { usages[node] = usage }
+            return usages
+        }
     }
 
     /// Any thread: the groups that this node leads, for another node's status.

@@ -1,4 +1,5 @@
 import ChatModel
+import ChatService
 import ClusterModel
 import Presence
 import Replication
@@ -14,6 +15,8 @@ package protocol RouterLinks: Sendable {
     func read(
         _ request: ReadRequest, at node: NodeID, completion: @escaping @Sendable (ReadReply) -> Void)
     func groups(ledBy node: NodeID) async -> [GroupStatus]
+    /// nil when the node does not answer in time, or is too old to know the question.
+    func usage(of node: NodeID) async -> NodeUsage?
     /// What gossip says of a node: alive, suspect, dead; empty when nothing.
     func gossip(about node: NodeID) -> String
     /// The members that another node's gossip believes gone; nil when it does not answer. Completes on any thread.
@@ -61,6 +64,7 @@ extension RouterLinks {
         completion(nil)
     }
     package func hasFilesLeft(_ node: NodeID, completion: @escaping @Sendable (Bool?) -> Void) { completion(false) }
+    package func usage(of node: NodeID) async -> NodeUsage? { nil }
 }
 
 extension RouterLinks {

@@ -32,6 +32,8 @@ package struct RouterSettings: Sendable {
     package var readHookAnswer: HookAnswerReader?
     /// Who looks through uploaded files; nil where there are none.
     package var inspector: (any FileInspecting)?
+    /// Measures this machine. Any thread.
+    package var usage: @Sendable () -> NodeUsage? = { nil }
     package var faults: RouterFaults = []
 
     package init() {}

@@ -39,6 +39,10 @@ extension CallTarget {
     package static let hostFind = CallTarget(
         number: 8, kind: .host, name: "Routing.HostActor.find(_:)", delivery: .concurrentCall)
 
+    /// Disk and load of the receiver's machine, for the cluster's status.
+    package static let hostUsage = CallTarget(
+        number: 10, kind: .host, name: "Routing.HostActor.usage()", delivery: .concurrentCall)
+
     // MARK: Routing
 
     /// Commands for shards that the receiver leads; one batch per peer and turn.
@@ -111,7 +115,7 @@ extension CallTarget {
 extension CallTable {
     package static let roost = CallTable([
         .raftControl, .raftAppend, .raftBulk, .persistenceRead, .hostGroups, .hostRebuildIndices, .hostFind,
-        .nodeHeartbeat,
+        .nodeHeartbeat, .hostUsage,
         .routingSubmit, .routingResults,
         .connectionDeliver, .connectionInterest,
         .gossip, .membershipJoin, .membershipDead,

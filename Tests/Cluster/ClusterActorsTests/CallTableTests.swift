@@ -15,6 +15,7 @@ import Testing
         7 kind HOST concurrentCall calls Routing.HostActor.rebuildIndices()
         8 kind HOST concurrentCall calls Routing.HostActor.find(_:)
         9 kind 3 direct control replication.heartbeat
+        10 kind HOST concurrentCall calls Routing.HostActor.usage()
         100 kind 2 oneWay calls Routing.RoutingActor.submit(_:)
         101 kind 2 oneWay calls Routing.RoutingActor.results(_:)
         200 kind 1 oneWay calls Routing.ConnectionActor.deliver(_:)

@@ -36,6 +36,14 @@ extension Component {
         .init("gossip", .described(.text, "alive, suspect or dead; empty when nothing was heard.")),
         .init("boot", .count),
         .init("versions", .object([.init("lowest", .count), .init("highest", .count)])),
+        .init("usage", .described(.nullable(usageSchema), "Of its machine; null when the node does not answer.")),
+    ])
+
+    private static let usageSchema = Schema.object([
+        .init("disk_bytes", .described(.count, "Of the file system that holds its data.")),
+        .init("disk_free_bytes", .count),
+        .init("load_percent", .described(.count, "The load average of the last minute; 100 is one core's work.")),
+        .init("cores", .count),
     ])
 
     static let clusterShardSchema = Schema.object([

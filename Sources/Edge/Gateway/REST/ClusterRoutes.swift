@@ -139,6 +139,17 @@ extension JSONWriter {
         self.field("lowest", UInt64(node.record.life.versions.lowest.rawValue))
         self.field("highest", UInt64(node.record.life.versions.highest.rawValue))
         self.endObject()
+        self.key("usage")
+        if let usage = node.usage { self.usage(usage) } else { self.null() }
+        self.endObject()
+    }
+
+    private mutating func usage(_ usage: NodeUsage) {
+        self.beginObject()
+        self.field("disk_bytes", usage.diskBytes)
+        self.field("disk_free_bytes", usage.diskFreeBytes)
+        self.field("load_percent", usage.loadPercent)
+        self.field("cores", usage.cores)
         self.endObject()
     }
 

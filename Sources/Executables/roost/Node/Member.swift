@@ -66,6 +66,7 @@ final class Member: Sendable {
         var routing = RouterSettings()
         routing.steward = steward
         routing.posts = posts
+        routing.usage = { NodeUsage.measure(dataDirectory: dataDirectory) }
         routing.readHookAnswer = { HookAnswers.read($0, of: $1, to: $2) }
         routing.inspector = inspector
         let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router"))
