@@ -10,6 +10,7 @@ import { nodes, recallNodes } from "./nodes.js"
 import { outbox } from "./outbox.js"
 import { Pages } from "./pages.js"
 import { me, people } from "./people.js"
+import { sections } from "./sections.js"
 import { owner, signOut } from "./session.js"
 import { connection } from "./socket.js"
 import { clear, deleteStore, openStore, write } from "./store.js"
@@ -34,6 +35,7 @@ export async function recall() {
   const { drafts: texts, log } = await openStore(owner())
   drafts.recall(texts)
   outbox.recall(owner())
+  sections.recall(owner())
   const isKnown = log.has("me")
   if (isKnown) take(log)
   if (!isKeeping) keep()
@@ -114,6 +116,7 @@ export async function leaveNothing() {
 async function erase(person) {
   due.clear()
   outbox.erase(person)
+  sections.erase(person)
   localStorage.removeItem(place)
   localStorage.removeItem("roost.place")
   await deleteStore(person)

@@ -40,8 +40,8 @@ export class ChannelRows {
   }
 
   /** After a change that is none of the channels themselves. Rows that show nothing of it stay as they are. */
-  refresh() {
-    for (const { draw } of this.#rows.values()) draw()
+  refresh(concerns = () => true) {
+    for (const [channel, { draw }] of this.#rows) if (concerns(channel)) draw()
   }
 
   #fill() {

@@ -18,6 +18,7 @@ const pages = {
   browse: async () => (await import("./directory.js")).directoryPage,
   inbox: async () => (await import("./inbox-page.js")).inboxPage,
   threads: async () => (await import("./threads-page.js")).threadsPage,
+  scheduled: async () => (await import("./scheduled-page.js")).scheduledPage,
   search: async () => (await import("./search-page.js")).searchPage,
   settings: async () => (await import("./settings-page.js")).settingsPage,
   admin: async () => (await import("./admin/admin-page.js")).adminPage,

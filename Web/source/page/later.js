@@ -14,3 +14,8 @@ export const openChannelMenu = later(() => import("./channel-menu.js"), "openCha
 export const openMembers = later(() => import("./members.js"), "openMembers")
 export const openProfile = later(() => import("./profile.js"), "openProfile")
 export const openViewer = later(() => import("./files/viewer.js"), "openViewer")
+export const newReminder = later(() => import("./scheduling.js"), "newReminder")
+export const openEditHistory = later(() => import("./edit-history.js"), "openEditHistory")
+export const openOrderMenu = later(() => import("./section-menus.js"), "openOrderMenu")
+export const openSectionMenu = later(() => import("./section-menus.js"), "openSectionMenu")
+export const scheduleMessage = later(() => import("./scheduling.js"), "scheduleMessage")

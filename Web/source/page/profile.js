@@ -1,18 +1,20 @@
 // Somebody's card, or one's own with what can be changed there.
 
 import { leaveNothing } from "../log/keeping.js"
-import { me, people } from "../log/people.js"
-import { get, patch } from "../log/rest.js"
+import { me, people, presence } from "../log/people.js"
+import { get, patch, put } from "../log/rest.js"
 import { phrases } from "../phrases.js"
 import { attempt, talkTo } from "./actions.js"
+import { select } from "./admin/select.js"
 import { avatar } from "./avatar.js"
 import { openDialog } from "./dialog.js"
 import { element, named } from "./element.js"
 import { faceButton } from "./files/face.js"
+import { labelled } from "./form-dialog.js"
 import { route } from "./route.js"
 import { signed } from "./signed.js"
 import { setTheme, theme } from "./theme.js"
-import { dateOf } from "./times.js"
+import { dateOf, minuteOf } from "./times.js"
 
 export async function openProfile(id) {
   const isMine = id === "me" || id === me.id
@@ -53,10 +55,23 @@ const actions = (person, close) =>
     phrases.writeMessage,
   )
 
+function statusEnd() {
+  const value = new Date(me.status_until) > Date.now() && minuteOf(me.status_until)
+  return element("input", { type: "datetime-local", name: "status_until", value, min: minuteOf(Date.now()) })
+}
+
+/** A choice holds at once, as that of colours does. */
+function availability() {
+  const choices = { online: phrases.online, away: phrases.away, dnd: phrases.doNotDisturb, offline: phrases.invisible }
+  const onchange = ({ target }) => attempt(put("/v1/presence", { status: target.value }), phrases.saved)
+  return select(choices, presence.status.get(me.id), { onchange })
+}
+
 function own(close) {
   const save = async (event) => {
     event.preventDefault()
     const fields = Object.fromEntries(new FormData(event.target))
+    fields.status_until = fields.status_text && fields.status_until ? new Date(fields.status_until) : null
     if (await attempt(patch("/v1/users/me", fields), phrases.saved)) close()
   }
   const choice = (name, text) =>
@@ -94,6 +109,8 @@ function own(close) {
         placeholder: phrases.statusHint,
       }),
     ),
+    labelled(phrases.statusUntil, statusEnd()),
+    labelled(phrases.availability, availability()),
     element(
       "fieldset.choice",
       {},

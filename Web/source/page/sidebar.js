@@ -1,24 +1,20 @@
 // The channels and people that one talks to, what is unread there, and which node one sits on.
 
 import { watch } from "../log/changes.js"
-import { channels, counts } from "../log/channel.js"
-import { drafts } from "../log/drafts.js"
 import { inbox } from "../log/inbox.js"
-import { me, people, presence } from "../log/people.js"
+import { me, people } from "../log/people.js"
 import { threads } from "../log/threads.js"
 import { phrases } from "../phrases.js"
 import { avatar } from "./avatar.js"
-import { ChannelRows, unseen, upTo99 } from "./channel-rows.js"
+import { unseen, upTo99 } from "./channel-rows.js"
 import { element, iconButton, named } from "./element.js"
 import { icon, mark } from "./icons.js"
-import { newChannel } from "./later.js"
 import { perch } from "./perch.js"
 import { route } from "./route.js"
+import { sidebarSections } from "./sidebar-sections.js"
 import { openSwitcher } from "./switcher.js"
 
 export function sidebar() {
-  const rooms = new ChannelRows((channel) => !channel.isDirect && !channel.archived_at, byTitle)
-  const talks = new ChannelRows((channel) => channel.isDirect, byTalk)
   const self = element("a.self", { href: "#/people/me" })
   const adminPart = { admin: "people", moderator: "reports" }[me.role]
 
@@ -47,31 +43,15 @@ export function sidebar() {
         {},
         place("inbox", "bell", phrases.inbox, { counted: inbox, count: () => inbox.unread }),
         place("threads", "reply", phrases.threads, { counted: threads, count: () => threads.unread.size }),
+        place("scheduled", "clock", phrases.scheduled),
         place("browse", "compass", phrases.allChannels),
         adminPart && place("admin", "sliders", phrases.administration, { href: `#/admin/${adminPart}` }),
       ),
-      element(
-        "div.section",
-        {},
-        element("h2", {}, phrases.channels),
-        iconButton("plus", phrases.newChannel, newChannel),
-      ),
-      rooms.element,
-      element(
-        "div.section",
-        {},
-        element("h2", {}, phrases.people),
-        iconButton("plus", phrases.newConversation, () => openSwitcher("@")),
-      ),
-      talks.element,
+      sidebarSections(),
     ),
     element("footer", {}, self, perch()),
   )
 
-  watch(channels, made, () => rooms.draw())
-  for (const thing of [channels, counts]) watch(thing, made, () => talks.draw())
-  for (const rows of [rooms, talks]) watch(drafts, made, () => rows.refresh())
-  watch(presence, made, () => talks.refresh())
   watch(
     people,
     self,
@@ -84,12 +64,6 @@ export function sidebar() {
   )
   return made
 }
-
-const { compare } = new Intl.Collator()
-const byTitle = (one, other) => compare(one.title, other.title)
-/** Who talked last comes first. */
-const byTalk = (one, other) =>
-  (other.last_message_at ?? "").localeCompare(one.last_message_at ?? "") || byTitle(one, other)
 
 /** `count` says how many of the things in `counted` are unread. */
 function place(page, drawing, text, { href = `#/${page}`, counted, count } = {}) {

@@ -3,10 +3,11 @@
 
 import { nodes } from "../../log/nodes.js"
 import { get, post } from "../../log/rest.js"
-import { phrases } from "../../phrases.js"
+import { locale, phrases } from "../../phrases.js"
 import { attempt } from "../actions.js"
 import { openDialog } from "../dialog.js"
 import { element, named } from "../element.js"
+import { sizeOf } from "../files/naming.js"
 import { drawn, markPaths } from "../icons.js"
 import { say } from "../notice.js"
 
@@ -39,9 +40,11 @@ export function clusterPart() {
     summary.replaceChildren(...sentences(members, status.shards).map((text) => element("span", {}, text)))
     const shown = members.map((node) => card(node, status.shards))
     // What somebody is about to press must not be made anew under the pointer.
-    if (cards.dataset.shown === shown.join()) return
+    if (cards.dataset.shown !== shown.join()) cards.replaceChildren(...shown.map((each) => each.element))
     cards.dataset.shown = shown.join()
-    cards.replaceChildren(...shown.map((each) => each.element))
+    cards.querySelectorAll(".gauges").forEach((place, index) => {
+      place.replaceChildren(...gauges(members[index], status.shards))
+    })
   }
 
   setTimeout(look)
@@ -84,6 +87,7 @@ function card(node, shards) {
         element("h2", {}, named(node.name), node.id === nodes.here && element("span.quiet", {}, ` ${phrases.thisOne}`)),
         element("p.condition", {}, conditions[state] ?? state),
         element("p.quiet", {}, facts),
+        element("div.gauges"),
         node.state === "active" &&
           element("button.secondary", { type: "button", onclick: () => askToDrain(node) }, phrases.askToDrain),
         node.state === "dead" &&
@@ -91,6 +95,29 @@ function card(node, shards) {
       )
     },
   }
+}
+
+const tenths = new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 })
+
+/** A node that does not answer has no `usage`. */
+function gauges({ id, state, usage }, shards) {
+  const left = shards.filter(({ replicas }) => replicas.some(({ node_id }) => node_id === id)).length
+  const drain = state === "draining" ? [gauge(phrases.shardsLeft(left), 1 - left / shards.length)] : []
+  if (!usage) return drain
+  const { disk_bytes, disk_free_bytes, load_percent, cores } = usage
+  const load = load_percent / 100
+  const full = 1 - disk_free_bytes / disk_bytes
+  return [
+    gauge(phrases.diskFree(sizeOf({ size: disk_free_bytes }), sizeOf({ size: disk_bytes })), full, full > 0.9),
+    gauge(phrases.load(tenths.format(load), cores), load / cores, load > cores),
+    ...drain,
+  ]
+}
+
+function gauge(text, share, isHigh) {
+  const made = element(isHigh ? "p.gauge.high" : "p.gauge", {}, text)
+  made.style.setProperty("--share", `${100 * Math.min(share, 1)}%`)
+  return made
 }
 
 function askToDrain({ id, name }) {

@@ -3,7 +3,7 @@
 import { locale, phrases } from "../../phrases.js"
 import { element } from "../element.js"
 
-const units = ["byte", "kilobyte", "megabyte", "gigabyte"]
+const units = ["byte", "kilobyte", "megabyte", "gigabyte", "terabyte"]
 const formats = units.map((unit) => {
   const unitDisplay = unit === "byte" ? "long" : "short" // Only the long form has a plural.
   return new Intl.NumberFormat(locale, { style: "unit", unit, unitDisplay, maximumSignificantDigits: 3 })

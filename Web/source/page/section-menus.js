@@ -1,0 +1,45 @@
+// Arranging the sidebar.
+
+import { sections } from "../log/sections.js"
+import { phrases } from "../phrases.js"
+import { element } from "./element.js"
+import { labelled, openForm } from "./form-dialog.js"
+import { openMenu } from "./popover.js"
+
+export function openOrderMenu(button) {
+  const orders = { "": phrases.orderUsual, name: phrases.orderByName, activity: phrases.orderByActivity }
+  const items = Object.entries(orders).map(([order, text]) => ({
+    text,
+    isChosen: order === sections.order,
+    act: () => sections.sortBy(order),
+  }))
+  openMenu(button, phrases.sortSidebar, items)
+}
+
+export function openSectionMenu(button, id, name) {
+  openMenu(button, phrases.changeSection(name), [
+    { text: phrases.renameSection, act: () => askName(phrases.renameSection, name, (to) => sections.rename(id, to)) },
+    sections.own[0].id !== id && { text: phrases.moveUp, act: () => sections.shift(id, -1) },
+    sections.own.at(-1).id !== id && { text: phrases.moveDown, act: () => sections.shift(id, 1) },
+    { text: phrases.removeSection, isGrave: true, act: () => sections.remove(id) },
+  ])
+}
+
+export function openMoveMenu(button, channel) {
+  const homes = [...sections.own, { name: channel.isDirect ? phrases.people : phrases.channels }]
+  const intoNew = (name) => sections.put(channel, sections.add(name))
+  openMenu(button, phrases.moveToSection, [
+    ...homes.map(({ id, name }) => ({
+      text: name,
+      isChosen: id === sections.of(channel),
+      act: () => sections.put(channel, id),
+    })),
+    { text: phrases.newSection, act: () => askName(phrases.newSection, "", intoNew) },
+  ])
+}
+
+function askName(title, value, act) {
+  const rules = { required: true, pattern: ".*\\S.*", maxlength: 64 }
+  const input = element("input", { name: "name", value, autofocus: true, dir: "auto", ...rules })
+  openForm(title, labelled(phrases.name, input), phrases.save, ({ name }) => act(name.trim()))
+}
