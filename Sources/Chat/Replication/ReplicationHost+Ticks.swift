@@ -71,7 +71,7 @@ extension ReplicationHost {
         }
         self.checkpointWhatIsDue()
         self.releaseWhatIsOld()
-        self.pressure.note(wait: self.isAtRest ? nil : self.platform.processorWait(), at: self.milliseconds)
+        self.pressure.note(wait: self.platform.processorWait(), at: self.milliseconds)
         self.spacing.note(
             commands: self.statistics.commandsApplied, at: self.milliseconds, isShort: self.pressure.isShort,
             self.settings)
