@@ -105,7 +105,7 @@ def roost(load, case, rate, seconds, shards, is_spread=True, deliveries=0):
     """One fresh three-node cluster, one run."""
     connections, window, channels, through_log = CASES[case]
     options = ["--registration", "open", "--rate-limits", "off", "--log-level", "warning", "--shards", str(shards)]
-    with Receiver() as receiver, Cluster(3, [*options, "--webhook-allow", receiver.allowed]) as cluster:
+    with Receiver() as receiver, Cluster(3, options + (["--webhook-allow", receiver.allowed] if deliveries else [])) as cluster:
         cluster.start()
         admin = register(cluster.nodes[0])
         cluster.wait_replicated(admin.token)
