@@ -1,4 +1,5 @@
 import ChatModel
+import ChatService
 import ClientProtocol
 import ClusterModel
 import Synchronization
@@ -148,6 +149,27 @@ import Testing
                 let frame = try await client.read("notification.created")
                 #expect(frame["notification"]?.asObject?.string("message_id") == message.description)
                 #expect(frame["message"]?.asObject?.string("text") == (text.count < 100 ? text : nil))
+            }
+            await client.close()
+        }
+    }
+
+    @Test func `a notification does not overtake one that waits for its message`() async throws {
+        try await SocketScene.run { scene in
+            let anna = scene.service.addUser("anna")
+            let general = scene.service.addChannel("general", of: [anna])
+            let (client, _) = try await scene.enter(anna)
+            let messages = [MessageID(channel: general, seq: 1), nil, MessageID(channel: general, seq: 1), nil]
+            let batch = messages.enumerated().map { place, message in
+                let record = NotificationRecord(
+                    number: UInt64(place + 1), kind: .reminder, message: message, actor: nil, text: "", at: .zero,
+                    isQuiet: false)
+                return FeedItem.notice(anna, .notificationCreated(record))
+            }
+            scene.service.state.withLock { $0.sink }?.receive(batch)
+            for number in 1...4 {
+                let frame = try await client.read("notification.created")
+                #expect(frame["notification"]?.asObject?.string("id") == "ntf_\(number)")
             }
             await client.close()
         }
