@@ -24,10 +24,10 @@ func tests(_ layer: String, _ name: String, _ dependencies: [Target.Dependency] 
         swiftSettings: swiftSettings)
 }
 
-let collections = Target.Dependency.product(name: "Collections", package: "swift-collections")
-let atomics = Target.Dependency.product(name: "Atomics", package: "swift-atomics")
+let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
+let hashTrees = Target.Dependency.product(name: "HashTreeCollections", package: "swift-collections")
+let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
 let log = Target.Dependency.product(name: "Logging", package: "swift-log")
-let metrics = Target.Dependency.product(name: "Metrics", package: "swift-metrics")
 let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
 let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift-nio")
@@ -35,7 +35,6 @@ let nioTestUtils = Target.Dependency.product(name: "NIOTestUtils", package: "swi
 let nioHTTP1 = Target.Dependency.product(name: "NIOHTTP1", package: "swift-nio")
 let nioWebSocket = Target.Dependency.product(name: "NIOWebSocket", package: "swift-nio")
 let nioTLS = Target.Dependency.product(name: "NIOTLS", package: "swift-nio")
-let nioConcurrency = Target.Dependency.product(name: "NIOConcurrencyHelpers", package: "swift-nio")
 let nioHTTPTypes = Target.Dependency.product(name: "NIOHTTPTypes", package: "swift-nio-extras")
 let nioHTTPTypesHTTP1 = Target.Dependency.product(name: "NIOHTTPTypesHTTP1", package: "swift-nio-extras")
 let httpTypes = Target.Dependency.product(name: "HTTPTypes", package: "swift-http-types")
@@ -47,7 +46,6 @@ let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
 let jwt = Target.Dependency.product(name: "JWTKit", package: "jwt-kit")
 let grdb = Target.Dependency.product(name: "GRDB", package: "GRDB.swift")
 let hummingbird = Target.Dependency.product(name: "Hummingbird", package: "hummingbird")
-let hummingbirdTLS = Target.Dependency.product(name: "HummingbirdTLS", package: "hummingbird")
 let hummingbirdHTTP2 = Target.Dependency.product(name: "HummingbirdHTTP2", package: "hummingbird")
 let httpClient = Target.Dependency.product(name: "AsyncHTTPClient", package: "async-http-client")
 let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
@@ -67,20 +65,18 @@ let package = Package(
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-asn1", from: "1.7.0"),
-        .package(url: "https://github.com/apple/swift-atomics", from: "1.3.0"),
         .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/apple/swift-configuration", from: "1.4.0"),
         .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-http-types.git", from: "1.4.0"),
         .package(url: "https://github.com/apple/swift-nio-extras.git", from: "1.34.1"),
         .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
-        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1"),
+        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/vapor/jwt-kit", from: "5.7.1"),
@@ -94,11 +90,12 @@ let package = Package(
         module("Core", "Placement", ["ClusterModel"]),
         module("Core", "SWIM", ["ClusterModel"]),
         module("Core", "Founding", ["ClusterModel"]),
-        module("Core", "Raft", ["ClusterModel", collections]),
+        module("Core", "Raft", ["ClusterModel", deque]),
         .target(name: "CPrefetch", path: "Sources/Core/CPrefetch"),
         .target(name: "CSearchWords", path: "Sources/Core/CSearchWords"),
         module(
-            "Core", "ChatMachine", ["ClusterModel", "ChatModel", "Placement", "CPrefetch", "CSearchWords", collections]),
+            "Core", "ChatMachine",
+            ["ClusterModel", "ChatModel", "Placement", "CPrefetch", "CSearchWords", deque, hashTrees]),
 
         // Storage: the node's disk.
         .systemLibrary(
@@ -106,7 +103,7 @@ let package = Package(
             providers: [.apt(["liburing-dev"])]),
         .target(name: "CChecksum", path: "Sources/Storage/CChecksum"),
         module(
-            "Storage", "WriteAheadLog", ["ClusterModel", "Failpoints", "CLinuxURing", "CChecksum", collections, log]),
+            "Storage", "WriteAheadLog", ["ClusterModel", "Failpoints", "CLinuxURing", "CChecksum", deque, log]),
         .target(
             name: "CSearchTokenizer", dependencies: ["CSearchWords"], path: "Sources/Storage/CSearchTokenizer",
             linkerSettings: [.linkedLibrary("sqlite3")]),
@@ -123,8 +120,8 @@ let package = Package(
         module("Cluster", "Descriptors", ["Telemetry", nioCore, log]),
         module(
             "Cluster", "PeerTransport",
-            ["ClusterModel", "Failpoints", nioCore, nioPosix, nioTLS, nioSSL, crypto, x509, asn1, log, collections]),
-        module("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", nioCore, log, collections]),
+            ["ClusterModel", "Failpoints", nioCore, nioPosix, nioTLS, nioSSL, crypto, x509, asn1, log, deque]),
+        module("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", nioCore, log, deque]),
         module(
             "Cluster", "Membership",
             ["ClusterModel", "Placement", "SWIM", "Founding", "ClusterActors", "PeerTransport", nioCore, log]),
@@ -134,29 +131,28 @@ let package = Package(
             "Chat", "Replication",
             [
                 "ClusterModel", "ChatModel", "Raft", "Placement", "ChatMachine", "WriteAheadLog", "Projections",
-                "ClusterActors", "PeerTransport", "Membership", "Failpoints", nioCore, nioPosix, log, collections,
-                atomics,
+                "ClusterActors", "PeerTransport", "Membership", "Failpoints", nioCore, nioPosix, log, deque,
             ]),
         module("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "CSearchWords"]),
         module("Chat", "HookPayloads", ["ClusterModel", "ChatModel", "ClientProtocol"]),
         module(
             "Chat", "Identity",
             ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", crypto, cryptoExtras, jwt, nioPosix]),
-        module("Chat", "ChatService", ["ClusterModel", "ChatModel", "ChatMachine", collections]),
-        module("Chat", "Fanout", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", nioCore, collections]),
+        module("Chat", "ChatService", ["ClusterModel", "ChatModel", "ChatMachine", deque, hashTrees]),
+        module("Chat", "Fanout", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", nioCore, deque]),
         module(
             "Chat", "UseCases",
             ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", log]),
         module(
             "Chat", "HookDelivery",
             [
-                "ClusterModel", "ChatService", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log, collections,
+                "ClusterModel", "ChatService", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log, deque,
             ]),
         module(
             "Chat", "FileStore",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClusterActors", "FileChunks",
-                "ObjectProtocol", nioCore, crypto, log, collections,
+                "ObjectProtocol", nioCore, crypto, log, deque,
             ]),
         .target(name: "CPictures", path: "Sources/Chat/CPictures", linkerSettings: [.linkedLibrary("z")]),
         module(
@@ -169,7 +165,7 @@ let package = Package(
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Presence", "Placement",
                 "ClusterActors", "PeerTransport", "Raft", "Replication", "Membership", "SWIM", "Failpoints", log,
-                nioCore, collections,
+                nioCore, deque,
             ]),
 
         // Edge: HTTP and WebSocket.
@@ -184,7 +180,7 @@ let package = Package(
                 nioHTTP1, nioTLS, nioSSL,
                 nioHTTPTypes,
                 nioHTTPTypesHTTP1, httpTypes,
-                hummingbird, hummingbirdTLS, hummingbirdHTTP2, crypto, log, metrics, lifecycle, collections, atomics,
+                hummingbird, hummingbirdHTTP2, crypto, log, lifecycle, deque,
             ]),
 
         // Executables.
@@ -219,7 +215,7 @@ let package = Package(
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "MemoryProjection", "ChatService", "Placement", "Raft",
                 "SWIM",
-                "WriteAheadLog", "Projections", "Replication", "Routing", "Fanout", nioCore, log, collections,
+                "WriteAheadLog", "Projections", "Replication", "Routing", "Fanout", nioCore, log, deque, heap,
             ]),
         module("Testing", "HistoryChecker"),
         module("Testing", "ChaosReport", ["HistoryChecker"]),
