@@ -11,16 +11,12 @@ import Hummingbird
 func addPage(
     _ source: PageSource, nodes: @escaping @Sendable () -> NodeOrigins, to router: Router<RestContext>
 ) {
-    let files: any PageFiles =
-        switch source {
-        case .program: BuiltInPage.shared
-        case .folder(let path): FolderPage(path: path)
-        }
     router.get("/") { request, _ in
-        guard let index = files.index() else { throw Problem(.notFound) }
+        guard let index = source.files.index() else { throw Problem(.notFound) }
         return index.response(to: request.headers, cacheControl: "no-cache", nodes: nodes())
     }
     router.get("/page/:version/**") { request, context in
+        let files = source.files
         let name = context.parameters.getCatchAll().joined(separator: "/")
         guard let file = files.file(name) else { throw Problem(.notFound) }
         // While nodes are upgraded, one may be asked for the version of another. It gives what it has, not to be kept.
@@ -33,5 +29,4 @@ func addPage(
         }
         return response
     }
-    for path in ["/", "/page/:version/**"] { refuseMethods(but: [.get, .head], on: path, of: router) }
 }

@@ -8,6 +8,14 @@ package enum PageSource: Sendable, Hashable {
     case program
     /// A copy of `Web/`, read at each request, for whoever works on the page.
     case folder(String)
+
+    /// The first request prepares the built-in files, so that a node's start does not wait for them.
+    var files: any PageFiles {
+        switch self {
+        case .program: BuiltInPage.shared
+        case .folder(let path): FolderPage(path: path)
+        }
+    }
 }
 
 /// The page's files by name, as `source/start.js`.

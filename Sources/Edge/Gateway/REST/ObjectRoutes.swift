@@ -33,7 +33,6 @@ func addObjects(_ rest: RestService, to router: Router<RestContext>) {
             }
         }
     }
-    refuseMethods(but: [.get, .head, .put, .post, .delete], on: ObjectPath.route, of: router)
 }
 
 enum ObjectAnswer {

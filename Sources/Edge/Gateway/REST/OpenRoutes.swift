@@ -4,6 +4,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import Synchronization
 import Telemetry
 
 // What anyone may ask: whether the node lives, whether it serves, what it counts, whose signatures it trusts.
@@ -85,8 +86,16 @@ extension RestService {
     static func contractRoute(beside routes: [RestRoute]) -> RestRoute {
         let operation = RouteOperation(
             method: .get, path: "/openapi.json", access: .open, keying: .ignored, doc: .getContract)
-        var answer = RestAnswer.json(.ok, OpenAPIDocument(routes.map(\.operation) + [operation]).bytes)
-        answer.headers[.cacheControl] = Self.publicAndSteady
-        return RestRoute(operation) { [answer] _ in answer }
+        let operations = routes.map(\.operation) + [operation]
+        // Written for the first request: most nodes never get one.
+        let written = Mutex<RestAnswer?>(nil)
+        return RestRoute(operation) { _ in
+            written.withLock { written in
+                var answer = written ?? RestAnswer.json(.ok, OpenAPIDocument(operations).bytes)
+                answer.headers[.cacheControl] = Self.publicAndSteady
+                written = answer
+                return answer
+            }
+        }
     }
 }

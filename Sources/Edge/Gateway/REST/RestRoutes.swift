@@ -84,45 +84,15 @@ package func buildRouter(
     let router = Router(context: RestContext.self, options: .autoGenerateHeadEndpoints)
     let nodes: @Sendable () -> NodeOrigins = { NodeOrigins(service.directory.registry) }
     router.add(middleware: RestEnvelope(meter: RestMeter(metrics), nodes: nodes))
-    let routes = rest.routes
-    for route in routes {
+    for route in rest.routes {
         router.on(RouterPath(route.path), method: route.method) { request, context in
             try await rest.respond(to: request, context, by: route)
         }
     }
-    addMethodRefusals(to: router, routes)
     addObjects(rest, to: router)
     addPage(settings.page, nodes: nodes, to: router)
+    router.add(middleware: MethodRefusals(for: router))
     return router
-}
-
-/// Every method that there is (the IANA registry, and what the parser of HTTP/1 lets through beside it).
-private let knownMethods: [HTTPRequest.Method] = [
-    "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "CONNECT", "QUERY",
-    "ACL", "BASELINE-CONTROL", "BIND", "CHECKIN", "CHECKOUT", "COPY", "LABEL", "LINK", "LOCK", "M-SEARCH", "MERGE",
-    "MKACTIVITY", "MKCALENDAR", "MKCOL", "MKREDIRECTREF", "MKWORKSPACE", "MOVE", "NOTIFY", "ORDERPATCH", "PRI",
-    "PROPFIND", "PROPPATCH", "PURGE", "REBIND", "REPORT", "SEARCH", "SOURCE", "SUBSCRIBE", "UNBIND", "UNCHECKOUT",
-    "UNLINK", "UNLOCK", "UNSUBSCRIBE", "UPDATE", "UPDATEREDIRECTREF", "VERSION-CONTROL",
-].compactMap { HTTPRequest.Method($0) }
-
-/// A known path under another method is a 405 that names the methods it has.
-private func addMethodRefusals(to router: Router<RestContext>, _ routes: [RestRoute]) {
-    for (path, routes) in Dictionary(grouping: routes, by: \.path) {
-        var allowed = routes.map(\.method)
-        if allowed.contains(.get) { allowed.append(.head) }
-        refuseMethods(but: allowed, on: path, of: router)
-    }
-}
-
-func refuseMethods(but allowed: [HTTPRequest.Method], on path: String, of router: Router<RestContext>) {
-    let allow = allowed.map(\.rawValue).sorted().joined(separator: ", ")
-    for method in knownMethods where !allowed.contains(method) {
-        router.on(RouterPath(path), method: method) { _, context in
-            var answer = RestAnswer.problem(Problem(.methodNotAllowed), requestID: context.requestID)
-            answer.headers[.allow] = allow
-            return answer.response
-        }
-    }
 }
 
 extension RestService {
