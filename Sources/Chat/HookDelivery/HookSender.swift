@@ -4,6 +4,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
+import Synchronization
 
 /// Posts to addresses outside the cluster over connections that are kept. Many tasks may call it at once.
 ///
@@ -16,6 +17,10 @@ package final class HookSender: OutgoingPosts {
     private let connections = KeptConnections()
     private let dialer: HookDialer
     private let logger: Logger
+    /// By URL, so that each is parsed once and not for each post.
+    private let targets = Mutex<[String: HookTarget]>([:])
+
+    private static let targetsMax = 1_024
 
     package init(settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, logger: Logger) {
         self.settings = settings
@@ -38,7 +43,7 @@ package final class HookSender: OutgoingPosts {
     package func send(_ post: OutgoingPost) async -> PostOutcome {
         let target: HookTarget
         do {
-            target = try HookTarget(post.url)
+            target = try self.target(of: post.url)
         } catch {
             return PostOutcome(status: nil, failure: error.sentence, milliseconds: 0)
         }
@@ -59,10 +64,20 @@ package final class HookSender: OutgoingPosts {
         }
     }
 
+    private func target(of url: String) throws(HookFailure) -> HookTarget {
+        if let known = self.targets.withLock({ $0[url] }) { return known }
+        let target = try HookTarget(url)
+        self.targets.withLock { targets in
+            if targets.count == Self.targetsMax { targets = [:] }
+            targets[url] = target
+        }
+        return target
+    }
+
     private func exchange(_ post: OutgoingPost, _ target: HookTarget, deadline: NIODeadline) async throws -> HookAnswer
     {
         var headers = HTTPHeaders([
-            ("Host", target.origin.authority), ("User-Agent", "Roost/1"), ("Content-Type", "application/json"),
+            ("Host", target.authority), ("User-Agent", "Roost/1"), ("Content-Type", "application/json"),
             ("Content-Length", "\(post.body.count)"),
         ])
         headers.add(contentsOf: try HookSignature.headers(of: post, at: WallClock.seconds))

@@ -15,6 +15,8 @@ struct HookTarget: Sendable {
     static let bytesMax = 2_048
 
     let origin: Origin
+    /// The origin's, written once.
+    let authority: String
     /// With its query.
     let path: String
 
@@ -33,6 +35,7 @@ struct HookTarget: Sendable {
         }
         let (host, port) = try Self.split(authority)
         self.origin = Origin(isEncrypted: isEncrypted, host: host, port: port ?? (isEncrypted ? 443 : 80))
+        self.authority = self.origin.authority
         self.path = tail.hasPrefix("/") ? String(tail) : "/" + tail
     }
 
@@ -40,7 +43,7 @@ struct HookTarget: Sendable {
     func following(_ location: String) throws(HookFailure) -> HookTarget {
         let scheme = self.origin.isEncrypted ? "https:" : "http:"
         if location.hasPrefix("//") { return try HookTarget(scheme + location) }
-        if location.hasPrefix("/") { return try HookTarget("\(scheme)//\(self.origin.authority)\(location)") }
+        if location.hasPrefix("/") { return try HookTarget("\(scheme)//\(self.authority)\(location)") }
         return try HookTarget(location)
     }
 
