@@ -41,10 +41,10 @@ package struct CallResultHandler: DistributedTargetInvocationResultHandler {
     let answer: AnswerPath
 
     package func onReturn<Success: Wire>(value: Success) async throws {
-        _ = self.answer.answer(value.encoded)
+        self.answer.answer(value.encoded)
     }
     package func onReturnVoid() async throws {
-        _ = self.answer.answer([])
+        self.answer.answer([])
     }
     package func onThrow<Failure: Error>(error: Failure) async throws {
         self.answer.fail(CallError(thrownByMethod: error))

@@ -78,7 +78,7 @@ package actor Founder {
             case .dial(let address, let question):
                 let prober = self.prober
                 // Owned by the machine's own time-out: a late answer is told from its question's number.
-                Task { await self.answered(address, question, await prober.probe(address)) }
+                Task { self.answered(address, question, await prober.probe(address)) }
             case .found:
                 return .found
             case .join(let cluster, let address):

@@ -21,11 +21,11 @@ enum SocketDial {
         connected: @escaping @Sendable (any Channel) -> Void = { _ in },
         upgraded: @escaping @Sendable (any Channel) throws -> Void
     ) -> EventLoopFuture<Void> {
-        let dialed = ClientBootstrap(group: loop)
-            .channelOption(.socketOption(.tcp_nodelay), value: 1)
-            .connectTimeout(limit)
         let promise = loop.makePromise(of: Void.self)
         promise.completeWithTask {
+            let dialed = ClientBootstrap(group: loop)
+                .channelOption(.socketOption(.tcp_nodelay), value: 1)
+                .connectTimeout(limit)
             let answer = try await dialed.connect(host: endpoint.host, port: endpoint.port) { channel in
                 connected(channel)
                 return channel.eventLoop.makeCompletedFuture {

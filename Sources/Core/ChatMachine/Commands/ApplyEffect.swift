@@ -26,6 +26,6 @@ package struct ApplyEffect: Command {
 
     package func decide(on machine: inout ShardMachine, _ effects: inout ApplyEffects) throws(Refusal) -> CommandResult
     {
-        try machine.receive(self.entry, &effects)
+        machine.receive(self.entry, &effects)
     }
 }
