@@ -9,8 +9,15 @@ let swiftSettings: [SwiftSetting] = [
     .enableUpcomingFeature("MemberImportVisibility"),
 ]
 
+/// Small modules that rarely change and in which the simulator spends its time. Debug builds optimise them too, and keep
+/// their assertions.
+let alwaysOptimised: Set = ["ClusterModel", "Placement", "SWIM", "Founding", "Raft", "WriteAheadLog", "Simulation"]
+let optimisation = SwiftSetting.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))
+
 func module(_ layer: String, _ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, path: "Sources/\(layer)/\(name)", swiftSettings: swiftSettings)
+    .target(
+        name: name, dependencies: dependencies, path: "Sources/\(layer)/\(name)",
+        swiftSettings: swiftSettings + (alwaysOptimised.contains(name) ? [optimisation] : []))
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency]) -> Target {

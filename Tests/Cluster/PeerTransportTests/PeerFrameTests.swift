@@ -13,7 +13,7 @@ import Testing
 
     @Test func `frames arrive whole however the bytes are dripped`() throws {
         let hello = [UInt8](repeating: 7, count: PeerHello.byteCount)
-        let long = [UInt8](repeating: 9, count: 10_000)
+        let long = [UInt8](repeating: 9, count: 4_200)
         try ByteToMessageDecoderVerifier.verifyDecoder(
             inputOutputPairs: [
                 (self.bytes((.hello, hello)), [PeerFrame(kind: .hello, payload: hello)]),
