@@ -24,10 +24,9 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
 
-from hooks import Deliveries  # noqa: E402
+from hooks import Deliveries, Receiver  # noqa: E402
 from peerlib import Procs, certificate, fsync_us, log, need_deb, need_pip, need_tool, tool, wait_port  # noqa: E402
 from roostkit.nodes import Cluster, free_ports  # noqa: E402
-from roostkit.receiver import Receiver  # noqa: E402
 from roostkit.rest import register  # noqa: E402
 
 # connections, in flight each, channels, through the log alone
@@ -105,7 +104,7 @@ def roost(load, case, rate, seconds, shards, is_spread=True, deliveries=0):
     """One fresh three-node cluster, one run."""
     connections, window, channels, through_log = CASES[case]
     options = ["--registration", "open", "--rate-limits", "off", "--log-level", "warning", "--shards", str(shards)]
-    with Receiver() as receiver, Cluster(3, options + (["--webhook-allow", receiver.allowed] if deliveries else [])) as cluster:
+    with Receiver() as receiver, Cluster(3, options + (["--webhook-allow", receiver.address] if deliveries else [])) as cluster:
         cluster.start()
         admin = register(cluster.nodes[0])
         cluster.wait_replicated(admin.token)

@@ -1,14 +1,28 @@
 """Deliveries to outgoing webhooks at a steady rate, beside another load: `compare.py --hooks`."""
-import json
 import select
+import subprocess
 import threading
 import time
 from datetime import datetime
 
+from peerlib import need_tool
 from rawsocket import dial, frame
 
 CHANNELS, HOOKS = 20, 100
 SECONDS_MAX = 300
+
+
+class Receiver(subprocess.Popen):
+    """A process of `hooksink.c`. As a context manager it ends the process."""
+
+    def __init__(self):
+        super().__init__([need_tool("hooksink")], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.address = f"127.0.0.1:{int(self.stdout.readline())}"
+
+    def finish(self):
+        """Of each post, when it arrived and when its event happened."""
+        lines = map(str.split, self.communicate(timeout=30)[0].splitlines())
+        return [(float(arrival), datetime.fromisoformat(event).timestamp()) for arrival, event in lines]
 
 
 class Deliveries:
@@ -20,7 +34,7 @@ class Deliveries:
         self.channels = [person.channel()["id"] for _ in range(CHANNELS)]
         for number in range(HOOKS):
             person.post("/v1/webhooks/outgoing", {
-                "url": receiver.url("live", f"hook-{number}"), "channel_ids": [self.channels[number % CHANNELS]]}).raise_for_status()
+                "url": f"http://{receiver.address}/hook-{number}", "channel_ids": [self.channels[number % CHANNELS]]}).raise_for_status()
         self.thread = threading.Thread(target=self.write, daemon=True)
         self.ended = None
 
@@ -46,8 +60,10 @@ class Deliveries:
 
     def figures(self, seconds):
         """Of the last seconds, in which the other load was measured."""
-        delays = sorted(1000 * (post.at - datetime.fromisoformat(json.loads(post.body)["timestamp"]).timestamp())
-                        for post in self.receiver.take() if self.ended - seconds < post.at <= self.ended)
+        # What is still on its way would be tried again for minutes, and count as deferred work.
+        time.sleep(1)
+        delays = sorted(1000 * (arrival - event) for arrival, event in self.receiver.finish()
+                        if self.ended - seconds < arrival <= self.ended)
         if not delays:
             raise SystemExit("no webhook was delivered")
         return {"deliveries_per_s": len(delays) / seconds,
