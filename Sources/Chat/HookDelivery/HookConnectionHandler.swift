@@ -32,7 +32,9 @@ final class HookConnectionHandler: ChannelDuplexHandler {
     private var state = State.idle
     /// Of the exchange under way.
     private var answerBytesMax = 0
-    private var timer: Scheduled<Void>?
+    /// Of the exchange under way, or of the wait for the next.
+    private var deadline = NIODeadline.distantFuture
+    private var timer: (task: Scheduled<Void>, due: NIODeadline)?
 
     init(
         host: HookTarget.Host, settings: HookSenderSettings, isEncrypted: Bool, opened: EventLoopPromise<Void>
@@ -66,9 +68,7 @@ final class HookConnectionHandler: ChannelDuplexHandler {
         }
         self.state = .waiting(exchange.answer)
         self.answerBytesMax = exchange.answerBytesMax
-        self.schedule(context, at: exchange.deadline) { handler, context in
-            handler.end(context, HookFailure.timeout(handler.settings.timeout))
-        }
+        self.expire(context, at: exchange.deadline)
         context.write(self.wrapOutboundOut(.head(exchange.head)), promise: nil)
         context.write(self.wrapOutboundOut(.body(.byteBuffer(exchange.body))), promise: nil)
         context.writeAndFlush(self.wrapOutboundOut(.end(nil)), promise: promise)
@@ -92,7 +92,7 @@ final class HookConnectionHandler: ChannelDuplexHandler {
         case (.end, .reading(let promise, var answer, _)):
             answer.isConnectionFree = answer.isConnectionFree && .now() < self.replacedAt
             self.state = .idle
-            self.schedule(context, at: .now() + self.settings.idleTime) { _, context in context.close(promise: nil) }
+            self.expire(context, at: .now() + self.settings.idleTime)
             promise.succeed(answer)
         case (_, .closed): break
         case (_, .idle), (_, .waiting), (.head, .reading):
@@ -111,7 +111,7 @@ final class HookConnectionHandler: ChannelDuplexHandler {
 
     /// Ends the connection. An answer whose status is known counts, however it went on.
     private func end(_ context: ChannelHandlerContext, _ error: any Error) {
-        self.timer?.cancel()
+        self.timer?.task.cancel()
         let state = self.state
         if case .closed = state { return }
         self.state = .closed(error)
@@ -140,11 +140,20 @@ final class HookConnectionHandler: ChannelDuplexHandler {
         }
     }
 
-    private func schedule(
-        _ context: ChannelHandlerContext, at deadline: NIODeadline,
-        _ work: @escaping (HookConnectionHandler, ChannelHandlerContext) -> Void
-    ) {
-        self.timer?.cancel()
-        self.timer = context.eventLoop.assumeIsolated().scheduleTask(deadline: deadline) { work(self, context) }
+    /// A timer that is due earlier stays and looks again then, so that a busy connection sets few timers.
+    private func expire(_ context: ChannelHandlerContext, at deadline: NIODeadline) {
+        self.deadline = deadline
+        if let timer = self.timer, timer.due <= deadline { return }
+        self.timer?.task.cancel()
+        let task = context.eventLoop.assumeIsolated().scheduleTask(deadline: deadline) {
+            self.timer = nil
+            switch self.state {
+            case .closed: break
+            case _ where self.deadline > deadline: self.expire(context, at: self.deadline)
+            case .idle: context.close(promise: nil)
+            case .waiting, .reading: self.end(context, HookFailure.timeout(self.settings.timeout))
+            }
+        }
+        self.timer = (task, deadline)
     }
 }

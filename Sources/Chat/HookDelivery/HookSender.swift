@@ -4,7 +4,6 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
-import Synchronization
 
 /// Posts to addresses outside the cluster over connections that are kept. Many tasks may call it at once.
 ///
@@ -16,13 +15,17 @@ package final class HookSender: OutgoingPosts {
     private let slots: PostSlots
     private let connections = KeptConnections()
     private let dialer: HookDialer
+    private let executor: (any TaskExecutor)?
     private let logger: Logger
-    /// By URL, so that each is parsed once and not for each post.
-    private let targets = Mutex<[String: HookTarget]>([:])
+    private let targets = BoundedCache<String, HookTarget>()
+    private let signatures = BoundedCache<[String], HookSignature>()
 
-    private static let targetsMax = 1_024
-
-    package init(settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, logger: Logger) {
+    /// - Parameter executor: signs and writes the posts; nil leaves that to each caller's own.
+    package init(
+        settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, executor: (any TaskExecutor)? = nil,
+        logger: Logger
+    ) {
+        self.executor = executor
         self.settings = settings
         self.rule = AddressRule(allowed: Set(settings.allowed))
         self.slots = PostSlots(perHost: settings.postsPerHost)
@@ -41,9 +44,13 @@ package final class HookSender: OutgoingPosts {
     package func complaint(about url: String) -> String? { self.rule.complaint(about: url)?.sentence }
 
     package func send(_ post: OutgoingPost) async -> PostOutcome {
+        await withTaskExecutorPreference(self.executor) { await self.outcome(of: post) }
+    }
+
+    private func outcome(of post: OutgoingPost) async -> PostOutcome {
         let target: HookTarget
         do {
-            target = try self.target(of: post.url)
+            target = try self.targets.value(for: post.url, making: HookTarget.init)
         } catch {
             return PostOutcome(status: nil, failure: error.sentence, milliseconds: 0)
         }
@@ -64,23 +71,14 @@ package final class HookSender: OutgoingPosts {
         }
     }
 
-    private func target(of url: String) throws(HookFailure) -> HookTarget {
-        if let known = self.targets.withLock({ $0[url] }) { return known }
-        let target = try HookTarget(url)
-        self.targets.withLock { targets in
-            if targets.count == Self.targetsMax { targets = [:] }
-            targets[url] = target
-        }
-        return target
-    }
-
     private func exchange(_ post: OutgoingPost, _ target: HookTarget, deadline: NIODeadline) async throws -> HookAnswer
     {
         var headers = HTTPHeaders([
             ("Host", target.authority), ("User-Agent", "Roost/1"), ("Content-Type", "application/json"),
             ("Content-Length", "\(post.body.count)"),
         ])
-        headers.add(contentsOf: try HookSignature.headers(of: post, at: WallClock.seconds))
+        let signature = try self.signatures.value(for: post.secrets, making: HookSignature.init)
+        headers.add(contentsOf: signature.headers(of: post, at: WallClock.seconds))
         let head = HTTPRequestHead(version: .http1_1, method: .POST, uri: target.path, headers: headers)
         func exchange(on channel: any Channel) async throws -> HookAnswer {
             let promise = channel.eventLoop.makePromise(of: HookAnswer.self)

@@ -3,29 +3,41 @@ import Crypto
 import FoundationEssentials
 
 /// What a receiver checks: Standard Webhooks 1.0, and beside it the header that GitHub's receivers know.
-package enum HookSignature {
+struct HookSignature: Sendable {
     private static let prefix = "whsec_"
 
-    /// - Parameter seconds: since 1970. Receivers refuse a post whose time is minutes off.
+    /// Keyed once, and copied for each post.
+    private let standard: [HMAC<SHA256>]
+    private let plain: HMAC<SHA256>
+
+    /// - Parameter secrets: the newest first.
     /// - Throws: where there is no secret, or one is not `whsec_` and Base64.
-    static func headers(of post: OutgoingPost, at seconds: Int) throws(HookFailure) -> [(String, String)] {
-        guard let newest = post.secrets.first else { throw .malformedSecret }
-        var signatures: [String] = []
-        for secret in post.secrets {
-            guard secret.hasPrefix(self.prefix),
-                let key = Data(base64Encoded: String(secret.dropFirst(self.prefix.count))),
-                !key.isEmpty
+    init(secrets: [String]) throws(HookFailure) {
+        guard let newest = secrets.first else { throw .malformedSecret }
+        self.standard = try secrets.map { secret throws(HookFailure) in
+            guard secret.hasPrefix(Self.prefix),
+                let key = Data(base64Encoded: String(secret.dropFirst(Self.prefix.count))), !key.isEmpty
             else { throw .malformedSecret }
-            var code = HMAC<SHA256>(key: SymmetricKey(data: key))
-            code.update(data: Array("\(post.id).\(seconds).".utf8))
-            code.update(data: post.body)
-            signatures.append("v1," + code.finalize().withUnsafeBytes { Data($0) }.base64EncodedString())
+            return HMAC(key: SymmetricKey(data: key))
         }
-        let plain = HMAC<SHA256>.authenticationCode(for: post.body, using: SymmetricKey(data: Array(newest.utf8)))
+        self.plain = HMAC(key: SymmetricKey(data: Array(newest.utf8)))
+    }
+
+    /// - Parameter seconds: since 1970. Receivers refuse a post whose time is minutes off.
+    func headers(of post: OutgoingPost, at seconds: Int) -> [(String, String)] {
+        let time = String(seconds)
+        let signed = Array("\(post.id).\(time).".utf8) + post.body
+        let signatures = self.standard.map { code in
+            var code = code
+            code.update(data: signed)
+            return "v1," + code.finalize().withUnsafeBytes { Data($0) }.base64EncodedString()
+        }
+        var plain = self.plain
+        plain.update(data: post.body)
         return [
-            ("webhook-id", post.id), ("webhook-timestamp", "\(seconds)"),
+            ("webhook-id", post.id), ("webhook-timestamp", time),
             ("webhook-signature", signatures.joined(separator: " ")),
-            ("X-Hub-Signature-256", "sha256=" + plain.withUnsafeBytes { $0.hexadecimal }),
+            ("X-Hub-Signature-256", "sha256=" + plain.finalize().withUnsafeBytes { $0.hexadecimal }),
         ]
     }
 }

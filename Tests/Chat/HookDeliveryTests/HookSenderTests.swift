@@ -99,6 +99,15 @@ import Testing
         }
     }
 
+    @Test func `a kept connection outlives the time-outs of its posts`() async throws {
+        try await self.withSender({ $0.timeout = .milliseconds(500) }) { receiver, post in
+            #expect(await post("/status/200").isSuccess)
+            try await Task.sleep(for: .milliseconds(600))
+            #expect(await post("/status/200").isSuccess)
+            #expect(receiver.connections == 1)
+        }
+    }
+
     @Test func `of a long answer the first bytes are kept`() async throws {
         try await self.withSender({ $0.timeout = .milliseconds(500) }) { receiver, post in
             #expect(await post("/long/1025").answer.count == 1_024)

@@ -12,7 +12,8 @@ struct HookSignatureTests {
     private func headers(_ secrets: [String]) throws -> [String: String] {
         let body = Array(#"{"type":"message.posted","text":"Grüße"}"#.utf8)
         let post = OutgoingPost(id: "evt_01J8Z3", url: "https://example.com/", secrets: secrets, body: body)
-        return Dictionary(uniqueKeysWithValues: try HookSignature.headers(of: post, at: 1_767_225_600))
+        return Dictionary(
+            uniqueKeysWithValues: try HookSignature(secrets: post.secrets).headers(of: post, at: 1_767_225_600))
     }
 
     @Test func `a post is signed as Standard Webhooks say, and as GitHub does`() throws {

@@ -98,9 +98,11 @@ final class Node: Sendable {
             onEvent: { peers.handle($0) })
         peers.use(transport)
 
+        // On one loop, the posts of an event to several webhooks share a wake-up, and the log does not wait for them.
+        let postLoop = group.next()
         let posts = HookSender(
-            settings: HookSenderSettings(allowed: settings.webhookAllow), eventLoopGroup: group,
-            logger: Logger(label: "roost.webhooks"))
+            settings: HookSenderSettings(allowed: settings.webhookAllow), eventLoopGroup: postLoop,
+            executor: LoopExecutor(postLoop), logger: Logger(label: "roost.webhooks"))
         var linkSettings = HookSenderSettings(allowed: settings.webhookAllow)
         linkSettings.timeout = .seconds(5)
         let links =
