@@ -116,6 +116,7 @@ class Page(Browser):
     def open(self):
         """Milliseconds until the first message is painted."""
         self.driver.get("about:blank")
+        time.sleep(1)       # The browser ends the last page's process, which is no part of a visit.
         self.driver.get(self.place)
         return self.until(lambda: self.run("return seen.first"))
 
@@ -184,7 +185,7 @@ def measure(options):
             yield "  transferred: socket", page.run("return seen.socket") / 1000, "kB", None
             yield "  elements in the page", page.run("return document.querySelectorAll('*').length"), "", None
             yield "  longest task", max(page.run("return seen.tasks"), default=0), "ms", None
-            yield "first view, held", statistics.median(page.open() for _ in range(3)), "ms", 300
+            yield "first view, held", statistics.median(page.open() for _ in range(5)), "ms", 300
             page.settle()
 
             for place in small:

@@ -1,7 +1,7 @@
 // The sidebar, the page that the address names, and a thread beside it. On a phone one of them at a time: `data-page`
 // tells the stylesheet which.
 
-import { watch } from "../log/changes.js"
+import { unwatch, watch } from "../log/changes.js"
 import { Channel, channels } from "../log/channel.js"
 import { get } from "../log/rest.js"
 import { phrases } from "../phrases.js"
@@ -83,6 +83,7 @@ export function openFrame() {
   }
 
   function replace(part, made) {
+    if (shown[part]) unwatch(shown[part])
     shown[part]?.remove()
     shown[part] = made || null
     if (made) frame.append(made)

@@ -48,7 +48,7 @@ export class MessageList {
     sizes.observe(this.element.firstChild)
     sizes.observe(this.element) // A phone's keyboard takes height away.
     this.element.addEventListener("scroll", () => this.#moved(), { passive: true })
-    watch(channel, this.element, () => this.draw())
+    watch([channel, people], this.element, () => this.draw())
     watch(connection, this.element, () => this.isEarly && this.draw())
     watch(outbox, this.element, () => this.#drawLetters())
     watch(
@@ -56,7 +56,6 @@ export class MessageList {
       this.element,
       () => this.notes.replaceChildren(...commands.notesIn(channel.id).map(noteRow)),
     )
-    watch(people, this.element, () => this.draw())
   }
 
   /**

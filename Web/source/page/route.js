@@ -8,7 +8,7 @@
 //   #/people/USER        a profile, over what is there           #/join/INVITE    an invitation
 //   #/scheduled          scheduled messages, reminders
 
-import { changed } from "../log/changes.js"
+import { changed, drawDue } from "../log/changes.js"
 
 export const route = { profile: null, ...read() }
 
@@ -33,7 +33,10 @@ function follow() {
   changed(route)
 }
 
-addEventListener("hashchange", follow)
+addEventListener("hashchange", () => {
+  follow()
+  drawDue()
+})
 
 /** The link of a message; that of a reply opens its thread. */
 export function addressOf({ channel_id, seq, thread_id }) {

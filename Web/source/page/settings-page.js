@@ -40,7 +40,7 @@ function form(settings) {
       from: fields.get("from"),
       to: fields.get("to"),
       days: fields.getAll("day").map(Number),
-      time_zone: timeZone,
+      time_zone: timeZone(),
     }
     const notifications = { level: fields.get("level"), quiet_hours: quiet || null }
     attempt(patch("/v1/users/me/settings", { notifications }), phrases.saved)

@@ -50,9 +50,9 @@ function section(title, admits, usualOrder, buttons) {
     (one, other) => orders[order()](one, other),
   )
   const made = element("div", {}, element("div.section", {}, element("h2", {}, title), buttons), rows.element)
-  for (const thing of [channels, sections]) watch(thing, made, () => rows.draw())
   watch(counts, made, () => order() === "activity" && rows.draw())
   watch(drafts, made, () => rows.refresh())
   watch(presence, made, () => rows.refresh((channel) => channel.isDirect))
+  watch([channels, sections], made, () => rows.draw())
   return made
 }

@@ -1,0 +1,5 @@
+// The first use of `Intl` in a browser's process takes tens of milliseconds. The document names this module by itself, so
+// that time passes while the others load.
+
+new Intl.DateTimeFormat(navigator.language, { timeStyle: "short" }).format()
+new Intl.NumberFormat(navigator.language).format(0)
