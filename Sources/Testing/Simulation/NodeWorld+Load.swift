@@ -81,12 +81,10 @@ extension NodeWorld {
             : GetEvents(channel, viewer: actor, after: floor > 5 ? floor - 5 : 0, limit: 20)
         let box = UncheckedBox(end)
         router.ask(query, consistency: isLocal ? .local : .linearizable) { [unowned self] result in
-            switch result {
-            case .success(.events(let events, let head)):
+            if case .success(.events(let events, let head)) = result {
                 self.oracle.shown(events, head: head, of: channel, to: actor.user, floor: floor)
-            case .success(.views(let views, let head)):
+            } else if case .success(.views(let views, let head)) = result {
                 self.oracle.shown(views, head: head, of: channel, to: actor.user, floor: floor)
-            default: break
             }
             box.value()
         }
