@@ -28,7 +28,7 @@ package final class HookSender: OutgoingPosts {
         self.executor = executor
         self.settings = settings
         self.rule = AddressRule(allowed: Set(settings.allowed))
-        self.slots = PostSlots(perHost: settings.postsPerHost)
+        self.slots = PostSlots(perKey: settings.postsPerURL)
         self.dialer = HookDialer(settings: settings, group: eventLoopGroup)
         self.logger = logger
     }
@@ -54,10 +54,10 @@ package final class HookSender: OutgoingPosts {
         } catch {
             return PostOutcome(status: nil, failure: error.sentence, milliseconds: 0)
         }
-        guard await self.slots.enter(target.origin) else {
+        guard await self.slots.enter(post.url) else {
             return PostOutcome(status: nil, failure: HookFailure.stopping.sentence, milliseconds: 0)
         }
-        defer { self.slots.leave(target.origin) }
+        defer { self.slots.leave(post.url) }
         let start = NIODeadline.now()
         do {
             let answer = try await self.exchange(post, target, deadline: start + self.settings.timeout)

@@ -6,8 +6,8 @@ package struct HookSenderSettings: Sendable {
     package var allowed: [AllowedAddress]
     /// For the whole exchange: looking up, connecting, sending and the answer.
     package var timeout = TimeAmount.seconds(10)
-    /// In flight to one host and port. Others wait in `send`.
-    package var postsPerHost = 16
+    /// In flight to one URL; others wait in `send`. Not per host, where a silent receiver would delay its neighbours.
+    package var postsPerURL = 16
     /// How long a connection is kept without a post. Many servers close theirs after 60 s.
     package var idleTime = TimeAmount.seconds(30)
     /// After that a connection is replaced, so that a name that leads elsewhere now is followed.

@@ -16,7 +16,7 @@ package final class LinkReader: LinkPreviews {
     private let dialer: HookDialer
     private let timeout: TimeAmount
     private let memory = LinkMemory()
-    private let slots = PostSlots(perHost: LinkReader.readsMax)
+    private let slots = PostSlots(perKey: LinkReader.readsMax)
     private let logger: Logger
 
     package init(settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, logger: Logger) {
@@ -49,7 +49,7 @@ package final class LinkReader: LinkPreviews {
         }
     }
 
-    private static let line = HookTarget.Origin(isEncrypted: true, host: .name("*"), port: 443)
+    private static let line = "*"
 
     private func page(at target: HookTarget, deadline: NIODeadline) async throws -> LinkPreview? {
         var target = target

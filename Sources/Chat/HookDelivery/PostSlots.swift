@@ -1,7 +1,7 @@
 import DequeModule
 import Synchronization
 
-/// Bounds the posts in flight to one host. Whoever finds no slot waits for it, in order.
+/// Bounds the requests in flight under one key. Whoever finds no slot waits for it, in order.
 final class PostSlots: Sendable {
     private struct Waiter {
         let id: UInt64
@@ -14,30 +14,30 @@ final class PostSlots: Sendable {
     }
 
     private struct State {
-        var lines: [HookTarget.Origin: Line] = [:]
+        var lines: [String: Line] = [:]
         var lastID: UInt64 = 0
         var isClosed = false
 
-        mutating func take(_ origin: HookTarget.Origin, of slots: Int) -> Bool {
-            guard self.lines[origin]?.taken ?? 0 < slots else { return false }
-            self.lines[origin, default: Line()].taken += 1
+        mutating func take(_ key: String, of slots: Int) -> Bool {
+            guard self.lines[key]?.taken ?? 0 < slots else { return false }
+            self.lines[key, default: Line()].taken += 1
             return true
         }
     }
 
-    private let slotsPerHost: Int
+    private let slotsPerKey: Int
     private let state = Mutex(State())
 
-    init(perHost slots: Int) { self.slotsPerHost = slots }
+    init(perKey slots: Int) { self.slotsPerKey = slots }
 
     var isClosed: Bool { self.state.withLock { $0.isClosed } }
 
     /// - Returns: false where the caller's task was cancelled or the slots were closed; then there is nothing to leave.
-    func enter(_ origin: HookTarget.Origin) async -> Bool {
+    func enter(_ key: String) async -> Bool {
         guard !Task.isCancelled else { return false }
         // Nearly always a slot is free, and nothing has to be prepared for waiting.
         let id: UInt64? = self.state.withLock { state in
-            if !state.isClosed, state.take(origin, of: self.slotsPerHost) { return nil }
+            if !state.isClosed, state.take(key, of: self.slotsPerKey) { return nil }
             state.lastID += 1
             return state.lastID
         }
@@ -46,28 +46,28 @@ final class PostSlots: Sendable {
             await withCheckedContinuation { continuation in
                 let isLetIn: Bool? = self.state.withLock { state in
                     guard !state.isClosed, !Task.isCancelled else { return false }
-                    if state.take(origin, of: self.slotsPerHost) { return true }
-                    state.lines[origin]?.waiting.append(Waiter(id: id, continuation: continuation))
+                    if state.take(key, of: self.slotsPerKey) { return true }
+                    state.lines[key]?.waiting.append(Waiter(id: id, continuation: continuation))
                     return nil
                 }
                 if let isLetIn { continuation.resume(returning: isLetIn) }
             }
         } onCancel: {
             let waiter = self.state.withLock { state -> Waiter? in
-                guard let index = state.lines[origin]?.waiting.firstIndex(where: { $0.id == id }) else { return nil }
-                return state.lines[origin]?.waiting.remove(at: index)
+                guard let index = state.lines[key]?.waiting.firstIndex(where: { $0.id == id }) else { return nil }
+                return state.lines[key]?.waiting.remove(at: index)
             }
             waiter?.continuation.resume(returning: false)
         }
     }
 
-    func leave(_ origin: HookTarget.Origin) {
+    func leave(_ key: String) {
         let next = self.state.withLock { state -> Waiter? in
-            guard var line = state.lines.removeValue(forKey: origin) else { preconditionFailure("nobody had entered") }
+            guard var line = state.lines.removeValue(forKey: key) else { preconditionFailure("nobody had entered") }
             let next = line.waiting.popFirst()
             // The slot passes to whoever waits longest.
             if next == nil { line.taken -= 1 }
-            if line.taken > 0 { state.lines[origin] = line }
+            if line.taken > 0 { state.lines[key] = line }
             return next
         }
         next?.continuation.resume(returning: true)
@@ -78,9 +78,9 @@ final class PostSlots: Sendable {
         let waiters = self.state.withLock { state in
             state.isClosed = true
             var waiters: [Waiter] = []
-            for origin in state.lines.keys {
-                waiters += state.lines[origin]?.waiting ?? []
-                state.lines[origin]?.waiting = []
+            for key in state.lines.keys {
+                waiters += state.lines[key]?.waiting ?? []
+                state.lines[key]?.waiting = []
             }
             return waiters
         }

@@ -124,8 +124,8 @@ import Testing
         }
     }
 
-    @Test func `posts to one host wait for each other`() async throws {
-        try await self.withSender({ $0.postsPerHost = 2 }) { receiver, post in
+    @Test func `posts to one address wait for each other`() async throws {
+        try await self.withSender({ $0.postsPerURL = 2 }) { receiver, post in
             let outcomes = await withTaskGroup(of: PostOutcome.self) { group in
                 for _ in 0..<100 { group.addTask { await post("/status/200") } }
                 return await group.reduce(into: []) { $0.append($1) }
@@ -185,7 +185,7 @@ import Testing
     @Test func `stopping ends what is under way and what waits`() async throws {
         let receiver = try await Receiver.start()
         var settings = HookSenderSettings(allowed: [receiver.allowed])
-        settings.postsPerHost = 1
+        settings.postsPerURL = 1
         let sender = HookSender(
             settings: settings, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: Logger(label: "test"))
         let url = "http://127.0.0.1:\(receiver.port)/silent"
