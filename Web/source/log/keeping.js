@@ -3,6 +3,7 @@
 
 import { listen, watch } from "./changes.js"
 import { Channel, channels } from "./channel.js"
+import { entriesFor, storedChannels } from "./channel-records.js"
 import { customEmoji } from "./custom-emoji.js"
 import { drafts } from "./drafts.js"
 import { inbox } from "./inbox.js"
@@ -13,15 +14,15 @@ import { me, people } from "./people.js"
 import { sections } from "./sections.js"
 import { owner, signOut } from "./session.js"
 import { connection } from "./socket.js"
-import { clear, deleteStore, openStore, write } from "./store.js"
+import { clear, closeStore, deleteStore, openStore, write } from "./store.js"
 
 const place = "roost.person"
 const pause = 1_000
-const atOnce = 50
-const withPagesMax = 20 // The events since the last visit are sent for these channels only.
 
 const due = new Map() // key → what makes its record
-const kept = new Set()
+const dueChannels = new Set() // ids
+const kept = new Map() // id → channel
+let timer = null
 let isKeeping = false
 
 /** Whether this device has been here with the one who is signed in. */
@@ -39,7 +40,7 @@ export async function recall() {
   const isKnown = log.has("me")
   if (isKnown) take(log)
   if (!isKeeping) keep()
-  if (isKnown) due.clear() // It is as it was kept.
+  if (isKnown) dropDue() // It is as it was kept.
   return isKnown
 }
 
@@ -49,13 +50,11 @@ function take(log) {
   inbox.unread = log.get("inbox") ?? 0
   customEmoji.recall(log.get("emoji") ?? [])
   if (log.has("nodes")) recallNodes(log.get("nodes"))
-  const records = [...log].filter(([key]) => key.startsWith("chn_")).map(([, record]) => record)
-  records.sort((one, other) => other.usedAt - one.usedAt)
-  records.forEach((record, index) => {
-    const channel = Channel.from(record, { withPages: index < withPagesMax })
+  for (const channel of storedChannels(log)) {
+    kept.set(channel.id, channel)
     // A conversation is shown by who is in it: if that was not known yet, `ready` brings it again.
     if (channel.isMet || !channel.isDirect) channels.set(channel.id, channel)
-  })
+  }
 }
 
 function keep() {
@@ -71,40 +70,46 @@ function keep() {
     if (connection.state === "live") later("nodes", () => ({ addresses, members }))
   })
   watch(channels, document.body, () => {
-    for (const channel of channels.values()) if (!kept.has(channel)) keepChannel(channel)
-    for (const channel of kept) {
-      if (channels.get(channel.id) === channel) continue
-      kept.delete(channel)
-      if (!channels.has(channel.id)) later(channel.id, () => null)
-    }
+    for (const { id } of channels.values()) if (kept.get(id) !== channels.get(id)) keepChannel(id)
+    for (const id of kept.keys()) if (!channels.has(id)) keepChannel(id)
   })
   listen((thing) => {
-    const channel = thing instanceof Pages ? channels.get(thing.channelId) : thing
-    if (kept.has(channel)) keepChannel(channel)
+    const id = thing instanceof Pages ? thing.channelId : thing instanceof Channel && thing.id
+    if (kept.has(id)) keepChannel(id)
   })
   document.addEventListener("visibilitychange", () => document.hidden && writeDue())
 }
 
-function keepChannel(channel) {
-  kept.add(channel)
-  later(channel.id, () => channel.record)
+function keepChannel(id) {
+  if (channels.has(id)) kept.set(id, channels.get(id))
+  else kept.delete(id)
+  dueChannels.add(id)
+  timer ??= setTimeout(writeDue, pause)
 }
 
 function later(key, record) {
-  if (!due.size) setTimeout(writeDue, pause)
   due.set(key, record)
+  timer ??= setTimeout(writeDue, pause)
 }
 
-/** A few at a time, so that a thousand channels hold up nobody who types; all of them when the page may go. */
 function writeDue() {
-  const some = [...due].slice(0, document.hidden ? due.size : atOnce)
-  for (const [key] of some) due.delete(key)
-  if (some.length) write("log", some.map(([key, record]) => [key, record()]))
-  if (due.size) setTimeout(writeDue, pause / 10)
+  const entries = [...[...due].map(([key, record]) => [key, record()]), ...entriesFor([...dueChannels])]
+  dropDue()
+  if (entries.length) write("log", entries)
+}
+
+function dropDue() {
+  clearTimeout(timer)
+  timer = null
+  due.clear()
+  dueChannels.clear()
 }
 
 /** The session was ended elsewhere: what was read is deleted, what was written waits for the same person. */
-export const forgetLog = () => clear("log")
+export async function forgetLog() {
+  await clear("log")
+  closeStore() // What is still due would be written when the page goes.
+}
 
 /** Signs out and leaves nothing of this person here. */
 export async function leaveNothing() {
@@ -114,7 +119,7 @@ export async function leaveNothing() {
 }
 
 async function erase(person) {
-  due.clear()
+  dropDue()
   outbox.erase(person)
   sections.erase(person)
   localStorage.removeItem(place)

@@ -50,10 +50,10 @@ function turn() {
 
 /** Asks the node for something. Resolves with its `ok`, rejects with a Problem. */
 export function ask(type, fields = {}) {
-  if (connection.state !== "live") return Promise.reject(lost)
+  if (connection.state !== "live") return Promise.reject(lost())
   const ref = (lastRef += 1)
   const frame = JSON.stringify({ type, ref, ...fields })
-  if (frame.length > frameMax / 3 && new Blob([frame]).size > frameMax) return Promise.reject(tooLong)
+  if (frame.length > frameMax / 3 && new Blob([frame]).size > frameMax) return Promise.reject(tooLong())
   const answer = new Promise((resolve, reject) => waiting.set(ref, { resolve, reject }))
   socket.send(frame)
   if (type !== "ping") setTimeout(() => waiting.has(ref) && check(), doubt)
@@ -63,8 +63,9 @@ export function ask(type, fields = {}) {
 /** Says something that needs no answer, if anybody listens. */
 export const tell = (type, fields) => ask(type, fields).catch(() => {})
 
-const lost = new Problem({ code: "unreachable", detail: phrases.connectionLost })
-const tooLong = new Problem({ code: "too_large", detail: phrases.tooLong })
+// An error that is made while the modules load has the browser parse all of them again, for its stack.
+const lost = () => new Problem({ code: "unreachable", detail: phrases.connectionLost })
+const tooLong = () => new Problem({ code: "too_large", detail: phrases.tooLong })
 
 async function open() {
   clearTimeout(retry)
@@ -122,7 +123,7 @@ function hearAll(frame) {
 
 function end() {
   clearInterval(heartbeat)
-  for (const { reject } of waiting.values()) reject(lost)
+  for (const { reject } of waiting.values()) reject(lost())
   waiting.clear()
 }
 

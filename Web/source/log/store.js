@@ -40,7 +40,7 @@ async function open(person) {
   if (database) database.onversionchange = closeStore
 }
 
-function closeStore() {
+export function closeStore() {
   database?.close()
   database = null
 }
@@ -56,12 +56,13 @@ function readPart(part) {
   const keys = store.getAllKeys()
   const values = store.getAll()
   return new Promise((resolve) => {
-    store.transaction.oncomplete = () => resolve(new Map(keys.result.map((key, index) => [key, values.result[index]])))
+    // The end of the transaction would take one more round trip to the browser.
+    values.onsuccess = () => resolve(new Map(keys.result.map((key, index) => [key, values.result[index]])))
     store.transaction.onabort = () => resolve(new Map())
   })
 }
 
-/** Writes `[key, value]` pairs at once, or none of them. A value that is null takes the key away. */
+/** Writes `[key, value]` pairs at once, or none of them. A value that is null deletes the key, or a range of keys. */
 export function write(part, entries) {
   if (!database) return
   const store = database.transaction(part, "readwrite").objectStore(part)

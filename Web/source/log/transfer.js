@@ -11,7 +11,7 @@ export function transfer({ method, url, headers }, bytes, { from, signal, onprog
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest()
     const stop = () => request.abort()
-    const fail = () => (end(), reject(interrupted))
+    const fail = () => (end(), reject(interrupted()))
     let silence = 0
     const wait = () => {
       clearTimeout(silence)
@@ -33,4 +33,4 @@ export function transfer({ method, url, headers }, bytes, { from, signal, onprog
   })
 }
 
-const interrupted = new Problem({ code: "unreachable", detail: phrases.uploadInterrupted })
+const interrupted = () => new Problem({ code: "unreachable", detail: phrases.uploadInterrupted })

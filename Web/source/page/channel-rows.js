@@ -12,13 +12,14 @@ import { icon } from "./icons.js"
 import { route } from "./route.js"
 
 const atOnce = 40
+const rowHeight = 30
 const whenIdle = globalThis.requestIdleCallback ?? ((work) => setTimeout(work, 50)) // Safari has none.
 
 export class ChannelRows {
   element = element("ul.places")
   #rows = new Map() // channel → { item, link, draw }
   #order = []
-  #room = atOnce
+  #room = Math.ceil(innerHeight / rowHeight)
   #isFilling = false
   #here = null
 
@@ -31,11 +32,10 @@ export class ChannelRows {
 
   draw() {
     // The order of before is nearly that of now, and a list in order is sorted in one pass.
-    const known = new Set(this.#order)
-    const isHere = (channel) => channels.get(channel.id) === channel && this.admits(channel)
-    const others = [...channels.values()].filter((channel) => !known.has(channel))
-    this.#order = [...this.#order, ...others].filter(isHere).sort(this.compare)
-    for (const channel of known) if (!isHere(channel)) this.#rows.delete(channel)
+    const all = this.#order.length ? new Set([...this.#order, ...channels.values()]) : channels.values()
+    const isHere = (channel) => this.admits(channel) && channels.get(channel.id) === channel
+    this.#order = [...all].filter(isHere).sort(this.compare)
+    for (const channel of this.#rows.keys()) if (!isHere(channel)) this.#rows.delete(channel)
     this.#fill()
   }
 
