@@ -2,6 +2,8 @@
 /// meaning in between.
 struct AddressRule: Sendable {
     let allowed: Set<AllowedAddress>
+    /// Of public addresses; nil for all.
+    var ports: [UInt16]?
     /// Whether http may lead to any public address: for pages that are only read.
     var allowsUnencrypted = false
 
@@ -13,7 +15,13 @@ struct AddressRule: Sendable {
             let verb = if case .name = origin.host { "leads to" } else { "is" }
             return HookFailure("\(origin.host) \(verb) \(kind); --webhook-allow lets it through.")
         }
-        return origin.isEncrypted || self.allowsUnencrypted ? nil : .unencrypted
+        return self.refusal(ofPublic: origin)
+    }
+
+    private func refusal(ofPublic origin: HookTarget.Origin) -> HookFailure? {
+        guard origin.isEncrypted || self.allowsUnencrypted else { return .unencrypted }
+        guard self.ports?.contains(origin.port) == false else { return nil }
+        return HookFailure("Webhooks may not post to port \(origin.port); --webhook-ports lets it through.")
     }
 
     /// What can be said of a URL before anything is looked up; nil where a post may be tried.
@@ -34,9 +42,7 @@ struct AddressRule: Sendable {
             return refusals.count == loopback.count ? refusals.first : nil
         case .name:
             // It may lead to an address that the operator allows.
-            guard !origin.isEncrypted, !self.allowsUnencrypted else { return nil }
-            let port = origin.port
-            return self.allowed.contains { $0.port == port } ? nil : .unencrypted
+            return self.allowed.contains { $0.port == origin.port } ? nil : self.refusal(ofPublic: origin)
         }
     }
 }

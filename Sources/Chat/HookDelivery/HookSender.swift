@@ -27,7 +27,7 @@ package final class HookSender: OutgoingPosts {
     ) {
         self.executor = executor
         self.settings = settings
-        self.rule = AddressRule(allowed: Set(settings.allowed))
+        self.rule = AddressRule(allowed: Set(settings.allowed), ports: settings.ports)
         self.slots = PostSlots(perKey: settings.postsPerURL)
         self.dialer = HookDialer(settings: settings, group: eventLoopGroup)
         self.logger = logger

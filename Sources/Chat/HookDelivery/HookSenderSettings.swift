@@ -4,6 +4,8 @@ import NIOSSL
 package struct HookSenderSettings: Sendable {
     /// `--webhook-allow`.
     package var allowed: [AllowedAddress]
+    /// `--webhook-ports`; nil for all.
+    package var ports: [UInt16]?
     /// For the whole exchange: looking up, connecting, sending and the answer.
     package var timeout = TimeAmount.seconds(10)
     /// In flight to one URL; others wait in `send`. Not per host, where a silent receiver would delay its neighbours.
@@ -16,5 +18,8 @@ package struct HookSenderSettings: Sendable {
     /// The addresses of a name; nil asks the system.
     package var lookup: (@Sendable (String) async throws -> [IPAddress])?
 
-    package init(allowed: [AllowedAddress] = []) { self.allowed = allowed }
+    package init(allowed: [AllowedAddress] = [], ports: [UInt16]? = nil) {
+        self.allowed = allowed
+        self.ports = ports
+    }
 }

@@ -88,6 +88,21 @@ struct AddressRuleTests {
         #expect(AddressRule(allowed: Set(allowed)).complaint(about: url)?.sentence == complaint)
     }
 
+    @Test func `the operator can limit the ports of public addresses`() throws {
+        let rule = AddressRule(allowed: [try #require(AllowedAddress("10.0.0.7:9000"))], ports: [443])
+        for url in ["https://example.com/", "http://10.0.0.7:9000/", "https://db.internal:9000/"] {
+            #expect(rule.complaint(about: url) == nil)
+        }
+        for url in ["https://example.com:25/", "https://1.1.1.1:25/"] {
+            #expect(
+                rule.complaint(about: url)?.sentence
+                    == "Webhooks may not post to port 25; --webhook-ports lets it through.")
+        }
+        // A name with the port of an allowed address must also lead to that address.
+        let origin = try HookTarget("https://db.internal:9000/").origin
+        #expect(rule.refusal(of: try #require(IPAddress("1.1.1.1")), for: origin) != nil)
+    }
+
     @Test func `a URL becomes a host, a port and a path`() throws {
         let target = try HookTarget("https://Example.com:8443/a/b?c=d#e")
         #expect(target.origin.authority == "example.com:8443")

@@ -101,7 +101,8 @@ final class Node: Sendable {
         // On one loop, the posts of an event to several webhooks share a wake-up, and the log does not wait for them.
         let postLoop = group.next()
         let posts = HookSender(
-            settings: HookSenderSettings(allowed: settings.webhookAllow), eventLoopGroup: postLoop,
+            settings: HookSenderSettings(allowed: settings.webhookAllow, ports: settings.webhookPorts),
+            eventLoopGroup: postLoop,
             executor: LoopExecutor(postLoop), logger: Logger(label: "roost.webhooks"))
         var linkSettings = HookSenderSettings(allowed: settings.webhookAllow)
         linkSettings.timeout = .seconds(5)

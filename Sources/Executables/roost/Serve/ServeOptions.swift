@@ -59,6 +59,10 @@ struct ServeOptions: ParsableArguments {
             "Private addresses that webhooks may post to, and addresses that they may reach by http.",
             valueName: "ip:port,…"))
     var webhookAllow: String?
+    @Option(
+        help: ArgumentHelp(
+            "The only ports of public addresses that webhooks may post to (default: all).", valueName: "port,…"))
+    var webhookPorts: String?
     @Option(help: ArgumentHelp("The largest file that people may upload (default: 1G).", valueName: "size"))
     var fileSizeMax: String?
     @Option(

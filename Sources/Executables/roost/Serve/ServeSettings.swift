@@ -31,6 +31,7 @@ struct ServeSettings: Sendable {
     var publicURL: String?
     /// For `HookSenderSettings`.
     var webhookAllow: [AllowedAddress] = []
+    var webhookPorts: [UInt16]?
     var fileSizeMax = ByteSize(bytes: 1 << 30)
     /// Of all files of a person, and of everybody; nil for any number of bytes.
     var fileQuota: ByteSize?
@@ -121,6 +122,15 @@ struct ServeSettings: Sendable {
                     throw UsageError("--webhook-allow: '\(item)' is not IP:PORT")
                 }
                 return address
+            }
+        }
+        if let text = source[.webhookPorts, options.webhookPorts] {
+            settings.webhookPorts = try text.split(separator: ",", omittingEmptySubsequences: false).map { item in
+                let item = item.trimmingCharacters(in: .whitespaces)
+                guard let port = UInt16(item), port > 0 else {
+                    throw UsageError("--webhook-ports: '\(item)' is not a number from 1 to 65535")
+                }
+                return port
             }
         }
         if let text = source[.fileSizeMax, options.fileSizeMax] {
@@ -219,6 +229,7 @@ struct ServeSettings: Sendable {
             ("shards", "\(self.shardCount)"), ("dead-after", "\(self.steward.deadAfterMilliseconds / 1_000)"),
             ("public-url", self.publicURL ?? ""), ("web", self.webFolder ?? ""),
             ("webhook-allow", self.webhookAllow.map(\.description).joined(separator: ",")),
+            ("webhook-ports", self.webhookPorts?.map(\.description).joined(separator: ",") ?? ""),
             ("file-size-max", "\(self.fileSizeMax)"), ("file-quota", self.fileQuota.map { "\($0)" } ?? ""),
             ("workspace-file-quota", self.workspaceFileQuota.map { "\($0)" } ?? ""),
             ("clamd", self.scanner?.description ?? ""),

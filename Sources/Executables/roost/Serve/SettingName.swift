@@ -18,6 +18,7 @@ enum SettingName: String, CaseIterable {
     case web
     case publicURL = "public-url"
     case webhookAllow = "webhook-allow"
+    case webhookPorts = "webhook-ports"
     case fileSizeMax = "file-size-max"
     case fileQuota = "file-quota"
     case workspaceFileQuota = "workspace-file-quota"
