@@ -4,6 +4,9 @@ import ClusterModel
 ///
 /// Whoever implements it decides where a post may go, and signs it.
 package protocol OutgoingPosts: Sendable {
+    /// A task that prefers this executor sends without a change of threads.
+    var executor: (any TaskExecutor)? { get }
+
     /// Never throws: whatever fails is an outcome, and stands in the delivery log.
     func send(_ post: OutgoingPost) async -> PostOutcome
 

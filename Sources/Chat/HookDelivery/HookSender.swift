@@ -10,17 +10,17 @@ import NIOSSL
 /// A name is looked up here, every address is checked, and a checked one is connected: nothing behind this looks it up
 /// again. Redirects are not followed.
 package final class HookSender: OutgoingPosts {
+    package let executor: (any TaskExecutor)?
     private let settings: HookSenderSettings
     private let rule: AddressRule
     private let slots: PostSlots
     private let connections = KeptConnections()
     private let dialer: HookDialer
-    private let executor: (any TaskExecutor)?
     private let logger: Logger
     private let targets = BoundedCache<String, HookTarget>()
     private let signatures = BoundedCache<[String], HookSignature>()
 
-    /// - Parameter executor: signs and writes the posts; nil leaves that to each caller's own.
+    /// - Parameter executor: of the group's loop, where it has only one.
     package init(
         settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, executor: (any TaskExecutor)? = nil,
         logger: Logger
@@ -44,10 +44,6 @@ package final class HookSender: OutgoingPosts {
     package func complaint(about url: String) -> String? { self.rule.complaint(about: url)?.sentence }
 
     package func send(_ post: OutgoingPost) async -> PostOutcome {
-        await withTaskExecutorPreference(self.executor) { await self.outcome(of: post) }
-    }
-
-    private func outcome(of post: OutgoingPost) async -> PostOutcome {
         let target: HookTarget
         do {
             target = try self.targets.value(for: post.url, making: HookTarget.init)

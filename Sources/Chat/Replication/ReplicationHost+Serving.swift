@@ -134,6 +134,11 @@ extension ReplicationHost {
         return replica.machine.hearing(of: hook, in: channel)
     }
 
+    /// The events that follow `after`, where webhooks wait for them and the leader still has them in memory.
+    package func recentEvents(of channel: ChannelID, after: UInt64, limit: Int, in shard: ShardID) -> [DurableEvent]? {
+        self.serving(shard)?.recentEvents.page(of: channel, after: after, limit: limit)
+    }
+
     /// When something is due in a shard that is led here; nil when nothing waits.
     package func nextTimer(of shard: ShardID) -> Timestamp? {
         guard let replica = self.serving(shard), replica.isLeader else { return nil }

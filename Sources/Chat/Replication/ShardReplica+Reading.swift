@@ -42,11 +42,6 @@ extension ShardReplica {
         case .needsHistory(.search(let search)):
             self.serve(search, read)
         case .needsHistory(let request):
-            if case .events(let channel, let after, let limit, let head) = request, read.query is GetHookEvents,
-                let events = self.recentEvents.page(of: channel, after: after, limit: limit)
-            {
-                return read.complete(.answer(.events(events, head: head)))
-            }
             let answer = { [self] in
                 let projection = self.projection
                 self.host.readProjection({ .answer(try projection.answer(request)) }, read.complete)

@@ -4,25 +4,51 @@ import ChatService
 import ClusterModel
 import Logging
 import NIOCore
+import Replication
 
-/// One task of the duty: for one webhook, as long as this node leads the shard.
-struct HookErrand: Sendable {
+/// The posts of one subject to one webhook, as long as this node leads the shard. A class, since each step hands it on.
+final class HookErrand: Sendable {
     let hook: HookID
+    let subject: HookWork.Subject
     let shard: ShardID
     let life: UInt64
+    /// The duty's count when the errand began.
+    let reportsBefore: UInt64
     let router: Router
+
+    init(hook: HookID, subject: HookWork.Subject, shard: ShardID, life: UInt64, reportsBefore: UInt64, router: Router) {
+        self.hook = hook
+        self.subject = subject
+        self.shard = shard
+        self.life = life
+        self.reportsBefore = reportsBefore
+        self.router = router
+    }
 
     var now: Timestamp { self.router.settings.now() }
 
-    /// nil when the replica can not tell now: the next look tries again.
-    func events(of channel: ChannelID, after: UInt64, limit: UInt32) async -> GetHookEvents.Answer? {
-        let query = GetHookEvents(self.hook, channel, after: after, limit: limit)
-        return try? await self.router.answer(query, consistency: .local)
+    var channel: ChannelID {
+        switch self.subject {
+        case .channel(let channel): channel
+        case .event(let event): event.channel
+        }
+    }
+
+    /// On the loop, as `completion` is. It gets nil when the replica can not tell now: the next look tries again.
+    func read(after: UInt64, limit: Int, completion: @escaping @Sendable (GetHookEvents.Answer?) -> Void) {
+        let (host, channel) = (self.router.host, self.channel)
+        if let events = host.recentEvents(of: channel, after: after, limit: limit, in: self.shard) {
+            return completion((events, host.head(of: channel, in: self.shard)))
+        }
+        let query = GetHookEvents(self.hook, channel, after: after, limit: UInt32(limit))
+        self.router.ask(query, consistency: .local) { result in
+            let page = (try? result.get()).flatMap(GetHookEvents.result.unwrap)
+            self.router.loop.execute { completion(page) }
+        }
     }
 
     func onLoop<Value: Sendable>(_ body: @escaping @Sendable (Router) -> Value) async -> Value {
-        if self.router.isOnLoop { return body(self.router) }
-        return await withCheckedContinuation { continuation in
+        await withCheckedContinuation { continuation in
             self.router.loop.execute { continuation.resume(returning: body(self.router)) }
         }
     }

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import NIOCore
 import Replication
 
 /// Posts one event to one webhook, and what the receiver answers into the channel.
@@ -10,7 +11,18 @@ struct HookPoster: Sendable {
     let posts: any OutgoingPosts
     let readAnswer: HookAnswerReader?
 
+    /// Encodes, signs and sends away from the replication loop, and calls `finish` on it.
     func post(
+        _ event: DurableEvent, _ hearing: HookHearing, attempts: Int, _ errand: HookErrand,
+        then finish: @escaping @Sendable (HookDelivery) -> Void
+    ) {
+        Task(executorPreference: self.posts.executor) {
+            let delivery = await self.post(event, hearing, attempts: attempts, errand)
+            errand.router.loop.execute { finish(delivery) }
+        }
+    }
+
+    private func post(
         _ event: DurableEvent, _ hearing: HookHearing, attempts: Int, _ errand: HookErrand
     ) async -> HookDelivery {
         let at = errand.now

@@ -3,7 +3,7 @@ import ClusterModel
 
 /// What a leader remembers of one shard's webhooks beyond what the log knows.
 struct HookWork {
-    /// What one task is about.
+    /// What one errand is about.
     enum Subject: Hashable {
         /// New events of a channel.
         case channel(ChannelID)

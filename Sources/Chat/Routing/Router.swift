@@ -102,8 +102,7 @@ package final class Router: @unchecked Sendable {
         self.logger = logger
         var duties: [any LeaderDuty] = [StewardDuty(), TimerDuty(), OutboxDuty(), ReservationDuty()]
         if let posts = settings.posts {
-            let poster = HookPoster(posts: posts, readAnswer: settings.readHookAnswer)
-            duties.append(HookDuty(poster: poster, loop: host.loop))
+            duties.append(HookDuty(poster: HookPoster(posts: posts, readAnswer: settings.readHookAnswer)))
         }
         if let inspector = settings.inspector { duties.append(FileDuty(inspector: inspector)) }
         self.duties = LeaderDuties(duties: duties)

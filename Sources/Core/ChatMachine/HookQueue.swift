@@ -40,10 +40,24 @@ package struct HookQueue: Sendable, Equatable {
 package struct HookHearing: Sendable {
     package let hook: OutgoingHook
     package let channelName: String
+    /// The number of the channel's last event.
+    package let head: UInt64
     /// False once the channel is private and the webhook's maker has left it.
     package let isHeard: Bool
     /// So many events wait for another attempt that no further one may be tried.
     package let isFull: Bool
+}
+
+/// The channels that any webhook of a shard asks for. Spares the events of other channels a look at each webhook.
+struct HookedChannels: Sendable, Equatable {
+    private var named: Set<ChannelID> = []
+    private var includesAll = false
+
+    mutating func add(of hook: OutgoingHook) {
+        if let channels = hook.channels { self.named.formUnion(channels) } else { self.includesAll = true }
+    }
+
+    func contains(_ channel: ChannelID) -> Bool { self.includesAll || self.named.contains(channel) }
 }
 
 extension OutgoingHook {

@@ -14,6 +14,7 @@ extension ShardMachine {
             if isPresent { self.removeQueue(at: place, &effects) }
             return
         }
+        defer { self.gatherHookedChannels() }
         if isPresent {
             self.hookQueues[place].hook = hook
             // What has happened during a pause is not told later.
@@ -33,6 +34,11 @@ extension ShardMachine {
         }
         if queue.nextNumber > 0 { self.record(.delete(kind: .hookRows, key: RecordKey.of(id)), &effects) }
         self.record(.delete(kind: .hookCopy, key: RecordKey.of(id)), &effects)
+        self.gatherHookedChannels()
+    }
+
+    private mutating func gatherHookedChannels() {
+        self.hookedChannels = self.hookQueues.reduce(into: HookedChannels()) { $0.add(of: $1.hook) }
     }
 
     private mutating func emptyQueue(at place: Int, _ effects: inout ApplyEffects) {
@@ -49,10 +55,11 @@ extension ShardMachine {
 
     // MARK: Events
 
-    /// Notes which webhooks have to be told of an event. Costs a look at each webhook that the shard knows.
+    /// Notes which webhooks have to be told of an event.
     mutating func offer(_ kind: EventKind, _ event: MessageID, in index: ChannelPlace, _ effects: inout ApplyEffects) {
         let (channel, seq) = (event.channel, event.seq)
-        // The cheap question first: `isHeard` copies the channel's entry, and most messages concern no webhook.
+        guard self.hookedChannels.contains(channel) else { return }
+        // The cheap question first: `isHeard` copies the channel's entry.
         for place in self.hookQueues.indices
         where self.hookQueues[place].asksFor(kind, in: channel) && self.isHeard(index, by: place) {
             effects.hasHookNews = true
@@ -72,15 +79,16 @@ extension ShardMachine {
             && (isPublic || self.channels.values[index].member(self.hookQueues[place].hook.createdBy) != nil)
     }
 
-    /// What whoever posts an event has to know at that moment; nil once the webhook is gone or paused.
-    package func hearing(of hook: HookID, in channel: ChannelID) -> HookHearing? {
+    /// What whoever posts an event has to know at that moment; nil once the webhook is gone or paused. Mutating, so
+    /// that a replica lends its machine instead of copying it.
+    package mutating func hearing(of hook: HookID, in channel: ChannelID) -> HookHearing? {
         let (place, isPresent) = self.hookQueues.place(of: hook, by: \.hook.id)
         guard isPresent, self.hookQueues[place].hook.pause == nil,
             let index = self.channels.index(forKey: channel)
         else { return nil }
         return HookHearing(
             hook: self.hookQueues[place].hook, channelName: self.channels.values[index].record.name,
-            isHeard: self.isHeard(index, by: place),
+            head: self.channels.values[index].record.seq, isHeard: self.isHeard(index, by: place),
             isFull: self.hookQueues[place].repeats.count >= HookQueue.repeatsMax)
     }
 
@@ -233,7 +241,9 @@ extension ShardMachine {
         let (place, isPresent) = self.hookQueues.place(of: hook, by: \.hook.id)
         guard isPresent == (kind != .copy) else { return false }
         switch kind {
-        case .copy: self.hookQueues.insert(HookQueue(hook: try OutgoingHook(encoded: value)), at: place)
+        case .copy:
+            self.hookQueues.insert(HookQueue(hook: try OutgoingHook(encoded: value)), at: place)
+            self.hookedChannels.add(of: self.hookQueues[place].hook)
         case .lane:
             guard key.count == 32, let channel: ChannelID = RecordKey.id(key, at: 16) else { return false }
             var reader = ByteReader(value)

@@ -44,6 +44,8 @@ package struct ShardMachine: Sendable, Equatable {
     var hooks: [ChannelID: [HookRecord]] = [:]
     /// Outgoing webhooks that hear channels of this shard, sorted by id.
     package internal(set) var hookQueues: [HookQueue] = []
+    /// Follows from `hookQueues`.
+    var hookedChannels = HookedChannels()
     /// Keys of events at or before this time are forgotten; nothing before the shard's first command.
     package internal(set) var keysForgottenThrough = Timestamp(milliseconds: .min)
 

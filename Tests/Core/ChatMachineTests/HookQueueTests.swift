@@ -85,7 +85,18 @@ import Testing
         #expect(try Self.queue(rig).lanes.count == 1)
         rig.apply(SetChannelRole(secret, user(grace), .owner, by: actor(ada), nil))
         rig.apply(LeaveChannel(secret, by: actor(ada)))
-        #expect(rig.machine.hearing(of: Self.id, in: secret)?.isHeard == false)
+        let hearing = rig.machine.hearing(of: Self.id, in: secret)
+        #expect(hearing?.isHeard == false)
+    }
+
+    @Test func `a changed webhook hears its new channels only`() throws {
+        var rig = try Self.rig()
+        for (version, channels, heard) in [(2 as UInt64, [secret], [secret]), (3, nil, [general, secret].sorted())] {
+            #expect(rig.apply(PutOutgoingHook(Self.hook(channels, version: version), by: actor(ada, .admin))) == .done)
+            for channel in [general, secret] { rig.apply(PostMessage(channel, content("a"), by: actor(ada), nil)) }
+            #expect(try Self.queue(rig).lanes.map(\.channel) == heard)
+            #expect(try rig.restored() == rig.machine)
+        }
     }
 
     @Test func `only administrators hear all public channels`() throws {
