@@ -9,12 +9,14 @@ Cases: aN = N connections with 64 in flight each, sN = N connections with one; t
 same NATS and etcd runs as a16 and a16k; `log1k` and `log256k` are `logk` with 1 and 256 in flight each. --calm adds Roost at a tenth of its rate, to see the latency; --rates measures Roost at these rates only, whatever is in
 flight, and no peers. Of each NATS there is one with `-streams` at the end, 32 of them, as Roost has 32 shards; NATS places
 their leaders; and one with `-tls` at the end, whose servers encrypt what they say to each other, as Roost's always do.
---hooks adds Roost while it also makes so many deliveries a second to outgoing webhooks."""
+--hooks adds Roost while it also makes so many deliveries a second to outgoing webhooks. Single runs differ by a
+tenth, so its share of the rate without them needs about 20 runs; ± is the standard error."""
 import argparse
 import contextlib
 import json
 import os
 import re
+import statistics
 import sys
 import tempfile
 import time
@@ -34,6 +36,7 @@ CASES = {"s16": (16, 1, 16, False), "s16k": (16, 1, 1000, False), "a16": (16, 64
          "a16k": (16, 64, 1000, False), "a1": (1, 256, 1, False), "log": (16, 64, 16, True),
          "logk": (16, 64, 1000, True), "log1": (1, 256, 1, True),
          "log1k": (16, 1, 1000, True), "log256k": (16, 256, 1000, True)}
+WITH_HOOKS = ", with webhooks"
 
 
 def written_bytes(pids):
@@ -240,6 +243,15 @@ def middle(runs):
     return sorted(runs, key=lambda r: r["acked_per_s"])[len(runs) // 2]
 
 
+def share(runs, others):
+    """The mean rate of `runs` as a share of that of `others`, and its standard error. They ran in pairs."""
+    pairs = [(one["acked_per_s"], other["acked_per_s"]) for one, other in zip(runs, others)]
+    mean, other_mean = map(statistics.mean, zip(*pairs))
+    ratio = mean / other_mean
+    spread = statistics.stdev(one - ratio * other for one, other in pairs) if len(pairs) > 1 else None
+    return {"ratio": ratio, "error": spread and spread / other_mean / len(pairs) ** 0.5}
+
+
 def peer(name, case, seconds):
     if name == "etcd":
         need_deb("etcd-server", "libnghttp2-dev")
@@ -273,7 +285,7 @@ def main():
     for case in options.cases.split(","):
         # Alternating, so that a slow minute of the machine meets all.
         ours = {f"roost, {shards} shards, led by {led}" + (f", at {rate:,.0f}/s" if rate else "")
-                + (", with webhooks" if deliveries else ""): (rate, shards, led == "all", deliveries)
+                + (WITH_HOOKS if deliveries else ""): (rate, shards, led == "all", deliveries)
                 for rate in rates for shards in options.shards.split(",") for led in options.led.split(",")
                 for deliveries in sorted({0, options.hooks})}
         runs = {name: [] for name in [*ours, *peers]}
@@ -287,6 +299,9 @@ def main():
                 runs[name].append(figures)
                 log(case, name, figures)
         results[case] = {name: middle(figures) for name, figures in runs.items()}
+        for name in ours:
+            if name.endswith(WITH_HOOKS):
+                results[case][name]["of_rate_without"] = share(runs[name], runs[name.removesuffix(WITH_HOOKS)])
         if options.calm:
             first, (_, shards, is_spread, _) = next(iter(ours.items()))
             rate = results[case][first]["acked_per_s"] / 10
@@ -306,6 +321,8 @@ def main():
             if "deliveries_per_s" in r:
                 print(f"| {case} | its deliveries | {r['deliveries_per_s']:,.0f} | {r['delay_ms']['p50']:.2f} | "
                       f"{r['delay_ms']['p99']:.2f} |" + " |" * 5)
+                ratio, error = r["of_rate_without"].values()
+                print(f"| {case} | its share of the rate without, all runs | {ratio:.3f}{f' ± {error:.3f}' if error else ''} |" + " |" * 7)
             if r.get("refused", r.get("errors", 0)):
                 print(f"{case} {who}: {r.get('refused', r.get('errors'))} refused: {r.get('first_refusal', '')}",
                       file=sys.stderr)
