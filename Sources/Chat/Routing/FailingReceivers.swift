@@ -13,16 +13,22 @@ struct FailingReceivers {
         var lastFailure = NIODeadline.uptimeNanoseconds(0)
     }
     private var series: [HookID: Series] = [:]
+    private var succeeded: Set<HookID> = []
 
     /// More than one event has attempts by default: its own schedule is kept.
     static let failuresMax = 8
     private static let pauseSecondsMax: Int64 = 30
     private static let memory = TimeAmount.hours(1)
+    /// Twice the webhooks that a cluster may have: removed ones stay in the set until it starts anew.
+    private static let succeededMax = 2_000
 
     /// Of those that are held back.
     var count: Int { self.series.values.count { $0.failures >= Self.failuresMax } }
 
     func contains(_ hook: HookID) -> Bool { (self.series[hook]?.failures ?? 0) >= Self.failuresMax }
+
+    /// Whether this node's last post to the webhook succeeded. A node that has just become a leader knows of none.
+    func hasSucceeded(_ hook: HookID) -> Bool { self.succeeded.contains(hook) }
 
     func isPaused(_ hook: HookID, at now: NIODeadline) -> Bool {
         self.series[hook].map { now < $0.pausedUntil } ?? false
@@ -32,8 +38,11 @@ struct FailingReceivers {
     mutating func note(_ hook: HookID, isSuccess: Bool, at now: NIODeadline, jitter: Double) {
         guard !isSuccess else {
             self.series[hook] = nil
+            if self.succeeded.count >= Self.succeededMax { self.succeeded = [] }
+            self.succeeded.insert(hook)
             return
         }
+        self.succeeded.remove(hook)
         var series = self.series[hook] ?? Series()
         series.failures += 1
         series.lastFailure = now

@@ -22,6 +22,15 @@ import Testing
         }
     }
 
+    @Test func `a receiver has succeeded only from a success to the next failure`() {
+        var receivers = FailingReceivers()
+        #expect(!receivers.hasSucceeded(Self.hook))
+        for isSuccess in [true, false, true] {
+            receivers.note(Self.hook, isSuccess: isSuccess, at: Self.start, jitter: 0.5)
+            #expect(receivers.hasSucceeded(Self.hook) == isSuccess)
+        }
+    }
+
     @Test func `pauses begin with the eighth failure in a row, and grow to half a minute`() {
         var receivers = FailingReceivers()
         #expect(Self.pauses(&receivers, posts: 15) == [0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 8, 16, 30, 30, 30])
