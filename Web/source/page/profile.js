@@ -27,7 +27,7 @@ export async function openProfile(id) {
     (close) => element("div", {}, card(person), isMine ? own(close) : actions(person, close)),
     {
       className: "profile",
-      onclose: () => location.hash.startsWith("#/people/") && history.back(),
+      onclose: () => location.hash === `#/people/${id}` && history.back(),
     },
   )
 }

@@ -52,6 +52,11 @@ export function adminPage() {
       element("h1", {}, phrases.administration),
     ),
     element("nav.tabs", { "aria-label": phrases.administration }, links),
-    element(route.part === "cluster" ? "div.column.wide" : "div.column", {}, part.make()),
+    // The audit log has nothing else to focus, and keys must be able to scroll it.
+    element(
+      route.part === "cluster" ? "div.column.wide" : "div.column",
+      route.part === "audit" ? { tabindex: 0 } : {},
+      part.make(),
+    ),
   )
 }
