@@ -9,8 +9,9 @@ Cases: aN = N connections with 64 in flight each, sN = N connections with one; t
 same NATS and etcd runs as a16 and a16k; `log1k` and `log256k` are `logk` with 1 and 256 in flight each. --calm adds Roost at a tenth of its rate, to see the latency; --rates measures Roost at these rates only, whatever is in
 flight, and no peers. Of each NATS there is one with `-streams` at the end, 32 of them, as Roost has 32 shards; NATS places
 their leaders; and one with `-tls` at the end, whose servers encrypt what they say to each other, as Roost's always do.
---hooks adds Roost while it also makes so many deliveries a second to outgoing webhooks. Single runs differ by a
-tenth, so its share of the rate without them needs about 20 runs; ± is the standard error."""
+--hooks adds Roost while it also makes so many deliveries a second to outgoing webhooks. Both rows get the messages
+that cause them. Single runs differ by a tenth, so its share of the rate without webhooks needs about 20 runs; ± is the
+standard error."""
 import argparse
 import contextlib
 import json
@@ -26,7 +27,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
 
-from hooks import Deliveries, Receiver  # noqa: E402
+from hooks import Deliveries, Messages, Receiver  # noqa: E402
 from peerlib import Procs, certificate, fsync_us, log, need_deb, need_pip, need_tool, tool, wait_port  # noqa: E402
 from roostkit.nodes import Cluster, free_ports  # noqa: E402
 from roostkit.rest import register  # noqa: E402
@@ -103,11 +104,11 @@ def fetch(port, token):
         return answer.read().decode()
 
 
-def roost(load, case, rate, seconds, shards, is_spread=True, deliveries=0):
-    """One fresh three-node cluster, one run."""
+def roost(load, case, rate, seconds, shards, is_spread=True, deliveries=0, has_hooks=False):
+    """One fresh three-node cluster, one run. The messages for `deliveries` a second are written with and without webhooks."""
     connections, window, channels, through_log = CASES[case]
     options = ["--registration", "open", "--rate-limits", "off", "--log-level", "warning", "--shards", str(shards)]
-    with Receiver() as receiver, Cluster(3, options + (["--webhook-allow", receiver.address] if deliveries else [])) as cluster:
+    with Receiver() as receiver, Cluster(3, options + (["--webhook-allow", receiver.address] if has_hooks else [])) as cluster:
         cluster.start()
         admin = register(cluster.nodes[0])
         cluster.wait_replicated(admin.token)
@@ -120,7 +121,10 @@ def roost(load, case, rate, seconds, shards, is_spread=True, deliveries=0):
                 "--warmup", 2]
         if through_log:
             argv += ["--peers", ",".join(n.peer for n in cluster.nodes), "--cluster-key-file", cluster.key_file, "--shards", shards]
-        return measured(argv, [n.pid for n in cluster.nodes], Deliveries(admin, receiver, deliveries) if deliveries else None)
+        beside = None
+        if deliveries:
+            beside = Deliveries(admin, deliveries, receiver) if has_hooks else Messages(admin, deliveries)
+        return measured(argv, [n.pid for n in cluster.nodes], beside)
 
 
 def route_tls(folder):
@@ -285,15 +289,15 @@ def main():
     for case in options.cases.split(","):
         # Alternating, so that a slow minute of the machine meets all.
         ours = {f"roost, {shards} shards, led by {led}" + (f", at {rate:,.0f}/s" if rate else "")
-                + (WITH_HOOKS if deliveries else ""): (rate, shards, led == "all", deliveries)
+                + (WITH_HOOKS if has_hooks else ""): (rate, shards, led == "all", has_hooks)
                 for rate in rates for shards in options.shards.split(",") for led in options.led.split(",")
-                for deliveries in sorted({0, options.hooks})}
+                for has_hooks in ([False, True] if options.hooks else [False])}
         runs = {name: [] for name in [*ours, *peers]}
         for _ in range(options.runs):
             for name in runs:
                 if name in ours:
-                    rate, shards, is_spread, deliveries = ours[name]
-                    figures = roost(load, case, rate, options.seconds, shards, is_spread, deliveries)
+                    rate, shards, is_spread, has_hooks = ours[name]
+                    figures = roost(load, case, rate, options.seconds, shards, is_spread, options.hooks, has_hooks)
                 else:
                     figures = peer(name, case, options.seconds)
                 runs[name].append(figures)

@@ -25,16 +25,13 @@ class Receiver(subprocess.Popen):
         return [(float(arrival), datetime.fromisoformat(event).timestamp()) for arrival, event in lines]
 
 
-class Deliveries:
-    """Makes the webhooks, five to a channel. As a context manager it writes the messages that cause `rate` deliveries a second."""
+class Messages:
+    """As a context manager it writes the messages that would cause `rate` deliveries a second."""
 
-    def __init__(self, person, receiver, rate):
-        self.person, self.receiver = person, receiver
+    def __init__(self, person, rate):
+        self.person = person
         self.pause = HOOKS / CHANNELS / rate
         self.channels = [person.channel()["id"] for _ in range(CHANNELS)]
-        for number in range(HOOKS):
-            person.post("/v1/webhooks/outgoing", {
-                "url": f"http://{receiver.address}/hook-{number}", "channel_ids": [self.channels[number % CHANNELS]]}).raise_for_status()
         self.thread = threading.Thread(target=self.write, daemon=True)
         self.ended = None
 
@@ -57,6 +54,20 @@ class Deliveries:
                 connection.sendall(frames[number % CHANNELS])
                 if number % CHANNELS == 0 and select.select([connection], [], [], 0)[0]:
                     connection.recv(1 << 17)
+
+    def figures(self, seconds):
+        return {}
+
+
+class Deliveries(Messages):
+    """The same messages, with five webhooks on each of their channels."""
+
+    def __init__(self, person, rate, receiver):
+        super().__init__(person, rate)
+        self.receiver = receiver
+        for number in range(HOOKS):
+            person.post("/v1/webhooks/outgoing", {
+                "url": f"http://{receiver.address}/hook-{number}", "channel_ids": [self.channels[number % CHANNELS]]}).raise_for_status()
 
     def figures(self, seconds):
         """Of the last seconds, in which the other load was measured."""
