@@ -19,7 +19,7 @@ struct FailingReceivers {
     static let failuresMax = 8
     private static let pauseSecondsMax: Int64 = 30
     private static let memory = TimeAmount.hours(1)
-    /// Twice the webhooks that a cluster may have: removed ones stay in the set until it starts anew.
+    /// Twice a cluster's limit of webhooks. The set is cleared at this size, which drops removed webhooks.
     private static let succeededMax = 2_000
 
     /// Of those that are held back.

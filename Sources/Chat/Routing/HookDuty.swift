@@ -52,7 +52,7 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
             guard queue.hook.pause == nil, self.mayOpen(queue.hook.id, router) else { continue }
             var due = queue.repeats.filter { $0.due <= now }
             if !self.failing.hasSucceeded(queue.hook.id) {
-                // The event with the most attempts left probes the receiver. All at once would delay live webhooks.
+                // Probe with the event that has the most attempts left: a whole backlog would delay live webhooks.
                 due = due.min { $0.delivery.attempts.count < $1.delivery.attempts.count }.map { [$0] } ?? []
             }
             for entry in due {
