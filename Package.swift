@@ -141,7 +141,6 @@ let package = Package(
                 "ClusterActors", "PeerTransport", "Membership", "Failpoints", nioCore, nioPosix, log, deque,
             ]),
         module("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "CSearchWords"]),
-        module("Chat", "HookPayloads", ["ClusterModel", "ChatModel", "ClientProtocol"]),
         module(
             "Chat", "Identity",
             ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", crypto, cryptoExtras, jwt, nioPosix]),
@@ -150,22 +149,6 @@ let package = Package(
         module(
             "Chat", "UseCases",
             ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", log]),
-        module(
-            "Chat", "HookDelivery",
-            [
-                "ClusterModel", "ChatService", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log, deque,
-            ]),
-        module(
-            "Chat", "FileStore",
-            [
-                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClusterActors", "FileChunks",
-                "ObjectProtocol", nioCore, crypto, log, deque,
-            ]),
-        .target(name: "CPictures", path: "Sources/Chat/CPictures", linkerSettings: [.linkedLibrary("z")]),
-        module(
-            "Chat", "FileInspection",
-            ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),
-        module("Chat", "ObjectProtocol", ["ClusterModel", "ChatModel", "ClientProtocol", crypto]),
         module("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         module(
             "Chat", "Routing",
@@ -173,6 +156,27 @@ let package = Package(
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Presence", "Placement",
                 "ClusterActors", "PeerTransport", "Raft", "Replication", "Membership", "SWIM", "Failpoints", log,
                 nioCore, deque,
+            ]),
+
+        // Files: storing, inspecting and serving uploads.
+        module(
+            "Files", "FileStore",
+            [
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClusterActors", "FileChunks",
+                "ObjectProtocol", nioCore, crypto, log, deque,
+            ]),
+        .target(name: "CPictures", path: "Sources/Files/CPictures", linkerSettings: [.linkedLibrary("z")]),
+        module(
+            "Files", "FileInspection",
+            ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),
+        module("Files", "ObjectProtocol", ["ClusterModel", "ChatModel", "ClientProtocol", crypto]),
+
+        // Integrations: what Roost exchanges with other programs.
+        module("Integrations", "HookPayloads", ["ClusterModel", "ChatModel", "ClientProtocol"]),
+        module(
+            "Integrations", "HookDelivery",
+            [
+                "ClusterModel", "ChatService", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log, deque,
             ]),
 
         // Edge: HTTP and WebSocket.
@@ -250,14 +254,16 @@ let package = Package(
         tests("Chat", "Replication", ["ClusterModel", "ChatModel", "Raft", "WriteAheadLog"]),
         tests("Chat", "ClientProtocol", ["ClusterModel", "ChatModel"]),
         tests(
-            "Chat", "FileStore",
+            "Files", "FileStore",
             ["ChatService", "FileChunks", "ClusterActors", "ObjectProtocol", nioCore, nioPosix, log]),
         tests(
-            "Chat", "FileInspection",
+            "Files", "FileInspection",
             ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),
-        tests("Chat", "ObjectProtocol", ["ClusterModel", "ChatModel"]),
-        tests("Chat", "HookDelivery", ["ChatService", nioCore, nioPosix, nioHTTP1, nioSSL, crypto, x509, asn1, log]),
-        tests("Chat", "HookPayloads", ["ChatModel", "ClientProtocol"]),
+        tests("Files", "ObjectProtocol", ["ClusterModel", "ChatModel"]),
+        tests(
+            "Integrations", "HookDelivery",
+            ["ChatService", nioCore, nioPosix, nioHTTP1, nioSSL, crypto, x509, asn1, log]),
+        tests("Integrations", "HookPayloads", ["ChatModel", "ClientProtocol"]),
         tests("Chat", "Identity", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", crypto, jwt]),
         tests("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         tests("Chat", "Fanout", ["ClusterModel", "ChatModel", "ChatService", nioCore]),
