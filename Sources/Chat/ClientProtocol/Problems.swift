@@ -1,7 +1,7 @@
 import ChatModel
 
 // What can be wrong, as clients see it: one table for REST problems (RFC 9457) and socket errors.
-// docs/errors.md is its prose; a test holds the two together.
+// docs/api/errors.md is its prose; a test holds the two together.
 
 /// The `code` of a problem or of a socket's error. Stable for ever; status and title follow from it.
 package enum ProblemCode: String, Sendable, Hashable, CaseIterable {

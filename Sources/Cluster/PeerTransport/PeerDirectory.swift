@@ -48,7 +48,7 @@ package struct EmptyPeerDirectory: PeerDirectory {
 /// The boots that this process has seen itself. Entries are one for each node that ever proved the cluster key, so
 /// their number is bounded by the cluster's history.
 ///
-/// - SeeAlso: docs/peer-protocol.md, "Boot counters".
+/// - SeeAlso: docs/internals/peer-protocol.md, "Boot counters".
 struct KnownBoots: Sendable {
     private var starts: [NodeID: PeerStart] = [:]
 

@@ -11,7 +11,7 @@ import Synchronization
 ///
 /// This node dials four connections to every peer that it was told of by `connect`, and sends to a peer only over
 /// those. What peers send arrives over the connections that they dialled; the `ReturnPath` of a message leads back
-/// over the same one, so that a node which is not dialled yet gets answers too. See docs/peer-protocol.md.
+/// over the same one, so that a node which is not dialled yet gets answers too. See docs/internals/peer-protocol.md.
 ///
 /// Life: `start`, then, once the node is a member, `attach` and `become`, at the end `shutdown`. All methods may be called
 /// from any thread.

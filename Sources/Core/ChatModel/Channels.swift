@@ -88,7 +88,7 @@ package struct MemberRecord: Hashable, Sendable {
     }
 }
 
-/// What happened in a channel. Numbers are for ever; see docs/schema.md.
+/// What happened in a channel. Numbers are for ever; see docs/internals/schema.md.
 package enum EventBody: Hashable, Sendable {
     case messageCreated(MessageContent)
     indirect case messageEdited(MessageView)

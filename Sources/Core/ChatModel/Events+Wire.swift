@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of events and notices. docs/schema.md lists every number.
+// The binary forms of events and notices. docs/internals/schema.md lists every number.
 
 /// The number of an event's kind: first byte of its body, and a column of the projection.
 package enum EventKind: UInt8, Sendable, Hashable, CaseIterable {

@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of users, sessions and the cluster's secrets. docs/schema.md lists every number.
+// The binary forms of users, sessions and the cluster's secrets. docs/internals/schema.md lists every number.
 
 /// An enumeration whose binary form is its raw byte.
 package protocol ByteCoded: RawRepresentable, Wire where RawValue == UInt8 {

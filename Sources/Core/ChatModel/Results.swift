@@ -3,7 +3,7 @@ import ClusterModel
 // What a shard answers to commands: results and refusals.
 
 /// Why apply or a query said no. One table for all: the client's code and status follow from it.
-/// `docs/errors.md` lists them; the gateway maps them to RFC 9457 problems.
+/// `docs/api/errors.md` lists them; the gateway maps them to RFC 9457 problems.
 package enum Refusal: UInt16, Error, Sendable, Hashable, CaseIterable {
     /// Not there or not visible to who asks: the two are not told apart.
     case notFound = 1

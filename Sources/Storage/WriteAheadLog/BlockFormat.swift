@@ -1,6 +1,6 @@
 import CChecksum
 
-// The block: what one segment file is made of. docs/wal.md has the picture.
+// The block: what one segment file is made of. docs/internals/wal.md has the picture.
 //
 // Everything is little-endian. A block's first 40 bytes say where it belongs, the other 4056 are a piece of its
 // batch's stream, whitened: XORed with a word that depends on the log's random identity and the block's place. So a

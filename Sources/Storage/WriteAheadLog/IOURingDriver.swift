@@ -4,7 +4,7 @@ import Glibc
 /// io_uring: one O_DIRECT|O_DSYNC write of a registered buffer to a registered file per batch.
 ///
 /// Half the CPU of pwrite and fdatasync a commit. Never a write linked to an fsync: the kernel hands every fsync to a
-/// worker thread, the slowest form of all (docs/wal.md). The ring is used by one thread at a time.
+/// worker thread, the slowest form of all (docs/internals/wal.md). The ring is used by one thread at a time.
 final class IOURingDriver: BlockDriver {
     let name = "io_uring"
     let buffers: [UnsafeMutableRawBufferPointer]

@@ -9,7 +9,7 @@ import Synchronization
 /// fills. Any error while writing is final: `onFatal` is called once, nothing is acknowledged any more, and the host
 /// ends the process.
 ///
-/// - SeeAlso: docs/wal.md for the format and the rules of recovery.
+/// - SeeAlso: docs/internals/wal.md for the format and the rules of recovery.
 package final class WriteAheadLog: Sendable {
     private let queue: SubmissionQueue
     private let reader: EntryReader

@@ -2,7 +2,7 @@ import Glibc
 
 /// Fills a file with zeros, durably: real ones and not a hole or an unwritten extent, since writing into blocks that
 /// are allocated and written spares the file system a commit of its own (up to 90 % more syncs a second than after
-/// fallocate alone, see docs/wal.md).
+/// fallocate alone, see docs/internals/wal.md).
 ///
 /// Past the page cache where the file system allows it: half the CPU of this thread, none for writing pages back, and
 /// nothing of the cache goes for zeros that nobody reads.

@@ -1,4 +1,4 @@
-// What the clients of a run did and saw, as values. docs/verification.md has the rules that they are checked by.
+// What the clients of a run did and saw, as values. docs/internals/verification.md has the rules that they are checked by.
 
 /// Microseconds on the machine's monotonic clock, the same for every process of a run.
 package typealias Microseconds = Int64

@@ -3,7 +3,7 @@ import Testing
 
 @testable import ClientProtocol
 
-/// docs/errors.md against the tables in the source.
+/// docs/api/errors.md against the tables in the source.
 @Suite struct ErrorPageTests {
     private let page: String
 
@@ -11,7 +11,7 @@ import Testing
         let root = URL(fileURLWithPath: #filePath)
             .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent()
-        self.page = try String(contentsOf: root.appending(path: "docs/errors.md"), encoding: .utf8)
+        self.page = try String(contentsOf: root.appending(path: "docs/api/errors.md"), encoding: .utf8)
     }
 
     @Test func `every code stands on the page with its status, and no other`() {

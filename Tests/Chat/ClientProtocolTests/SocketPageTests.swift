@@ -3,7 +3,7 @@ import Testing
 
 @testable import ClientProtocol
 
-/// docs/socket.md against the sources that read and write frames.
+/// docs/api/socket.md against the sources that read and write frames.
 @Suite struct SocketPageTests {
     private let page: String
     private let sources: URL
@@ -12,7 +12,7 @@ import Testing
         let root = URL(fileURLWithPath: #filePath)
             .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent()
-        self.page = try String(contentsOf: root.appending(path: "docs/socket.md"), encoding: .utf8)
+        self.page = try String(contentsOf: root.appending(path: "docs/api/socket.md"), encoding: .utf8)
         self.sources = root.appending(path: "Sources/Chat/ClientProtocol")
     }
 

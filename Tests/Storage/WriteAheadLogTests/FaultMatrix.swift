@@ -151,7 +151,7 @@ struct FaultMatrix {
         if place != .onlyStart || !fault.isOfWrite { try self.build(place) }
         let disk = fault.isOfWrite ? try self.cutWrite(fault, place, offset) : try self.hurt(fault, place)
         if place == .lastAcknowledged, fault == .zeroedBlock || fault == .zeroedBatch {
-            // Until the marker is written this can not be told from a write that was cut off (docs/wal.md).
+            // Until the marker is written this can not be told from a write that was cut off (docs/internals/wal.md).
             self.acknowledged.entries[Self.others]?.removeLast(3)
         }
         return try self.judge(disk)

@@ -2,7 +2,7 @@ import Foundation
 import HistoryChecker
 import Testing
 
-// The figures of docs/verification.md. Off unless ROOST_CHECKER_OPS says how many messages to judge:
+// The figures of docs/internals/verification.md. Off unless ROOST_CHECKER_OPS says how many messages to judge:
 // ROOST_CHECKER_OPS=2000000 swift test -c release --disable-xctest --filter "The checker's speed"
 
 @Suite struct `The checker's speed` {

@@ -4,7 +4,7 @@ import ClusterModel
 /// The numbers of commands in the log, and whose they are: two lines for each.
 ///
 /// They are for ever: changed semantics are a new number, and an unknown one stops a node instead of being skipped.
-/// docs/schema.md lists them with their layouts.
+/// docs/internals/schema.md lists them with their layouts.
 package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     // Directory.
     case registerNode = 1

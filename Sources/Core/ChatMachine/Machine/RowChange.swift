@@ -3,7 +3,7 @@ import ClusterModel
 
 // What apply changes, row by row: enough to build the same state again without the log.
 
-/// The number of a record's kind; docs/schema.md says what stands in each.
+/// The number of a record's kind; docs/internals/schema.md says what stands in each.
 package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
     case clock = 1
     case epoch = 2
@@ -68,7 +68,7 @@ package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
     case fileHold = 60
 }
 
-/// The number of an item's kind; docs/schema.md says what stands in each.
+/// The number of an item's kind; docs/internals/schema.md says what stands in each.
 package enum ItemKind: UInt8, Hashable, Sendable, CaseIterable {
     case messageText = 1
     case edit = 2

@@ -31,7 +31,7 @@ struct OpenAPIDocument {
         Team chat that any node of a cluster serves alike. Times are RFC 3339 in UTC with milliseconds, ids are opaque. \
         A field or query parameter that is not known is ignored, and null counts as absent unless something else is \
         said. A success is on disk on a majority; an error means that nothing was applied, but for `outcome_unknown`. \
-        HEAD works wherever GET does. The socket at `GET /ws` is described in docs/socket.md.
+        HEAD works wherever GET does. The socket at `GET /ws` is described in docs/api/socket.md.
         """
 
     private static func writeInfo(_ writer: inout JSONWriter) {

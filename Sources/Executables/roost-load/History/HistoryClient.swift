@@ -155,7 +155,7 @@ final class HistoryClient {
         self.run.counters.acked += 1
     }
 
-    /// An `error` frame. docs/errors.md has the codes.
+    /// An `error` frame. docs/api/errors.md has the codes.
     func refused(_ send: Send, code: String) {
         let now = MonotonicClock.now()
         switch code {

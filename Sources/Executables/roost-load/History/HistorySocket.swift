@@ -68,7 +68,7 @@ final class HistorySocket: ChannelInboundHandler {
 }
 
 extension HistoryClient {
-    /// docs/socket.md: codes after which a person must act. In a run nobody did anything to deserve one.
+    /// docs/api/socket.md: codes after which a person must act. In a run nobody did anything to deserve one.
     func closed(_ socket: HistorySocket, code: UInt16) {
         self.run.counters.closes[code, default: 0] += 1
         switch code {

@@ -44,7 +44,7 @@ struct Conversation {
 
     /// Messages of the past shown at the start.
     static let historyAtStart: UInt64 = 20
-    /// Codes after which the same connection attempt would only fail again (docs/errors.md, "Close codes of the socket").
+    /// Codes after which the same connection attempt would only fail again (docs/api/errors.md, "Close codes of the socket").
     private static let finalCodes: Set<Int> = [1002, 1003, 1007, 1008, 1009, 4400, 4401, 4403]
     private static let tokenRefused = 4401
 

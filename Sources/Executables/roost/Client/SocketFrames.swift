@@ -1,6 +1,6 @@
 import Foundation
 
-/// What a client reads of any server frame; which fields are there depends on `type` (docs/socket.md).
+/// What a client reads of any server frame; which fields are there depends on `type` (docs/api/socket.md).
 struct ServerFrame: Decodable, Sendable {
     struct Message: Decodable, Sendable {
         let id: String

@@ -4,7 +4,7 @@ import Logging
 import WriteAheadLog
 
 /// How a test tells this process what to suffer: failpoints by `ROOST_FAILPOINTS`, and everything else through a Unix
-/// socket at `ROOST_CHAOS_SOCKET`, a line a command and a line an answer. docs/verification.md has the commands.
+/// socket at `ROOST_CHAOS_SOCKET`, a line a command and a line an answer. docs/internals/verification.md has the commands.
 ///
 /// A build without it refuses to start with either variable set, so that nobody tests what is not there.
 enum ChaosControl {

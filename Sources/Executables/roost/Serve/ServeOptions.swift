@@ -77,7 +77,7 @@ struct ServeOptions: ParsableArguments {
     var clamd: String?
     @Option(
         help: ArgumentHelp(
-            "Keep files in a bucket of S3 instead of on the nodes' disks; see docs/files.md (default: disk).",
+            "Keep files in a bucket of S3 instead of on the nodes' disks; see docs/admin/files.md (default: disk).",
             valueName: "disk|s3://bucket[/prefix]"))
     var filesStore: String?
     @Option(
