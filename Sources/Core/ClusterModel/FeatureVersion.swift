@@ -14,6 +14,8 @@ package struct FeatureVersion: Hashable, Sendable, Comparable {
     package static let second = FeatureVersion(2)
     /// With outgoing webhooks and bots.
     package static let third = FeatureVersion(3)
+    /// Webhooks and bots follow their owner's rights, and reactions use the full emoji table.
+    package static let fourth = FeatureVersion(4)
     package static func < (left: FeatureVersion, right: FeatureVersion) -> Bool { left.rawValue < right.rawValue }
 }
 
@@ -35,7 +37,7 @@ package struct FeatureRange: Hashable, Sendable {
     }
 
     /// What this build supports.
-    package static let current = FeatureRange(from: .first, through: .third)
+    package static let current = FeatureRange(from: .first, through: .fourth)
 
     package func contains(_ version: FeatureVersion) -> Bool { self.lowest <= version && version <= self.highest }
 }
