@@ -58,7 +58,7 @@ extension ReplicationHost {
             disk.baseIndex = base
             if disk.appliedIndex > last, isDamaged, !acceptsLoss {
                 // The log lost entries that the projection has. A group that has them too gives them back in order.
-                disk = try self.openAnew(shard, "it is ahead of a log that was damaged", closing: disk.projection)
+                disk = try self.openAnew(shard, "it is ahead of a corrupt log", closing: disk.projection)
                 disk.baseIndex = base
             }
             if disk.isStateLost || disk.appliedIndex > last, acceptsLoss {
@@ -69,9 +69,11 @@ extension ReplicationHost {
         }
         guard disk.appliedIndex <= last else {
             throw .projection(
-                "shard \(shard) stands at \(disk.appliedIndex), beyond the log's end \(last): the log was "
-                    + "replaced or cut, and lacks what this node has acknowledged and promised; empty the data "
-                    + "folder, so that the node joins anew and gets everything from the others")
+                """
+                shard \(shard) has applied index \(disk.appliedIndex), but the log ends at \(last): the log was \
+                replaced or truncated and lacks writes that this node acknowledged; empty the data directory so \
+                that the node joins as a new node and copies the data from its peers
+                """)
         }
         disk.lastIndex = last
         disk.ages = recovered?.ages ?? []
@@ -79,7 +81,7 @@ extension ReplicationHost {
         let from = max(disk.appliedIndex, base).next()
         disk.tail = try Self.readTail(shard, from: from, to: last.next(), log)
         if let end = disk.tail.last?.index ?? (from > last ? last : nil), end < last {
-            throw .projection("shard \(shard): the log reads back to \(end) only, of \(last)")
+            throw .projection("shard \(shard): the log is readable only up to index \(end) of \(last)")
         }
         for (index, configuration) in configurations where index <= max(disk.appliedIndex, base) {
             disk.configurations.committed(configuration, at: index)
@@ -106,7 +108,7 @@ extension ReplicationHost {
             try store.switchToSealed(of: shard)
             disk = try self.open(shard)
             self.logger.info(
-                "Finished the installation of a snapshot",
+                "Finished an interrupted snapshot installation",
                 metadata: ["shard": "\(shard)", "raft.index": "\(sealed)"])
         } else {
             try store.removeIncoming(of: shard)
@@ -138,7 +140,7 @@ extension ReplicationHost {
         _ shard: ShardID, _ reason: String, closing old: (any ReplicaProjection)?
     ) throws(ProjectionError) -> ReplicaDisk {
         self.logger.error(
-            "A projection is deleted and built anew", metadata: ["shard": "\(shard)", "reason": "\(reason)"])
+            "Deleting and rebuilding a projection", metadata: ["shard": "\(shard)", "reason": "\(reason)"])
         try old?.close()
         // Not the sealed file: it may be the one that takes this one's place.
         try self.platform.shards.removeProjection(of: shard)

@@ -21,7 +21,7 @@ extension ReplicationHost {
 
     func refuse(_ shard: ShardID, _ recovered: WALRecovery.RecoveredShard, _ reason: String) {
         self.refused[shard] = RefusedShard(description: reason, recovered: recovered)
-        self.logger.critical("A shard is not served", metadata: ["shard": "\(shard)", "reason": "\(reason)"])
+        self.logger.critical("Shard is offline on this node", metadata: ["shard": "\(shard)", "reason": "\(reason)"])
     }
 
     /// On the loop, by an operator: the shard goes on with what is left of it. Only where no other replica has it.
@@ -29,7 +29,8 @@ extension ReplicationHost {
     package func acceptDataLoss(of shard: ShardID, at now: Timestamp) -> Bool {
         guard let refused = self.refused.removeValue(forKey: shard) else { return false }
         self.logger.critical(
-            "An operator accepts the loss", metadata: ["shard": "\(shard)", "reason": "\(refused.description)"])
+            "An operator accepted data loss for this shard",
+            metadata: ["shard": "\(shard)", "reason": "\(refused.description)"])
         self.resumeWithLoss(shard, refused.recovered, at: now)
         return true
     }
@@ -48,7 +49,7 @@ extension ReplicationHost {
             guard replica.raft.incarnation == incarnation else { continue }
             forced[shard] = incarnation
             self.logger.critical(
-                "An operator has made this replica its group's only voter",
+                "An operator made this replica the only voter of its group",
                 metadata: ["shard": "\(shard)", "raft.incarnation": "\(incarnation)"])
         }
         self.scheduleFlush()
@@ -57,14 +58,14 @@ extension ReplicationHost {
 
     /// The group goes on elsewhere in a higher incarnation: what is here is void.
     func superseded(_ replica: ShardReplica, by incarnation: GroupIncarnation) {
-        self.remove(replica, why: "its group goes on in incarnation \(incarnation)")
+        self.remove(replica, why: "its group continues in incarnation \(incarnation)")
     }
 
     /// What the disk had lost is there again.
     func repaired(_ replica: ShardReplica) {
         Failpoints.hit(.damageRepaired)
         self.statistics.replicasRepaired += 1
-        self.logger.notice("A damaged replica is whole again", metadata: ["shard": "\(replica.shard)"])
+        self.logger.notice("Damaged replica repaired", metadata: ["shard": "\(replica.shard)"])
         // Said to the log behind everything that this turn writes.
         self.turn.repaired.append(replica.shard)
         self.scheduleFlush()
@@ -96,7 +97,7 @@ extension ReplicationHost {
             replica.raft.configuration.member(peer.id) == peer, replica.lostPeers.insert(peer.id).inserted
         else { return }
         self.logger.warning(
-            "A replica has lost its vote and is replaced",
+            "Replacing a replica that lost its Raft vote record",
             metadata: ["shard": "\(shard)", "raft.replica": "\(peer)"])
     }
 

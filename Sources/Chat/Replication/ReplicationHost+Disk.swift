@@ -18,7 +18,7 @@ extension ReplicationHost {
         case .stepBack(let state):
             self.statistics.diskSetbacks += 1
             self.say(state, log)
-        case .recovered: self.logger.notice("The disk is well again")
+        case .recovered: self.logger.notice("Disk recovered")
         case .abort(let waited): self.stop(.diskStalled(waited))
         }
         if givesLeadershipsUp { _ = self.transferLeaderships() }
@@ -27,11 +27,12 @@ extension ReplicationHost {
     private func say(_ state: DiskWatchdog.State, _ log: WALStatistics) {
         switch state {
         case .full:
-            let found = log.spareFailure.map { "log: \($0)" } ?? "a projection found no room"
-            self.logger.error("The disk is full: leaderships go elsewhere", metadata: ["error": "\(found)"])
+            let found = log.spareFailure.map { "log: \($0)" } ?? "no space left for a projection"
+            self.logger.error(
+                "Disk full: transferring shard leadership to other nodes", metadata: ["error": "\(found)"])
         case .stalled, .sound:
             self.logger.error(
-                "The disk does not keep up: leaderships go elsewhere",
+                "Disk too slow: transferring shard leadership to other nodes",
                 metadata: ["wal.waits": "\(log.oldestUnsynced ?? .zero)"])
         }
     }

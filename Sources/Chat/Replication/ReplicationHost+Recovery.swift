@@ -23,7 +23,7 @@ extension ReplicationHost {
     /// On the loop, before the first tick.
     func bringBack(_ recovery: WALRecovery, founding: Bool) -> Result<Void, ReplicationFailure> {
         for corruption in recovery.corruptions {
-            self.logger.error("The log is damaged", metadata: ["wal.corruption": "\(corruption)"])
+            self.logger.error("The write-ahead log is damaged", metadata: ["wal.corruption": "\(corruption)"])
         }
         do throws(ReplicationFailure) {
             var known: [KnownReplica] = []
@@ -110,23 +110,24 @@ extension ReplicationHost {
             }
             return self.refuse(
                 shard, replica.recovered,
-                "its projection is lost and its log begins behind index \(disk.baseIndex): nobody else has it")
+                "its projection is lost, its log starts after index \(disk.baseIndex), and no other replica exists")
         }
         self.install(replica.own.id, of: shard, disk, disk.log(of: replica.recovered, replica.configurations))
     }
 
     private static func reason(_ damage: WALDamage, _ recovered: WALRecovery.RecoveredShard) -> String {
         let range =
-            "entries behind index \(recovered.lastIndex)"
-            + (recovered.lostThrough.map { ", up to \($0)," } ?? "") + " are damaged in the log"
+            "entries after index \(recovered.lastIndex)"
+            + (recovered.lostThrough.map { ", up to \($0)," } ?? "") + " are corrupt in the log"
         return damage == .entriesLost
-            ? "\(range) and nobody else has them" : "\(range), term and vote too, and nobody else has them"
+            ? "\(range) and no other replica has them"
+            : "\(range), as are the term and vote, and no other replica has them"
     }
 
     /// A replica whose vote is lost never speaks again. Its leader learns so when it calls.
     private func giveUp(_ shard: ShardID, _ id: ReplicaID?, _ recovered: WALRecovery.RecoveredShard) {
         self.logger.error(
-            "A replica has lost its vote and is given up",
+            "Dropping a replica that lost its Raft vote record",
             metadata: ["shard": "\(shard)", "raft.replica": "\(id.map { "\($0)" } ?? "unknown")"])
         guard let id else {
             self.nameless.insert(shard)
@@ -215,7 +216,7 @@ extension ReplicationHost {
         {
             self.leaderHeard(by: replica)
             self.logger.info(
-                "Replica admitted again",
+                "Replica readmitted to its group",
                 metadata: ["shard": "\(replica.shard)", "raft.replica": "\(message.to.id)"])
         }
         return replica

@@ -18,7 +18,7 @@ extension ReplicationHost {
         self.quiescence.wake(replica)
         replica.isDetached = true
         self.logger.info(
-            "Replica was left out of its group", metadata: ["shard": "\(replica.shard)", "raft.index": "\(index)"])
+            "Replica removed from its group", metadata: ["shard": "\(replica.shard)", "raft.index": "\(index)"])
         self.observer?.replicaDetached(replica.shard)
     }
 
@@ -42,7 +42,7 @@ extension ReplicationHost {
             for node in self.likelyHolders(of: replica) {
                 self.post(.membershipAsked, of: replica.shard, from: own, to: Replica(id: ReplicaID(0), node: node))
             }
-        case .remove: self.remove(replica, why: "its group has left it out")
+        case .remove: self.remove(replica, why: "removed from its group")
         }
     }
 
@@ -94,7 +94,7 @@ extension ReplicationHost {
         Failpoints.hit(.removalRecordBefore)
         self.quiescence.wake(replica)
         self.logger.notice(
-            "Replica is deleted",
+            "Deleting replica",
             metadata: ["shard": "\(replica.shard)", "raft.replica": "\(replica.raft.id)", "reason": "\(why)"])
         replica.isLeaving = true
         replica.isDetached = true
@@ -126,7 +126,8 @@ extension ReplicationHost {
             // Left-overs are removed at the next start, which finds the tombstone.
             if case .failure(let error) = result {
                 self.logger.error(
-                    "Files of a deleted replica are left", metadata: ["shard": "\(shard)", "error": "\(error)"])
+                    "Cannot remove the files of a deleted replica",
+                    metadata: ["shard": "\(shard)", "error": "\(error)"])
             }
             self.snapshots.forgetArrival(of: shard)
             self.replicas[Int(shard.rawValue)] = nil

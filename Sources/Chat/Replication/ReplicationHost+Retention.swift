@@ -91,7 +91,7 @@ extension ReplicationHost {
         // Only what was made durable is not known to be: the next one says.
         case .failure(.noDescriptor):
             self.logger.warning(
-                "No file descriptor for a checkpoint: it is made again later", metadata: ["shard": "\(replica.shard)"])
+                "Checkpoint postponed: out of file descriptors", metadata: ["shard": "\(replica.shard)"])
         case .failure(let error): self.stop(.projection("shard \(replica.shard), checkpoint: \(error)"))
         }
     }
@@ -104,7 +104,7 @@ extension ReplicationHost {
         let bytes = note.encoded
         guard bytes.count <= self.noteBytesMax else {
             self.logger.warning(
-                "The log keeps its entries: the group is too large to describe",
+                "Cannot truncate the log: the group's configuration is too large to store",
                 metadata: ["shard": "\(replica.shard)", "bytes": "\(bytes.count)"])
             return
         }

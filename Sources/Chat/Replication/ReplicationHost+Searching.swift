@@ -105,7 +105,7 @@ extension ReplicationHost {
             count += 1
             replica.rebuildIndex()
         }
-        self.logger.notice("Building the index of texts anew", metadata: ["shards": "\(count)"])
+        self.logger.notice("Rebuilding the search index", metadata: ["shards": "\(count)"])
         return count
     }
 }
@@ -124,7 +124,7 @@ extension ShardReplica {
             case .failure(.closed): break
             case .failure(let error):
                 self.host.logger.error(
-                    "The index of texts could not be forgotten", metadata: ["shard": "\(shard)", "error": "\(error)"])
+                    "Cannot clear the search index", metadata: ["shard": "\(shard)", "error": "\(error)"])
             }
         }
     }

@@ -29,7 +29,7 @@ extension ReplicationHost {
                 entries = []
             } catch {
                 self.logger.error(
-                    "Reading the log failed",
+                    "Cannot read the write-ahead log",
                     metadata: ["shard": "\(shard)", "raft.index": "\(from)", "error": "\(error)"])
                 entries = []
             }
@@ -78,7 +78,7 @@ extension ReplicationHost {
             } catch ProjectionError.closed {
                 outcome = .unavailable  // Another state has taken its place; the asker tries again.
             } catch {
-                self.logger.error("Reading a projection failed", metadata: ["error": "\(error)"])
+                self.logger.error("Cannot read a projection", metadata: ["error": "\(error)"])
                 outcome = .unavailable
             }
             switch done.value {

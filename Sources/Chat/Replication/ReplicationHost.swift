@@ -230,10 +230,12 @@ package enum ReplicationFailure: Error, CustomStringConvertible {
         case .log(let error): "write-ahead log: \(error)"
         case .projection(let reason): "projection: \(reason)"
         case .unknownCommand(let shard, let index, let error):
-            "shard \(shard) holds a command at \(index) that this version does not know (\(error)); "
-                + "run the version that wrote it"
-        case .foreignShard(let shard): "the log holds shard \(shard), which this cluster does not have"
-        case .diskStalled(let waited): "the disk has completed no write of the log for \(waited)"
+            """
+            shard \(shard) has a command at index \(index) that this version does not support (\(error)); run the \
+            version that wrote it
+            """
+        case .foreignShard(let shard): "the log contains shard \(shard), which does not exist in this cluster"
+        case .diskStalled(let waited): "the disk has not completed a log write for \(waited)"
         }
     }
 }

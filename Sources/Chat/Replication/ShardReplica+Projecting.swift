@@ -82,7 +82,7 @@ extension ShardReplica {
             case .success(false), .failure(.closed), .failure(.diskFull): break
             case .failure(let error):
                 self.host.logger.error(
-                    "Indexing texts failed", metadata: ["shard": "\(shard)", "error": "\(error)"])
+                    "Search indexing failed", metadata: ["shard": "\(shard)", "error": "\(error)"])
             }
         }
     }

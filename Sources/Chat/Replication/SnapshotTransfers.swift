@@ -126,7 +126,7 @@ final class SnapshotTransfers {
             self.answerCore(recipient, .snapshotDelivered(to: recipient.replica.id, through: index))
         case .failed(let recipient, let refusal):
             self.host.logger.info(
-                "Snapshot was not delivered",
+                "Snapshot delivery failed",
                 metadata: [
                     "shard": "\(recipient.shard)", "raft.replica": "\(recipient.replica)", "reason": "\(refusal)",
                 ])
@@ -176,7 +176,8 @@ final class SnapshotTransfers {
         switch result {
         case .success(let value): return value
         case .failure(let error):
-            self.host.logger.warning("A snapshot's file failed", metadata: ["shard": "\(shard)", "error": "\(error)"])
+            self.host.logger.warning(
+                "Snapshot file operation failed", metadata: ["shard": "\(shard)", "error": "\(error)"])
             return nil
         }
     }

@@ -193,7 +193,8 @@ package final class ClusterActorSystem: DistributedActorSystem, Sendable {
     func target(_ method: RemoteCallTarget) throws(CallError) -> CallTarget {
         if let known = self.targets.withLock({ $0[method.identifier] }) { return known }
         guard let target = self.table[method.description] else {
-            self.logger.error("method is not in the call table", metadata: ["call.method": "\(method.description)"])
+            self.logger.error(
+                "Distributed method is not in the call table", metadata: ["call.method": "\(method.description)"])
             throw .unknownTarget
         }
         self.targets.withLock { $0[method.identifier] = target }

@@ -25,13 +25,13 @@ package final class DescriptorReserve: Sendable {
 
     package init(logger: Logger, metrics: Metrics = .shared) {
         self.logger = logger
-        let help = "Connections that were not let in because few file descriptors were left."
+        let help = "Connections refused because the process was close to its file descriptor limit."
         self.refusedClients = metrics.counter("roost_descriptors_refused_total", help, labels: ["port": "clients"])
         self.refusedPeers = metrics.counter("roost_descriptors_refused_total", help, labels: ["port": "peers"])
-        metrics.reading("roost_descriptors_open", "File descriptors that the process has open.") {
+        metrics.reading("roost_descriptors_open", "Open file descriptors.") {
             Double(self.count().open)
         }
-        metrics.reading("roost_descriptors_limit", "File descriptors that the process may have open.") {
+        metrics.reading("roost_descriptors_limit", "Maximum number of open file descriptors.") {
             Double(self.count().limit)
         }
     }
@@ -42,7 +42,7 @@ package final class DescriptorReserve: Sendable {
     package func start(on loop: any EventLoop) {
         let raised = Self.raiseLimit()
         self.logger.info(
-            "File descriptors", metadata: ["limit.before": "\(raised.before)", "limit": "\(raised.after)"])
+            "File descriptor limit", metadata: ["limit.before": "\(raised.before)", "limit": "\(raised.after)"])
         self.watch(on: loop)
     }
 
@@ -102,11 +102,11 @@ package final class DescriptorReserve: Sendable {
             return (wasShort, state.isShort, given)
         }
         let facts: Logger.Metadata = ["descriptors.open": "\(count.open)", "descriptors.limit": "\(count.limit)"]
-        if given { self.logger.warning("Out of file descriptors: the spare ones are given up", metadata: facts) }
+        if given { self.logger.warning("Out of file descriptors: releasing the reserve", metadata: facts) }
         if isShort, !wasShort {
-            self.logger.error("Few file descriptors are left: new connections are refused", metadata: facts)
+            self.logger.error("Close to the file descriptor limit: refusing new connections", metadata: facts)
         } else if wasShort, !isShort {
-            self.logger.notice("Enough file descriptors are free again", metadata: facts)
+            self.logger.notice("File descriptors available again: accepting new connections", metadata: facts)
         }
         return count
     }

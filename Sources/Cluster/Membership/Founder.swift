@@ -22,9 +22,9 @@ package struct FoundingStopped: Error, CustomStringConvertible {
     package var description: String {
         switch self.reason {
         case .twoClusters(let first, let second):
-            "the seeds belong to two clusters, \(first) and \(second): correct --seeds"
+            "the seeds belong to two different clusters, \(first) and \(second); correct --seeds"
         case .differentSeedLists(let addresses):
-            "these seeds were started with another --seeds list: "
+            "these seeds were started with a different --seeds list: "
                 + addresses.map(\.description).joined(separator: ", ")
         }
     }
@@ -93,7 +93,7 @@ package actor Founder {
             case .stop(let reason):
                 throw FoundingStopped(reason: reason)
             case .refused(let refusal):
-                self.logger.warning("Founding by hand refused", metadata: ["reason": "\(refusal)"])
+                self.logger.warning("Manual bootstrap refused", metadata: ["reason": "\(refusal)"])
             }
         }
         return nil

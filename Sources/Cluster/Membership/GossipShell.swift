@@ -120,7 +120,7 @@ package final class GossipShell: @unchecked Sendable {
         case .changed(let member, let previous):
             self.view.withLock { $0[member.id] = member }
             self.logger.info(
-                "Member changed",
+                "Member status changed",
                 metadata: [
                     "member": "\(member.id.short)", "member.address": "\(member.address)",
                     "swim.status": "\(member.status)", "swim.previous": "\(previous.map { "\($0)" } ?? "unknown")",
@@ -128,16 +128,17 @@ package final class GossipShell: @unchecked Sendable {
                 ])
             self.onChange?(member, previous)
         case .refuted(let incarnation):
-            self.logger.info("Refuted a suspicion", metadata: ["swim.incarnation": "\(incarnation)"])
+            self.logger.info(
+                "Refuted a gossip report that this node had failed", metadata: ["swim.incarnation": "\(incarnation)"])
         case .rivalBoot(let incarnation):
             self.logger.error(
-                "A later boot of this very node is about: a copy of its data directory may be running",
+                "Another process uses this node's id: a copy of its data directory may be running",
                 metadata: ["swim.incarnation": "\(incarnation)"])
         case .healthChanged(let multiplier):
-            self.logger.info("Own health changed", metadata: ["swim.multiplier": "\(multiplier)"])
+            self.logger.info("Local health multiplier changed", metadata: ["swim.multiplier": "\(multiplier)"])
         case .foreignCluster(let cluster, let node):
             self.logger.warning(
-                "Gossip of another cluster dropped",
+                "Dropped gossip from another cluster",
                 metadata: ["cluster": "\(cluster)", "member": "\(node.short)"])
         }
     }

@@ -33,9 +33,11 @@ package enum IdentityError: Error, Equatable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .damaged(let path, let reason):
-            "the identity file \(path) is damaged (\(reason)); restore it from a backup, or empty the data "
-                + "directory so that the node joins as a new one"
-        case .io(let path, let reason): "the identity file \(path) can not be read or written: \(reason)"
+            """
+            the identity file \(path) is corrupt (\(reason)); empty the data directory so that the node joins as a \
+            new node
+            """
+        case .io(let path, let reason): "cannot read or write the identity file \(path): \(reason)"
         }
     }
 }
@@ -62,13 +64,13 @@ package struct IdentityFile: Sendable {
         guard data.count <= 4096 else { throw .damaged(path: self.path, reason: "\(data.count) bytes") }
         let bytes = [UInt8](data)
         guard bytes.count > 16, Array(bytes.prefix(8)) == Self.magic else {
-            throw .damaged(path: self.path, reason: "not an identity of this version")
+            throw .damaged(path: self.path, reason: "unsupported identity file version")
         }
         let body = Array(bytes[8..<bytes.count - 8])
         do throws(WireError) {
             var tail = ByteReader(bytes, in: bytes.count - 8..<bytes.count)
             guard try tail.read(UInt64.self) == StableHash.of(body) else {
-                throw WireError.invalid("check sum")
+                throw WireError.invalid("checksum")
             }
             return try NodeIdentity(encoded: body)
         } catch {

@@ -21,9 +21,9 @@ extension ClusterKeyError: CustomStringConvertible {
         switch self {
         case .missing(let path): "the cluster key file \(path) does not exist"
         case .exposed(let path, let mode):
-            "the cluster key file \(path) has mode \(String(mode, radix: 8)) and must have 600"
-        case .malformed(let path): "the file \(path) does not hold a cluster key"
-        case .exists(let path): "the file \(path) exists and is not overwritten"
+            "the cluster key file \(path) has mode \(String(mode, radix: 8)); run: chmod 600 \(path)"
+        case .malformed(let path): "the file \(path) does not contain a cluster key"
+        case .exists(let path): "the file \(path) already exists; refusing to overwrite it"
         case .io(let path, let operation, let code):
             "\(operation) of the cluster key file \(path) failed: \(String(cString: strerror(code)))"
         }

@@ -31,8 +31,8 @@ package enum HandshakeRefusal: UInt8, Error, Sendable, Hashable, CaseIterable {
         case .duplicateNode: "duplicate node"
         case .removed: "removed node"
         case .notReady: "not ready"
-        case .wrongNode: "another node answers there"
-        case .twin: "another process has this identity"
+        case .wrongNode: "a different node is listening at this address"
+        case .twin: "another process uses this node's id"
         }
     }
 }

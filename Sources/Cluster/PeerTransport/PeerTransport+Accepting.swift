@@ -169,7 +169,7 @@ extension PeerTransport {
         }
         guard failure != .closed, self.mayLog("accept \(inbound.remote)") else { return }
         self.logger.warning(
-            "peer connection failed",
+            "Peer connection failed",
             metadata: ["peer.remote": "\(inbound.remote)", "peer.failure": "\(failure)"])
     }
 }

@@ -88,7 +88,7 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
             return state.isShutDown
         }
         if isLate { try await server.close() }
-        self.logger.info("peer port open", metadata: ["peer.address": "\(bound)"])
+        self.logger.info("Listening for peers", metadata: ["peer.address": "\(bound)"])
         return bound
     }
 
@@ -221,7 +221,7 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
 
     func dialFailed(_ node: NodeID, _ kind: ConnectionKind, _ failure: DialFailure) {
         guard kind == .control, self.mayLog("dial \(node)") else { return }
-        self.logger.info("peer can not be reached", metadata: ["peer.node": "\(node)", "peer.failure": "\(failure)"])
+        self.logger.info("Peer unreachable", metadata: ["peer.node": "\(node)", "peer.failure": "\(failure)"])
     }
 
     func dial(

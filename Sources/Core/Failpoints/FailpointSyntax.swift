@@ -18,7 +18,7 @@ extension Failpoints {
 
     package static func point(_ name: String) throws(FailpointSyntaxError) -> Failpoint {
         guard let point = Failpoint(rawValue: name) else {
-            throw FailpointSyntaxError(description: "there is no failpoint '\(name)'")
+            throw FailpointSyntaxError(description: "unknown failpoint '\(name)'")
         }
         return point
     }
@@ -29,7 +29,7 @@ extension Failpoints {
         var hit: UInt64?
         if sides.count == 2 {
             guard let number = UInt64(sides[1]), number > 0 else {
-                throw FailpointSyntaxError(description: "'\(text)': the hit is a number from 1")
+                throw FailpointSyntaxError(description: "'\(text)': the hit count must be 1 or more")
             }
             hit = number
         }
@@ -39,11 +39,11 @@ extension Failpoints {
         case ("panic", 1): return Trigger(.panic, hit: hit)
         case ("sleep", 2):
             guard let milliseconds = Int(words[1]), (0...600_000).contains(milliseconds) else {
-                throw FailpointSyntaxError(description: "'\(text)': a sleep is of 0 to 600000 ms")
+                throw FailpointSyntaxError(description: "'\(text)': the sleep time must be 0 to 600000 ms")
             }
             return Trigger(.sleep(milliseconds: milliseconds), hit: hit)
         default:
-            throw FailpointSyntaxError(description: "'\(text)' is none of crash, panic and sleep:MILLISECONDS")
+            throw FailpointSyntaxError(description: "'\(text)' is not crash, panic or sleep:MILLISECONDS")
         }
     }
 }

@@ -7,10 +7,10 @@ import Foundation
 struct Roost: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "roost",
-        abstract: "A team's conversations, on one node or many.",
+        abstract: "Team chat on one node or a cluster.",
         discussion: """
-            Start a node with 'roost serve' and talk with 'roost chat'. Start more with '--seeds' \
-            and they share the work and keep every message on three of them.
+            Start a node with 'roost serve' and chat with 'roost chat'. Start more nodes with '--seeds' to form a \
+            cluster that shares the load and stores every message on three nodes.
             """,
         version: "roost \(RoostVersion.text)",
         subcommands: [

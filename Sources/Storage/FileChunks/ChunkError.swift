@@ -16,7 +16,7 @@ package enum ChunkError: Error, Hashable, Sendable, CustomStringConvertible {
         switch self {
         case .diskFull: "the disk is full"
         case .failed(let operation, let code): "\(operation): \(String(cString: strerror(code)))"
-        case .stopped: "the store of files is shut"
+        case .stopped: "the file store is shut down"
         }
     }
 }

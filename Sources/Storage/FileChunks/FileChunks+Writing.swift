@@ -69,10 +69,10 @@ extension FileChunks {
             self.tell(of: shard) { $0.remove(bytes: size) }
             self.state.withLock { $0.tally.rotten += 1 }
             self.logger.warning(
-                "A chunk of a file has changed on the disk", metadata: ["shard": "\(shard)", "chunk": "\(digest)"])
+                "Corrupt file chunk found on disk", metadata: ["shard": "\(shard)", "chunk": "\(digest)"])
         } catch {
             self.logger.error(
-                "A rotten chunk can not be moved", metadata: ["shard": "\(shard)", "error": "\(error)"])
+                "Cannot quarantine a corrupt chunk", metadata: ["shard": "\(shard)", "error": "\(error)"])
         }
     }
 
@@ -90,7 +90,7 @@ extension FileChunks {
                 for chunk in try self.folder.chunks(of: shard, part) { found.add(bytes: chunk.size, insteadOf: nil) }
             } catch {
                 self.logger.warning(
-                    "A folder of chunks can not be read", metadata: ["shard": "\(shard)", "error": "\(error)"])
+                    "Cannot read a chunk directory", metadata: ["shard": "\(shard)", "error": "\(error)"])
             }
         }
         self.state.withLock { [found] state in

@@ -7,7 +7,9 @@ final class SearchVocabulary: Sendable {
     nonisolated(unsafe) let pointer: OpaquePointer
 
     init() {
-        guard let pointer = search_vocabulary_make() else { fatalError("no memory for the words of an index") }
+        guard let pointer = search_vocabulary_make() else {
+            fatalError("out of memory for the search index vocabulary")
+        }
         self.pointer = pointer
     }
 

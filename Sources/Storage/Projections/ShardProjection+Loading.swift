@@ -38,7 +38,7 @@ extension ShardProjection {
             for entry in keys { try loaded.restore(.key(entry.key, entry.channel, seq: entry.seq, at: entry.at)) }
             guard
                 let mark = try Row.fetchOne(db, sql: "SELECT applied_index, state_hash FROM mark")
-            else { throw ProjectionError.corrupt(path: self.path, detail: "no mark") }
+            else { throw ProjectionError.corrupt(path: self.path, detail: "no applied-index record") }
             let (index, hash): (Int64, Int64) = (mark[0], mark[1])
             loaded.finishRestoring(
                 appliedIndex: LogIndex(UInt64(bitPattern: index)), stateHash: UInt64(bitPattern: hash))

@@ -54,7 +54,7 @@ extension ShardProjection {
         guard try FileWork.length(path) == file.bytes else {
             throw .corrupt(path: path, detail: "\(try FileWork.length(path)) of \(file.bytes) bytes")
         }
-        guard try FileWork.digest(path) == file.digest else { throw .corrupt(path: path, detail: "another digest") }
+        guard try FileWork.digest(path) == file.digest else { throw .corrupt(path: path, detail: "digest mismatch") }
         do {
             let queue = try DatabaseQueue(path: path, configuration: Self.configuration(isReader: true))
             let version = try queue.read { try Int.fetchOne($0, sql: "PRAGMA user_version") ?? 0 }
@@ -62,12 +62,15 @@ extension ShardProjection {
                 throw ProjectionError.unknownSchema(path: path, version: version)
             }
             let verdict = try queue.read { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }
-            guard verdict == "ok" else { throw ProjectionError.corrupt(path: path, detail: verdict ?? "no verdict") }
+            guard verdict == "ok" else {
+                throw ProjectionError.corrupt(path: path, detail: verdict ?? "the integrity check returned no result")
+            }
             let (owner, index, hash) = try queue.read { db in try Self.readMark(db, path) }
             try queue.close()
             guard owner == shard else { throw ProjectionError.wrongShard(path: path, found: owner.rawValue) }
             guard index == file.appliedIndex, hash == file.stateHash else {
-                throw ProjectionError.corrupt(path: path, detail: "stands at \(index), not at \(file.appliedIndex)")
+                throw ProjectionError.corrupt(
+                    path: path, detail: "applied index is \(index), expected \(file.appliedIndex)")
             }
         } catch {
             throw ProjectionError(error, path: path)
@@ -87,11 +90,11 @@ extension ShardProjection {
 
     static func readMark(_ db: Database, _ path: String) throws -> (ShardID, LogIndex, UInt64) {
         guard let row = try Row.fetchOne(db, sql: "SELECT shard, applied_index, state_hash FROM mark") else {
-            throw ProjectionError.corrupt(path: path, detail: "no mark")
+            throw ProjectionError.corrupt(path: path, detail: "no applied-index record")
         }
         let (owner, index, hash): (Int64, Int64, Int64) = (row[0], row[1], row[2])
         guard let shard = UInt16(exactly: owner) else {
-            throw ProjectionError.corrupt(path: path, detail: "a mark of shard \(owner)")
+            throw ProjectionError.corrupt(path: path, detail: "the file belongs to shard \(owner)")
         }
         return (ShardID(shard), LogIndex(UInt64(bitPattern: index)), UInt64(bitPattern: hash))
     }

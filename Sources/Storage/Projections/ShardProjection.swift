@@ -59,7 +59,7 @@ package final class ShardProjection: Sendable {
             guard version <= Schema.version else { throw ProjectionError.unknownSchema(path: path, version: version) }
             // The first release made a file in three steps: one that was cut short holds nothing that the log has not.
             guard version == 0 || version == Schema.version else {
-                throw ProjectionError.corrupt(path: path, detail: "its tables are not complete")
+                throw ProjectionError.corrupt(path: path, detail: "tables are missing")
             }
             if version == 0 { try Schema.migrator.migrate(writer) }
             let state = try writer.write { db in
@@ -192,7 +192,9 @@ package final class ShardProjection: Sendable {
     /// Looks through the whole file: slow, for a node that did not stop cleanly.
     package func verify() throws(ProjectionError) {
         let verdict = try self.read { db in try String.fetchOne(db, sql: "PRAGMA quick_check(1)") }
-        guard verdict == "ok" else { throw .corrupt(path: self.path, detail: verdict ?? "no verdict") }
+        guard verdict == "ok" else {
+            throw .corrupt(path: self.path, detail: verdict ?? "the integrity check returned no result")
+        }
     }
 
     /// Gives the file up: from now on every call fails with `.closed`. Reads that are under way end first.

@@ -17,7 +17,7 @@ enum DriverChoice {
                 return try Self.probed(disk: disk, batchBytes: batchBytes, probePath: probePath)
             } catch {
                 logger.notice(
-                    "io_uring is not usable here, the log writes with pwrite",
+                    "io_uring is unavailable: the write-ahead log uses pwrite",
                     metadata: ["wal.probe.operation": "\(error.operation)", "wal.probe.errno": "\(error.errorNumber)"])
                 return PwriteDriver(disk: disk, batchBytes: batchBytes)
             }

@@ -147,7 +147,7 @@ struct Recovery {
             return
         case .clean, .torn: break
         }
-        self.tornTail = "the first write of segment \(last) was cut off"
+        self.tornTail = "the first write to segment \(last) is incomplete"
         numbers.removeLast()
         try self.removeSpares()
         try onDisk { () throws(DiskFailure) in try self.disk.removeSegment(last) }
@@ -284,7 +284,7 @@ struct Recovery {
         if self.settings.faults.contains(.truncatesSilently), case .corrupt = verdict { verdict = .torn(blocks: 1) }
         if case .torn(let blocks) = verdict, case .open = end {
             let byte = scan.next * BlockFormat.blockBytes
-            self.tornTail = "a write of \(blocks) blocks at byte \(byte) of segment \(scan.number) was cut off"
+            self.tornTail = "a write of \(blocks) blocks at byte \(byte) of segment \(scan.number) is incomplete"
         }
         return verdict
     }

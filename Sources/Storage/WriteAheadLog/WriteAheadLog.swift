@@ -61,16 +61,18 @@ package final class WriteAheadLog: Sendable {
                 opened.engine, disk: disk, spares: opened.supply, settings: settings, onSynced: onSynced,
                 onFatal: onFatal)
             logger.info(
-                "Log opened",
+                "Write-ahead log opened",
                 metadata: [
                     "wal.driver": "\(log.statistics.driver)", "wal.segments": "\(log.statistics.segments)",
                     "wal.shards": "\(opened.recovery.shards.count)",
                 ])
             for corruption in opened.recovery.corruptions {
-                logger.error("The log does not read back", metadata: ["wal.corruption": "\(corruption)"])
+                logger.error("Corrupt data found in the write-ahead log", metadata: ["wal.corruption": "\(corruption)"])
             }
             if let torn = opened.recovery.tornTail {
-                logger.notice("An unacknowledged write was cut off by the last stop", metadata: ["wal.torn": "\(torn)"])
+                logger.notice(
+                    "Discarded an incomplete, unacknowledged write from the last shutdown",
+                    metadata: ["wal.torn": "\(torn)"])
             }
             return (log, opened.recovery)
         } catch {

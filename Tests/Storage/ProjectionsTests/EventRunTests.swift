@@ -85,7 +85,7 @@ import Testing
         let folder = try Folder()
         let shard = try Shard.withHistory(folder.file)
         try shard.projection.damage("PRAGMA user_version = 2")
-        #expect(throws: ProjectionError.corrupt(path: folder.file, detail: "its tables are not complete")) {
+        #expect(throws: ProjectionError.corrupt(path: folder.file, detail: "tables are missing")) {
             try ShardProjection.open(path: folder.file, shard: shard.machine.shard)
         }
         try shard.projection.damage("PRAGMA user_version = 4")

@@ -56,7 +56,7 @@ struct APIClient: Sendable {
     ) async throws -> Answer {
         let isRepeatable = isRepeatable || method == .GET || idempotencyKey != nil
         let end = ContinuousClock.now + .nanoseconds(self.timeout.nanoseconds)
-        var last = ClientFailure.unreachable(servers: self.servers, reason: "no server is named")
+        var last = ClientFailure.unreachable(servers: self.servers, reason: "no server specified")
         while true {
             var isNobodyThere = true
             for server in self.servers {

@@ -188,7 +188,9 @@ actor ChatClient {
         case .join(let name): try await self.complaining { try await self.join(name) }
         case .file(let path): try await self.complaining { try await self.send(fileAt: path) }
         case .message(let text):
-            if self.socket == nil, self.pause > 0 { self.screen.notice("not connected; this is sent later") }
+            if self.socket == nil, self.pause > 0 {
+                self.screen.notice("not connected; the message will be sent after reconnecting")
+            }
             try await self.step(.typed(text, clientID: UUID().uuidString))
         }
     }
@@ -241,9 +243,9 @@ actor ChatClient {
             case let status: here.append("\(name) (\(status))")
             }
         }
-        self.screen.notice("here: \(here.isEmpty ? "nobody" : here.sorted().joined(separator: ", "))")
-        if !others.isEmpty { self.screen.notice("not here: \(others.sorted().joined(separator: ", "))") }
-        if ids.count == Self.peopleMax { self.screen.notice("and others; these are the first \(Self.peopleMax)") }
+        self.screen.notice("online: \(here.isEmpty ? "nobody" : here.sorted().joined(separator: ", "))")
+        if !others.isEmpty { self.screen.notice("offline: \(others.sorted().joined(separator: ", "))") }
+        if ids.count == Self.peopleMax { self.screen.notice("showing only the first \(Self.peopleMax) members") }
     }
 
     private func step(_ input: Conversation.Input) async throws {

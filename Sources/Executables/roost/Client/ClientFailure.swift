@@ -32,7 +32,7 @@ enum ClientFailure: Error, CustomStringConvertible {
             "cannot reach \(servers.map(\.description).joined(separator: ", ")): \(reason)"
         case .refused(let status, let code, let detail):
             detail.isEmpty ? "refused: \(code) (\(status))" : "refused: \(code) (\(status)): \(detail)"
-        case .malformedAnswer(let what): "the server's answer is malformed: \(what)"
+        case .malformedAnswer(let what): "malformed response from the server: \(what)"
         case .file(let path, let reason): "\(path): \(reason)"
         case .closed(let code, let reason):
             reason.isEmpty ? "the server closed the connection (\(code))" : "closed (\(code)): \(reason)"

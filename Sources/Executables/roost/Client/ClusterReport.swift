@@ -132,7 +132,8 @@ extension ClusterReport {
         let found = self.nodes.filter { $0.id.hasPrefix(text) || Self.short($0.id).hasPrefix(text) }
         guard let node = found.first, found.count == 1, !text.isEmpty else {
             throw ClientFailure.refused(
-                status: 404, code: "not_found", detail: found.isEmpty ? "no node '\(text)'" : "'\(text)' means several")
+                status: 404, code: "not_found",
+                detail: found.isEmpty ? "no node matches '\(text)'" : "'\(text)' matches more than one node")
         }
         return node
     }

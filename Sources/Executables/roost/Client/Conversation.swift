@@ -77,7 +77,7 @@ struct Conversation {
             self.unanswered.append(line)
             return self.isLive ? [.transmit(self.request(line))] : []
         case .moved(let channelID):
-            guard channelID != self.channelID else { return [.showNotice("you are in that channel")] }
+            guard channelID != self.channelID else { return [.showNotice("you are already in that channel")] }
             self.channelID = channelID
             self.shownSeq = nil
             self.ownSeq = 0

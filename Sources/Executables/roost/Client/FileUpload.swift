@@ -21,11 +21,11 @@ struct FileUpload: Sendable {
         path = NSString(string: path).expandingTildeInPath
         var isFolder: ObjCBool = false
         guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
-            throw .file(path: path, reason: "there is no such file")
+            throw .file(path: path, reason: "file not found")
         }
-        guard !isFolder.boolValue else { throw .file(path: path, reason: "it is a folder") }
+        guard !isFolder.boolValue else { throw .file(path: path, reason: "is a directory") }
         guard let size = try? FileManager.default.attributesOfItem(atPath: path)[.size] as? UInt64 else {
-            throw .file(path: path, reason: "it can not be read")
+            throw .file(path: path, reason: "cannot read the file")
         }
         self.path = path
         self.channelID = channelID
@@ -61,7 +61,7 @@ extension APIClient {
         let answer = try await self.request(
             .POST, "/v1/files", token: token, body: try JSONEncoder().encode(new), idempotencyKey: upload.clientID)
         guard let begun = try? JSONDecoder().decode(Begun.self, from: answer.body) else {
-            throw ClientFailure.malformedAnswer("the address of an upload")
+            throw ClientFailure.malformedAnswer("invalid upload URL")
         }
         try await self.send(upload, to: begun.upload.url, begun.upload.headers ?? [:])
         _ = try await self.request(
@@ -73,7 +73,7 @@ extension APIClient {
 
     private func send(_ upload: FileUpload, to url: String, _ headers: [String: String]) async throws {
         guard let file = FileHandle(forReadingAtPath: upload.path) else {
-            throw ClientFailure.file(path: upload.path, reason: "it can not be opened")
+            throw ClientFailure.file(path: upload.path, reason: "cannot open the file")
         }
         defer { try? file.close() }
         var request = HTTPClientRequest(url: url)

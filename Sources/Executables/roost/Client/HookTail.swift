@@ -30,7 +30,7 @@ struct HookTail {
                 isFirst = false
                 isTroubled = false
             } catch let failure as ClientFailure where failure.isPassing {
-                if !isTroubled { complain("(\(failure.description.visible); asking again)") }
+                if !isTroubled { complain("(\(failure.description.visible); retrying)") }
                 isTroubled = true
             }
             try await Task.sleep(for: .seconds(1))
@@ -52,7 +52,7 @@ struct HookTail {
         if !self.printsJSON {
             for channel in Set(deliveries.map(\.channelID)) { try await self.names.learn(channel, self.session) }
         }
-        if !isWhole, !isFirst { complain("(more attempts than can be followed; some are left out)") }
+        if !isWhole, !isFirst { complain("(too many attempts to follow; some are omitted)") }
         return self.log.take(deliveries, isWhole: isWhole)
     }
 
@@ -63,7 +63,7 @@ struct HookTail {
             encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
             line = String(decoding: try encoder.encode(attempt), as: UTF8.self)
         } else {
-            let result = attempt.status.map(String.init) ?? attempt.error ?? "no answer"
+            let result = attempt.status.map(String.init) ?? attempt.error ?? "no response"
             let words = [
                 LocalTime(attempt.at).time, attempt.state, result, attempt.event, self.names[attempt.channelID],
             ]

@@ -17,12 +17,12 @@ enum SecretInput {
             throw .file(path: path, reason: "\(error)")
         }
         guard !isReadable else {
-            throw .file(path: path, reason: "readable by others; a secret's file must have mode 0600")
+            throw .file(path: path, reason: "readable by other users; the file must have mode 0600")
         }
         guard let data = FileManager.default.contents(atPath: path), let text = String(data: data, encoding: .utf8)
         else { throw .file(path: path, reason: "cannot be read as UTF-8 text") }
         guard let line = text.split(whereSeparator: \.isNewline).first, !line.isEmpty else {
-            throw .file(path: path, reason: "holds no secret")
+            throw .file(path: path, reason: "the file is empty")
         }
         return String(line)
     }
@@ -31,7 +31,8 @@ enum SecretInput {
     static func terminal(prompt: String) throws(ClientFailure) -> String {
         let terminal = open("/dev/tty", O_RDWR | O_CLOEXEC)
         guard terminal >= 0 else {
-            throw .file(path: "/dev/tty", reason: "no terminal to ask for the password; use --password-file")
+            throw .file(
+                path: "/dev/tty", reason: "cannot prompt for a password without a terminal; use --password-file")
         }
         defer { close(terminal) }
         var saved = termios()
@@ -49,7 +50,7 @@ enum SecretInput {
         var bytes: [UInt8] = []
         var byte: UInt8 = 0
         while read(terminal, &byte, 1) == 1, byte != UInt8(ascii: "\n"), bytes.count < 4_096 { bytes.append(byte) }
-        guard !bytes.isEmpty else { throw .file(path: "/dev/tty", reason: "no password was typed") }
+        guard !bytes.isEmpty else { throw .file(path: "/dev/tty", reason: "no password entered") }
         return String(decoding: bytes, as: UTF8.self)
     }
 }

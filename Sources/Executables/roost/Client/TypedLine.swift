@@ -11,11 +11,11 @@ enum TypedLine: Hashable {
     case quit
 
     static let commands = """
-        /join NAME  go to another channel; it is made when there is none of that name
+        /join NAME  switch to a channel, creating it if necessary
         /file PATH  send a file
-        /who        who is in this channel, and here now
-        /quit       leave
-        A paste is one message. A text that begins with '/' is sent with a blank in front of it.
+        /who        list the channel's members and who is online
+        /quit       exit
+        Pasted text is sent as one message. To send a message that starts with '/', type a space first.
         """
 
     init(_ text: String) {
@@ -28,7 +28,7 @@ enum TypedLine: Hashable {
         if let command = Self.command(text) {
             self = command
         } else if text.utf8.count > Self.bytesMax {
-            self = .refused("not sent: a message has at most \(Self.bytesMax) bytes, this one \(text.utf8.count)")
+            self = .refused("not sent: the message has \(text.utf8.count) bytes; the limit is \(Self.bytesMax)")
         } else {
             self = .message(text)
         }
@@ -54,9 +54,9 @@ enum TypedLine: Hashable {
         case ("quit", _), ("exit", _): return .quit
         case ("join", false): return .join(argument)
         case ("file", false): return .file(argument)
-        case ("file", true): return .refused("/file needs the path of a file")
-        case ("join", true): return .refused("/join needs the name of a channel")
-        default: return .refused("/\(verb) is not a command and was not sent; /help lists them")
+        case ("file", true): return .refused("/file requires a file path")
+        case ("join", true): return .refused("/join requires a channel name")
+        default: return .refused("unknown command /\(verb), nothing was sent; type /help for commands")
         }
     }
 }

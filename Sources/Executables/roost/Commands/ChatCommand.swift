@@ -5,32 +5,32 @@ import Foundation
 /// `roost chat`: a terminal client, one line a message.
 struct ChatCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "chat", abstract: "Talk in a channel from the terminal.",
+        commandName: "chat", abstract: "Chat in a channel from the terminal.",
         discussion: """
-            Shows the channel's messages as they come and sends every line typed (or piped in). When the node goes \
-            away it goes on at the next --server, where it left off: what was typed meanwhile is sent once, what was \
-            missed is shown. A paste is one message. /help lists what else can be typed; /quit or the end of the input \
-            leaves.
+            Prints the channel's messages as they arrive and sends each line that you type or pipe in. If the node \
+            fails, the client reconnects to the next --server, shows the messages that you missed and sends \
+            pending messages exactly once. Pasted text is sent as one message. Type /help for commands. /quit or \
+            the end of input exits.
             """)
 
     @Option(
         name: .customLong("server"),
-        help: "A node's address, http://host:port; may be given several times. (default: http://127.0.0.1:8080)")
+        help: "A node's URL, http://host:port. Repeat the option for failover. (default: http://127.0.0.1:8080)")
     var servers: [String] = []
 
-    @Option(help: "Your user name.")
+    @Option(help: "Your username.")
     var user: String
 
-    @Option(help: "A file of mode 0600 with the password; without it the terminal asks.")
+    @Option(help: "A file that contains your password, mode 0600. If omitted, you are prompted.")
     var passwordFile: String?
 
-    @Option(help: "The channel to join; made when there is none of that name.")
+    @Option(help: "The channel to join. It is created if it does not exist.")
     var channel: String = "general"
 
-    @Flag(help: "Make the account first, if there is none of that name.")
+    @Flag(help: "Create the account if it does not exist.")
     var register = false
 
-    @Option(help: "The invite, where the registration needs one.")
+    @Option(help: "The invite code, if registration requires one.")
     var invite: String?
 
     func run() async throws {
@@ -38,7 +38,7 @@ struct ChatCommand: AsyncParsableCommand {
         try await reportingFailures {
             let password =
                 try self.passwordFile.map { try SecretInput.file($0) }
-                ?? SecretInput.terminal(prompt: "Password of \(self.user): ")
+                ?? SecretInput.terminal(prompt: "Password for \(self.user): ")
             let grant =
                 self.register || self.invite != nil
                 ? try await api.registerOrSignIn(user: self.user, password: password, invite: self.invite)
@@ -60,7 +60,7 @@ enum ServerOption {
         let texts = given.isEmpty ? [fromEnvironment ?? "http://127.0.0.1:8080"] : given
         return try texts.flatMap { $0.split(separator: ",") }.map { text in
             guard let server = ServerURL(String(text)) else {
-                throw ValidationError("'\(text)' is no server address; write http://host:port.")
+                throw ValidationError("'\(text)' is not a server URL; use http://host:port.")
             }
             return server
         }

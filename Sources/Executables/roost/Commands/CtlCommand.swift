@@ -6,62 +6,62 @@ import Foundation
 /// One command with words, and not subcommands: options may stand on either side of the words.
 struct CtlCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "ctl", abstract: "Look at a running cluster, and operate it.",
+        commandName: "ctl", abstract: "Inspect and operate a running cluster.",
         discussion: """
-            status            the nodes, and the shards in a few figures
-            nodes             the nodes
-            shards            every shard: leader, term, replicas, how far each is behind, where it should be
-            drain NODE        empty a node: its leaderships, then its replicas; it stops when it holds nothing
-            remove NODE       forget a node that is gone for good; refused while it answers
-            upgrade status    which versions the nodes support, and which is active
-            upgrade finalize  raise the active version to what every node supports; there is no way back
-            search rebuild    make the index of texts anew on every node; until it is whole searches answer 503
-            hooks             the outgoing webhooks that you manage
-            hooks tail ID     the delivery log of one, as it grows; Ctrl-C ends it
+            status            Show the nodes and a summary of the shards.
+            nodes             List the nodes.
+            shards            List each shard's leader, term, replicas, lag and target placement.
+            drain NODE        Move all leaderships and replicas off a node. The node then stops.
+            remove NODE       Remove a permanently lost node. Refused while it is reachable.
+            upgrade status    Show the active data version and the versions that the nodes support.
+            upgrade finalize  Activate the newest data version that all nodes support. Irreversible.
+            search rebuild    Rebuild the search index on all nodes. Searches return 503 meanwhile.
+            hooks             List the outgoing webhooks that you manage.
+            hooks tail ID     Follow a webhook's delivery log. Press Ctrl-C to stop.
 
-            NODE is an id or its beginning, a name or a peer address. Every command asks one node, which answers for \
-            the whole cluster. The caller must be an admin, but for 'hooks': give an access token by --token-file, or sign \
-            in by --user with --password-file (or a password typed).
+            NODE is a node id, an id prefix, a name or a peer address. You can send any command to any node. All \
+            commands except 'hooks' require an administrator. Authenticate with --token-file, or with --user and \
+            either --password-file or the password prompt.
             """)
 
     enum Verb: String, CaseIterable, ExpressibleByArgument {
         case status, nodes, shards, drain, remove, upgrade, search, hooks
     }
 
-    @Argument(help: "What to show or to do.")
+    @Argument(help: "The command to run.")
     var verb: Verb = .status
-    @Argument(help: "A node, or what about the upgrade, the search or the webhooks.")
+    @Argument(help: "A node, or the subcommand of 'upgrade', 'search' or 'hooks'.")
     var object: String?
-    @Argument(help: "With hooks tail: the webhook's id.")
+    @Argument(help: "The webhook id, for 'hooks tail'.")
     var hook: String?
-    @Flag(help: "With drain: until the node has been removed.")
+    @Flag(help: "With 'drain': wait until the node has been removed.")
     var wait = false
-    @Option(help: ArgumentHelp("With --wait: give up after so long.", valueName: "seconds"))
+    @Option(help: ArgumentHelp("With --wait: the maximum time to wait.", valueName: "seconds"))
     var waitSeconds = 600
 
     @OptionGroup var options: CtlOptions
 
     func validate() throws {
         guard self.hook == nil || self.verb == .hooks else {
-            throw ValidationError("'\(self.verb)' takes no third word.")
+            throw ValidationError("'\(self.verb)' takes at most one argument.")
         }
         switch self.verb {
         case .status, .nodes, .shards:
-            guard self.object == nil else { throw ValidationError("'\(self.verb)' takes no further word.") }
+            guard self.object == nil else { throw ValidationError("'\(self.verb)' takes no arguments.") }
         case .drain, .remove:
-            guard self.object != nil else { throw ValidationError("'\(self.verb)' needs a node.") }
+            guard self.object != nil else { throw ValidationError("'\(self.verb)' requires a node.") }
         case .upgrade:
             guard ["status", "finalize"].contains(self.object ?? "") else {
-                throw ValidationError("write 'upgrade status' or 'upgrade finalize'.")
+                throw ValidationError("Use 'upgrade status' or 'upgrade finalize'.")
             }
         case .search:
-            guard self.object == "rebuild" else { throw ValidationError("write 'search rebuild'.") }
+            guard self.object == "rebuild" else { throw ValidationError("Use 'search rebuild'.") }
         case .hooks:
             guard self.object == nil || self.object == "tail" && self.hook != nil else {
-                throw ValidationError("write 'hooks' or 'hooks tail ID'.")
+                throw ValidationError("Use 'hooks' or 'hooks tail ID'.")
             }
         }
-        guard !self.wait || self.verb == .drain else { throw ValidationError("--wait goes with drain.") }
+        guard !self.wait || self.verb == .drain else { throw ValidationError("--wait is valid only with 'drain'.") }
     }
 
     private struct Status: Encodable {
@@ -106,7 +106,7 @@ struct CtlCommand: AsyncParsableCommand {
             try await Task.sleep(for: .milliseconds(500))
         }
         throw ClientFailure.refused(
-            status: 504, code: "timeout", detail: "the node still votes in \(last) shards; the drain goes on")
+            status: 504, code: "timeout", detail: "the node is still a voter in \(last) shards; the drain continues")
     }
 
     private func remove(_ session: CtlSession) async throws {

@@ -48,17 +48,17 @@ struct CtlSession {
 struct CtlOptions: ParsableArguments {
     @Option(
         name: .customLong("server"),
-        help: "A node's address, http://host:port; the next is asked when one is down. (default: http://127.0.0.1:8080)"
+        help: "A node's URL, http://host:port. Repeat the option for failover. (default: http://127.0.0.1:8080)"
     )
     var servers: [String] = []
 
-    @Option(help: "A file of mode 0600 with an admin's access token.")
+    @Option(help: "A file that contains an administrator's access token, mode 0600.")
     var tokenFile: String?
 
-    @Option(help: "An admin's user name, to sign in with.")
+    @Option(help: "The username of the administrator to sign in as.")
     var user: String?
 
-    @Option(help: "A file of mode 0600 with that admin's password; without it the terminal asks.")
+    @Option(help: "A file that contains the password for --user, mode 0600. If omitted, you are prompted.")
     var passwordFile: String?
 
     @Flag(help: "Print JSON.")
@@ -66,7 +66,7 @@ struct CtlOptions: ParsableArguments {
 
     func validate() throws {
         guard self.passwordFile == nil || self.user != nil else {
-            throw ValidationError("--password-file needs --user.")
+            throw ValidationError("--password-file requires --user.")
         }
     }
 
@@ -77,11 +77,11 @@ struct CtlOptions: ParsableArguments {
         if let user = self.user {
             let password =
                 try self.passwordFile.map { try SecretInput.file($0) }
-                ?? SecretInput.terminal(prompt: "Password of \(user): ")
+                ?? SecretInput.terminal(prompt: "Password for \(user): ")
             return CtlSession(api: api, grant: try await api.signIn(user: user, password: password))
         }
         guard let path = self.tokenPath else {
-            throw ValidationError("Nobody is signed in: give --token-file FILE, or --user NAME.")
+            throw ValidationError("No credentials: use --token-file FILE or --user NAME.")
         }
         return try CtlSession(api: api, tokenFile: path)
     }

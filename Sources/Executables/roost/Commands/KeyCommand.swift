@@ -4,16 +4,16 @@ import PeerTransport
 /// `roost key`: the one secret that all nodes of a cluster share.
 struct KeyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "key", abstract: "Make a cluster key, or tell keys apart.",
+        commandName: "key", abstract: "Generate a cluster key or print its fingerprint.",
         subcommands: [KeyNew.self, KeyFingerprint.self])
 }
 
 struct KeyNew: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "new", abstract: "Make a cluster key.",
-        discussion: "Prints it, or with --out writes it to a new file of mode 0600 and prints its fingerprint.")
+        commandName: "new", abstract: "Generate a cluster key.",
+        discussion: "Prints the key. With --out, writes it to a new file with mode 0600 and prints its fingerprint.")
 
-    @Option(help: "The file to write; it must not exist.")
+    @Option(help: "The file to write. It must not exist.")
     var out: String?
 
     @Flag(help: "Print JSON.")
@@ -36,9 +36,10 @@ struct KeyNew: ParsableCommand {
 
 struct KeyFingerprint: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "fingerprint", abstract: "Print what tells a key from another, and says nothing of it.")
+        commandName: "fingerprint",
+        abstract: "Print a key's fingerprint, which identifies the key without revealing it.")
 
-    @Argument(help: "A key file of mode 0600.")
+    @Argument(help: "The key file, mode 0600.")
     var file: String
 
     @Flag(help: "Print JSON.")

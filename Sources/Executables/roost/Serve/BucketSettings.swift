@@ -19,7 +19,7 @@ struct BucketSettings: Sendable {
         let store = source[.filesStore, options.filesStore].flatMap { $0 == "disk" ? nil : $0 }
         let left = source[.filesMoveFrom, options.filesMoveFrom]
         guard store == nil || left == nil else {
-            throw UsageError("--files-move-from: files move from a bucket to the disks only; leave out --files-store")
+            throw UsageError("--files-move-from: files can only move from a bucket to local disks; omit --files-store")
         }
         guard let text = store ?? left else { return nil }
         let endpoint = source[.s3Endpoint, options.s3Endpoint] ?? Self.common("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
@@ -28,7 +28,9 @@ struct BucketSettings: Sendable {
             throw UsageError("--s3-endpoint: '\(origin)' is not http(s)://HOST[:PORT]")
         }
         let region = source[.s3Region, options.s3Region] ?? Self.common("AWS_REGION", "AWS_DEFAULT_REGION")
-        guard region.map(Self.isRegion) ?? true else { throw UsageError("--s3-region: '\(region ?? "")' is no region") }
+        guard region.map(Self.isRegion) ?? true else {
+            throw UsageError("--s3-region: '\(region ?? "")' is not a valid region")
+        }
         let isPathStyle = try source[.s3PathStyle, options.s3PathStyle].map {
             try ServeSettings.choice($0, "s3-path-style", ["on": true, "off": false], ServeSettings.truths)
         }
@@ -56,8 +58,10 @@ struct BucketSettings: Sendable {
             return BucketCredentials(accessKey: key, secret: secret, sessionToken: Self.common("AWS_SESSION_TOKEN"))
         }
         throw UsageError(
-            "the bucket of files needs \(SettingName.s3AccessKeyID.variable) and "
-                + "\(SettingName.s3SecretAccessKey.variable) in the environment, or their keys in the file of --config")
+            """
+            the S3 bucket requires \(SettingName.s3AccessKeyID.variable) and \
+            \(SettingName.s3SecretAccessKey.variable) in the environment, or the matching keys in the --config file
+            """)
     }
 
     /// For `roost config print`, without the credentials.

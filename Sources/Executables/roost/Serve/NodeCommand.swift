@@ -4,44 +4,47 @@ import Founding
 
 struct NodeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "node", abstract: "What an operator does to one node by hand.",
+        commandName: "node", abstract: "Run a manual recovery operation on one node.",
         subcommands: [Init.self, ForceQuorum.self])
 
     /// Where a majority of a group's nodes is gone for good, nobody may ever lead it again by itself.
     struct ForceQuorum: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "force-quorum",
-            abstract: "Go on from this node alone, where most nodes of a group are gone for good.",
+            abstract: "Recover on this node alone after the permanent loss of a majority.",
             discussion: """
-                Run it on the machine of ONE survivor, beside the running node, when the others are gone for good and \
-                their disks with them. The node's replicas become the only voters of their groups in a new \
-                incarnation, with everything that is in their logs; then the groups grow again. What only the lost \
-                nodes had acknowledged is lost, and a lost node that comes back is void. Never do it on two nodes, and \
-                never while the others may come back: there would be two truths.
+                Run this on ONE surviving node's machine, while that node is running, and only if the other nodes \
+                and their disks are permanently lost. This node's replicas become the only voters of their groups \
+                and keep everything in their logs. The groups then grow again. Writes that only the lost nodes had \
+                stored are lost, and a lost node cannot rejoin with its old data. Never run this on two nodes, or \
+                while the other nodes might return: the cluster would split in two.
 
-                Afterwards forget the lost nodes by 'roost ctl remove', and add new ones.
-                With --damaged, groups are let go on instead whose only voter is this node and whose log has lost \
-                acknowledged entries on its own disk.
+                Afterwards, remove the lost nodes with 'roost ctl remove' and add new ones.
+
+                With --damaged, the command instead resumes groups whose only voter is this node and whose log has \
+                lost acknowledged entries.
                 """)
 
         @Option(help: ArgumentHelp("The running node's data directory.", valueName: "dir"))
         var data = "./roost-data"
-        @Option(help: ArgumentHelp("Groups: 'all', or numbers and ranges as 0,3,17-20.", valueName: "list"))
+        @Option(
+            help: ArgumentHelp(
+                "The shards to recover: 'all', or numbers and ranges such as 0,3,17-20.", valueName: "list"))
         var shards: String
-        @Flag(help: "Say that you know that acknowledged messages may be lost.")
+        @Flag(help: "Confirm that acknowledged messages may be lost.")
         var acceptDataLoss = false
-        @Flag(help: "Only let damaged groups go on that have no other voter.")
+        @Flag(help: "Resume only damaged groups that have no other voter.")
         var damaged = false
 
         func run() async throws {
             guard let shards = ForceRequest.Shards(self.shards) else {
-                throw UsageError("--shards: '\(self.shards)' is not 'all' or a list as 0,3,17-20")
+                throw UsageError("--shards: '\(self.shards)' is not 'all' or a list such as 0,3,17-20")
             }
             guard self.acceptDataLoss else {
-                throw UsageError("--accept-data-loss: say that you know that acknowledged messages may be lost")
+                throw UsageError("--accept-data-loss is required: acknowledged messages may be lost")
             }
             guard FileManager.default.fileExists(atPath: self.data + "/identity") else {
-                throw UsageError("--data: \(self.data) belongs to no cluster")
+                throw UsageError("--data: \(self.data) does not belong to a cluster")
             }
             let request = ForceRequest(dataDirectory: self.data)
             try request.write(self.damaged ? .acceptLoss(shards) : .forceQuorum(shards))
@@ -53,7 +56,7 @@ struct NodeCommand: AsyncParsableCommand {
                 try await Task.sleep(for: .milliseconds(100))
             }
             unlink(request.path)
-            throw NodeFailure("no node runs with \(self.data), or it is busy; its log says more")
+            throw NodeFailure("no node is running with \(self.data), or the node is busy; check its log")
         }
     }
 
@@ -61,11 +64,11 @@ struct NodeCommand: AsyncParsableCommand {
     struct Init: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "init",
-            abstract: "Found the cluster on a first seed that waits for others in vain.",
+            abstract: "Bootstrap the cluster when the first seed cannot reach the other seeds.",
             discussion: """
-                Run it on the machine of the first seed, beside the waiting node. --confirm takes the hash of the \
-                seed list, as the node's log says it ("seeds.hash"). Never do it while a node of an older cluster \
-                with these seeds may come back: there would be two.
+                Run this on the first seed's machine while that node is waiting. Pass the hash of the seed list \
+                from the node's log ("seeds.hash") to --confirm. Never run this if a node of an earlier cluster \
+                with these seeds might return: you would have two clusters.
                 """)
 
         @Option(help: ArgumentHelp("The waiting node's data directory.", valueName: "dir"))
@@ -81,7 +84,7 @@ struct NodeCommand: AsyncParsableCommand {
                 throw UsageError("--data: no node has been started with \(self.data)")
             }
             guard !FileManager.default.fileExists(atPath: self.data + "/identity") else {
-                throw NodeFailure("\(self.data) belongs to a cluster already")
+                throw NodeFailure("\(self.data) already belongs to a cluster")
             }
             let request = InitRequest(dataDirectory: self.data)
             try request.write(hash)
@@ -93,7 +96,7 @@ struct NodeCommand: AsyncParsableCommand {
                 try await Task.sleep(for: .milliseconds(100))
             }
             unlink(request.path)
-            throw NodeFailure("the node did not found within 5 s; its log says why")
+            throw NodeFailure("the node did not bootstrap a cluster within 5 s; check its log")
         }
     }
 }

@@ -7,9 +7,9 @@ struct ServeCommand: AsyncParsableCommand {
         commandName: "serve",
         abstract: "Run a node.",
         discussion: """
-            Without options: one node on 127.0.0.1:8080 that founds a cluster of its own in ./roost-data. Every \
-            option is also an environment variable (ROOST_PEER_LISTEN) and a key of the configuration file \
-            ("peer-listen"); the command line wins over the environment, the environment over the file.
+            With no options, starts a single-node cluster on 127.0.0.1:8080 with its data in ./roost-data. Every \
+            option is also an environment variable (ROOST_PEER_LISTEN) and a configuration file key \
+            ("peer-listen"). The command line overrides the environment, which overrides the file.
             """)
 
     @OptionGroup var options: ServeOptions
@@ -20,7 +20,7 @@ struct ServeCommand: AsyncParsableCommand {
         settings.bootstrapLogging()
         let logger = Logger(label: "roost")
         for warning in settings.warnings {
-            logger.warning("a setting has no effect", metadata: ["reason": "\(warning)"])
+            logger.warning("Ignoring a setting", metadata: ["reason": "\(warning)"])
         }
         let node = try await Node.start(settings)
         try await node.runUntilStopped()
@@ -33,7 +33,7 @@ struct ConfigCommand: AsyncParsableCommand {
         subcommands: [Check.self, Print.self])
 
     struct Check: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Say whether a node would start with these settings.")
+        static let configuration = CommandConfiguration(abstract: "Check that the settings are valid.")
         @OptionGroup var options: ServeOptions
 
         func run() async throws {
@@ -43,9 +43,9 @@ struct ConfigCommand: AsyncParsableCommand {
     }
 
     struct Print: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Print the settings in force, secrets masked.")
+        static let configuration = CommandConfiguration(abstract: "Print the effective settings, with secrets masked.")
         @OptionGroup var options: ServeOptions
-        @Flag(help: "Print as JSON, in the form of a configuration file.") var json = false
+        @Flag(help: "Print as JSON, in the configuration file format.") var json = false
 
         func run() async throws {
             let settings = try ServeSettings.resolve(self.options)

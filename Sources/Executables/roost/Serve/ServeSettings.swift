@@ -49,7 +49,7 @@ struct ServeSettings: Sendable {
         var settings = ServeSettings()
         settings.warnings = source.warnings
         if let data = source[.data, options.data] { settings.dataDirectory = data }
-        guard !settings.dataDirectory.isEmpty else { throw UsageError("--data: an empty path") }
+        guard !settings.dataDirectory.isEmpty else { throw UsageError("--data: the path is empty") }
         if let text = source[.listen, options.listen] { settings.listen = try ownAddress(text, "listen") }
         if let text = source[.peerListen, options.peerListen] {
             settings.peerListen = try ownAddress(text, "peer-listen")
@@ -58,14 +58,14 @@ struct ServeSettings: Sendable {
             settings.peerAdvertise = try address(text, "peer-advertise", anyPort: false)
         }
         guard settings.peerAdvertise != nil || !["0.0.0.0", "::"].contains(settings.peerListen.host) else {
-            throw UsageError("--peer-advertise: other nodes can not dial \(settings.peerListen); say where they can")
+            throw UsageError("--peer-advertise is required: other nodes cannot connect to \(settings.peerListen)")
         }
         if let text = source[.seeds, options.seeds] {
             settings.seeds = try text.split(separator: ",", omittingEmptySubsequences: false).map {
                 try address($0.trimmingCharacters(in: .whitespaces), "seeds", anyPort: false)
             }
             guard Set(settings.seeds).count == settings.seeds.count else {
-                throw UsageError("--seeds: an address stands there twice")
+                throw UsageError("--seeds: the list contains a duplicate address")
             }
         }
         settings.clusterKeyFile = source[.clusterKeyFile, options.clusterKeyFile]
@@ -74,7 +74,7 @@ struct ServeSettings: Sendable {
         case (let certificate?, let key?):
             try Self.refuseReadableByOthers(key, "tls-key")
             settings.tls = (certificate, key)
-        default: throw UsageError("--tls-cert and --tls-key go together")
+        default: throw UsageError("--tls-cert and --tls-key must be used together")
         }
         if let text = source[.metricsListen, options.metricsListen] {
             settings.metricsListen = try ownAddress(text, "metrics-listen")
@@ -136,7 +136,7 @@ struct ServeSettings: Sendable {
         if let text = source[.fileSizeMax, options.fileSizeMax] {
             guard let size = ByteSize(text), 1...FileRecord.sizeMax ~= size.bytes else {
                 let most = ByteSize(bytes: FileRecord.sizeMax)
-                throw UsageError("--file-size-max: '\(text)' is not a size as 500M or 2G, up to \(most)")
+                throw UsageError("--file-size-max: '\(text)' is not a size such as 500M or 2G, up to \(most)")
             }
             settings.fileSizeMax = size
         }
@@ -145,7 +145,7 @@ struct ServeSettings: Sendable {
             source[.workspaceFileQuota, options.workspaceFileQuota], "workspace-file-quota")
         if let text = source[.clamd, options.clamd] {
             guard let address = ScannerAddress(text) else {
-                throw UsageError("--clamd: '\(text)' is neither HOST:PORT nor the path of a socket")
+                throw UsageError("--clamd: '\(text)' is not HOST:PORT or a socket path")
             }
             settings.scanner = address
         }
@@ -155,7 +155,7 @@ struct ServeSettings: Sendable {
         settings.bucket = try BucketSettings.resolve(source, options)
         if let path = source[.web, options.web] {
             guard FileManager.default.fileExists(atPath: path + "/index.html") else {
-                throw UsageError("--web: there is no index.html in '\(path)'")
+                throw UsageError("--web: index.html not found in '\(path)'")
             }
             settings.webFolder = path
         }
@@ -186,7 +186,7 @@ struct ServeSettings: Sendable {
     private static func quota(_ text: String?, _ option: String) throws -> ByteSize? {
         guard let text else { return nil }
         guard let size = ByteSize(text), size.bytes > 0 else {
-            throw UsageError("--\(option): '\(text)' is not a size as 500M or 20G")
+            throw UsageError("--\(option): '\(text)' is not a size such as 500M or 20G")
         }
         return size
     }
@@ -212,7 +212,7 @@ struct ServeSettings: Sendable {
             throw UsageError("--\(option): \(path): \(error)")
         }
         guard !isReadable else {
-            throw UsageError("--\(option): \(path) can be read by others; run: chmod 600 \(path)")
+            throw UsageError("--\(option): \(path) is readable by other users; run: chmod 600 \(path)")
         }
     }
 

@@ -47,7 +47,7 @@ struct SettingsFile {
             return UsageError("'\(key)' is not an option; did you mean '\(name.rawValue)'?")
         }
         let names = SettingName.allCases.filter { $0 != .featureVersions }.map(\.rawValue)
-        return UsageError("'\(key)' is not an option; there are \(names.joined(separator: ", "))")
+        return UsageError("'\(key)' is not an option; valid options are \(names.joined(separator: ", "))")
     }
 
     /// The value as it would stand on the command line; `null` is an option that is not given.
@@ -62,12 +62,12 @@ struct SettingsFile {
             var texts: [String] = []
             for item in items {
                 guard item.asArray == nil, let text = try Self.text(item, name) else {
-                    throw UsageError("'\(name.rawValue)' must be a list of texts")
+                    throw UsageError("'\(name.rawValue)' must be a list of strings")
                 }
                 texts.append(text)
             }
             return texts.isEmpty ? nil : texts.joined(separator: ",")
-        case .object: throw UsageError("'\(name.rawValue)' must be a text, a number, true, false or a list")
+        case .object: throw UsageError("'\(name.rawValue)' must be a string, a number, true, false or a list")
         }
     }
 }
@@ -76,18 +76,18 @@ extension JSONError.Reason {
     /// For the person who wrote the text.
     fileprivate var inWords: String {
         switch self {
-        case .unexpectedEnd: "the text ends too early; a bracket or a quote is not closed"
-        case .unexpectedByte: "this is not JSON; a comma, a quote or a bracket is missing or too many"
-        case .byteOrderMark: "a byte order mark"
-        case .controlCharacter: "a line break or another control character within quotes"
-        case .invalidEscape: "an unknown escape after '\\'; write '\\\\' for the character itself"
-        case .loneSurrogate: "half of a \\u pair"
-        case .invalidUTF8: "the text is not UTF-8"
-        case .invalidNumber: "a number that JSON does not know"
-        case .numberOutOfRange: "a number that is too large"
+        case .unexpectedEnd: "unexpected end of file; a bracket or quote is not closed"
+        case .unexpectedByte: "invalid JSON; check for a missing or extra comma, quote or bracket"
+        case .byteOrderMark: "unexpected byte order mark"
+        case .controlCharacter: "a string contains a line break or another control character"
+        case .invalidEscape: "invalid escape after '\\'; write '\\\\' for a backslash"
+        case .loneSurrogate: "incomplete \\u surrogate pair"
+        case .invalidUTF8: "the file is not valid UTF-8"
+        case .invalidNumber: "invalid number"
+        case .numberOutOfRange: "number out of range"
         case .tooDeep, .tooManyValues: "too many values"
-        case .duplicateName: "the same key a second time"
-        case .trailingBytes: "text behind the end of the object"
+        case .duplicateName: "duplicate key"
+        case .trailingBytes: "unexpected text after the end of the object"
         }
     }
 }
