@@ -145,7 +145,7 @@ package enum ClientFrame: Sendable, Hashable {
                 // Too large for an integer is beyond every head.
                 case .number(let number): seq = number < 0 ? -1 : Int64(exactly: number.rounded(.down)) ?? .max
                 default:
-                    fields.refuse("resume", "must name sequence numbers")
+                    fields.refuse("resume", "must map channel ids to sequence numbers")
                     continue
                 }
                 // An id that is none is a channel that one is not in: ignored.
@@ -211,14 +211,14 @@ package enum ClientFrame: Sendable, Hashable {
             return nil
         }
         guard values.count <= countMax else {
-            fields.refuse(field, "must not have more than \(countMax) items")
+            fields.refuse(field, "must have at most \(countMax) items")
             return nil
         }
         var texts: [String] = []
         texts.reserveCapacity(values.count)
         for value in values {
             guard case .string(let text) = value else {
-                fields.refuse(field, "must hold strings")
+                fields.refuse(field, "must contain only strings")
                 return nil
             }
             texts.append(text)
@@ -234,7 +234,7 @@ extension PresenceChoice {
         let status = name.flatMap(PresenceStatus.init(name:))
         if name != nil, status == nil { fields.refuse("status", "must be 'online', 'away', 'dnd' or 'offline'") }
         let until = fields.optionalTime("until")
-        if until != nil, status != .dnd { fields.refuse("until", "is for 'dnd' only") }
+        if until != nil, status != .dnd { fields.refuse("until", "is allowed only with the status 'dnd'") }
         guard let status else { return nil }
         self.init(status: status, until: until)
     }

@@ -121,7 +121,7 @@ package struct FieldReader: Sendable {
     package mutating func optionalTime(_ field: String) -> Timestamp? {
         guard let text = self.optionalString(field) else { return nil }
         guard let time = CalendarTime(text) else {
-            self.refuse(field, "must be a time as in RFC 3339")
+            self.refuse(field, "must be an RFC 3339 timestamp")
             return nil
         }
         return time.timestamp

@@ -76,47 +76,47 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     /// One short sentence, the same for every occurrence.
     package var title: String {
         switch self {
-        case .malformed: "The request could not be read."
-        case .unauthenticated: "Sign in first."
+        case .malformed: "Malformed request."
+        case .unauthenticated: "Authentication required."
         case .invalidToken: "The access token is not valid."
-        case .invalidCredentials: "The user name or the password is wrong."
+        case .invalidCredentials: "Incorrect username or password."
         case .invalidRefreshToken: "The refresh token is not valid."
         case .sessionEnded: "The session has ended."
-        case .forbidden: "You may not do this."
-        case .inviteRequired: "Signing up needs an invite."
+        case .forbidden: "You do not have permission to do this."
+        case .inviteRequired: "An invite is required to sign up."
         case .inviteInvalid: "The invite is not valid."
-        case .registrationClosed: "Signing up is closed."
+        case .registrationClosed: "Registration is closed."
         case .userDeactivated: "The account is deactivated."
-        case .quota: "A limit on the number of things is reached."
-        case .notFound: "There is no such thing."
-        case .methodNotAllowed: "The method is not allowed here."
-        case .timeout: "The request took too long to arrive."
-        case .nameTaken: "The name is taken."
-        case .alreadyExists: "It exists already."
+        case .quota: "Limit reached."
+        case .notFound: "Not found."
+        case .methodNotAllowed: "Method not allowed."
+        case .timeout: "Request timed out."
+        case .nameTaken: "The name is already taken."
+        case .alreadyExists: "Already exists."
         case .channelArchived: "The channel is archived."
-        case .lastOwner: "The last owner can not leave."
-        case .aborted: "The creation was aborted; try again."
-        case .conflict: "The state of the cluster does not allow it now."
-        case .unsupportedVersion: "Not every node supports that version."
+        case .lastOwner: "The channel must keep at least one owner."
+        case .aborted: "The operation was aborted. Try again."
+        case .conflict: "The request conflicts with the current state."
+        case .unsupportedVersion: "Not supported by the cluster's data version."
         case .tooLarge: "The request is too large."
-        case .addressTooLong: "The address is too long."
-        case .unsupportedMediaType: "The body's media type is not supported."
+        case .addressTooLong: "The request URI is too long."
+        case .unsupportedMediaType: "Unsupported media type."
         case .invalid: "The request is not valid."
-        case .idempotencyKeyReused: "The idempotency key was used for another request."
-        case .unknownType: "The type of the frame is not known."
+        case .idempotencyKeyReused: "The idempotency key was already used for a different request."
+        case .unknownType: "Unknown frame type."
         case .rateLimited: "Too many requests."
-        case .headersTooLarge: "The headers are too large."
-        case .internal: "Something went wrong on our side."
-        case .unavailable: "Not available at the moment."
-        case .outcomeUnknown: "It is not known whether the request was carried out."
-        case .overloaded: "Too busy at the moment."
+        case .headersTooLarge: "The request headers are too large."
+        case .internal: "Internal server error."
+        case .unavailable: "Temporarily unavailable. Try again."
+        case .outcomeUnknown: "The request may or may not have been applied. Retry with the same idempotency key."
+        case .overloaded: "The server is overloaded. Try again."
         case .notReady: "The node is not ready."
-        case .editWindowOver: "The message can not be edited any more."
+        case .editWindowOver: "The time limit for editing this message has passed."
         case .searchBehind: "The search index is catching up."
         case .diskFull: "The disk is full."
-        case .scanning: "The file is being checked."
+        case .scanning: "The file is still being scanned. Try again shortly."
         case .infected: "The file is infected."
-        case .unscanned: "The virus scanner could not check the file."
+        case .unscanned: "The virus scanner could not scan the file."
         }
     }
 
@@ -125,8 +125,9 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         switch self {
         case .invalid: FieldError(field: "", detail: self.title)
         case .idempotencyKeyReused:
-            FieldError(field: "Idempotency-Key", detail: "was used for another request within 24 hours")
-        case .unknownType: FieldError(field: "type", detail: "is not known")
+            FieldError(
+                field: "Idempotency-Key", detail: "was already used for a different request in the last 24 hours")
+        case .unknownType: FieldError(field: "type", detail: "is not a known frame type")
         default: nil
         }
     }
@@ -198,7 +199,7 @@ package struct Problem: Error, Sendable, Hashable {
 
     package init(_ refusal: Refusal) {
         guard refusal != .unusableFile else {
-            let detail = "names a file that is not yours, is not complete, or is for something else"
+            let detail = "the file must be one that you uploaded and completed for this purpose"
             self.init([FieldError(field: "", detail: detail)])
             return
         }
@@ -216,7 +217,7 @@ package struct Problem: Error, Sendable, Hashable {
         guard !scopes.isSuperset(of: scope) else { return nil }
         let detail =
             scope.isSubset(of: .ofBots)
-            ? "The token lacks the scope \(scope.names.joined(separator: ", "))." : "Bots may not do this."
+            ? "The token lacks the scope \(scope.names.joined(separator: ", "))." : "Bots are not allowed to do this."
         self.init(.forbidden, detail: detail)
     }
 

@@ -103,17 +103,19 @@ package struct EmojiRequest: Sendable, Hashable {
         let name = fields.string("name")
         let file = fields.optionalString("file_id")
         let alias = file ?? fields.string("alias", .emoji)
-        if let file, FileID(file) == nil { fields.refuse("file_id", "names no file that you have uploaded") }
+        if let file, FileID(file) == nil { fields.refuse("file_id", "must be a file that you uploaded") }
         if file != nil, object["alias"].map({ $0 != .null }) == true {
-            fields.refuse("alias", "must be absent when there is a file_id")
+            fields.refuse("alias", "cannot be combined with file_id")
         }
-        if let name, !Self.isName(name) { fields.refuse("name", "must be 1 to 64 of a to z, 0 to 9, '_', '+' and '-'") }
+        if let name, !Self.isName(name) {
+            fields.refuse("name", "must be 1 to 64 characters from a-z, 0-9, '_', '+' and '-'")
+        }
         if let problem = fields.problem { throw problem }
         guard let name, let alias else { throw Problem(.invalid) }
         // Reactions by such a name are shown as its character.
         let known = EmojiSpelling.shown(name)
         guard known == name || EmojiSpelling.key(name) == EmojiSpelling.key(alias) else {
-            throw Problem(.nameTaken, detail: "The name belongs to \(known) in every workspace.")
+            throw Problem(.nameTaken, detail: "The name belongs to the standard emoji \(known).")
         }
         self.name = name
         self.alias = alias
@@ -143,7 +145,7 @@ extension FieldReader {
     ) -> Value? {
         guard let text = isRequired ? self.string(field) : self.optionalString(field) else { return nil }
         guard let value = read(text) else {
-            self.refuse(field, "is none of the values that there are")
+            self.refuse(field, "is not an allowed value")
             return nil
         }
         return value
@@ -172,7 +174,7 @@ extension FieldReader {
         var origins: [String] = []
         for value in values {
             guard let text = value.asString, WebAddress.isOrigin(text) else {
-                self.refuse(field, "must hold origins such as https://chat.example:8443")
+                self.refuse(field, "must contain only origins, such as https://chat.example:8443")
                 return nil
             }
             origins.append(text)
@@ -187,7 +189,7 @@ extension FieldReader {
         case .some:
             guard let text = self.string(field) else { return .keep }
             guard WebAddress.isBase(text) else {
-                self.refuse(field, "must be an address such as https://chat.example")
+                self.refuse(field, "must be a URL such as https://chat.example")
                 return .keep
             }
             return .set(text)

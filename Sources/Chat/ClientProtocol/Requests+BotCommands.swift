@@ -13,16 +13,16 @@ package struct BotCommandsRequest: Sendable, Hashable {
         var commands: [BotCommand] = []
         for value in values {
             guard let item = value.asObject else {
-                throw Problem([FieldError(field: "commands", detail: "must hold objects")])
+                throw Problem([FieldError(field: "commands", detail: "must contain only objects")])
             }
             var fields = FieldReader(item)
             let name = fields.string("name")
             let hint = fields.shortText("hint", BotCommand.hintBytesMax)
             let about = fields.shortText("about", BotCommand.aboutBytesMax)
             if let name, !Self.isName(name) {
-                fields.refuse("name", "must have 1 to \(BotCommand.nameBytesMax) of a-z, 0-9, - and _")
+                fields.refuse("name", "must be 1 to \(BotCommand.nameBytesMax) characters from a-z, 0-9, '-' and '_'")
             } else if let name, commands.contains(where: { $0.name == name }) {
-                fields.refuse("name", "must not be there twice")
+                fields.refuse("name", "must be unique")
             }
             if let problem = fields.problem { throw problem }
             commands.append(BotCommand(name: name ?? "", hint: hint, about: about))
@@ -56,7 +56,7 @@ package struct InvokeRequest: Sendable, Hashable {
         let channel = fields.channelID("channel_id")
         let text = fields.string("text", .messageText)
         if let text, !text.hasPrefix("/") || text.dropFirst().first.map(\.isWhitespace) ?? true {
-            fields.refuse("text", "must begin with a slash and the name of a command")
+            fields.refuse("text", "must start with a slash and a command name")
         }
         if let problem = fields.problem { throw problem }
         guard let channel, let text else { throw Problem(.invalid) }

@@ -32,7 +32,7 @@ extension FieldReader {
         var scopes: Scopes = []
         for name in value.asArray ?? [] {
             guard let scope = name.asString.flatMap(Scopes.init(name:)), scope.fitBot else {
-                self.refuse(field, "must hold only \(Scopes.ofBots.names.joined(separator: ", "))")
+                self.refuse(field, "must contain only \(Scopes.ofBots.names.joined(separator: ", "))")
                 return []
             }
             scopes.insert(scope)

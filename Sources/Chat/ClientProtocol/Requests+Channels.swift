@@ -83,14 +83,14 @@ package struct OpenDirectRequest: Sendable, Hashable {
         }
         // The caller is among them at most once.
         guard items.count <= FormLimits.directPeopleMax else {
-            fields.refuse("user_ids", "must name at most \(FormLimits.directPeopleMax - 1) others")
+            fields.refuse("user_ids", "must contain at most \(FormLimits.directPeopleMax - 1) other users")
             throw fields.problem ?? Problem(.invalid)
         }
         var users: [UserID] = []
         var namesNothing = false
         for item in items {
             guard case .string(let text) = item else {
-                fields.refuse("user_ids", "must be strings")
+                fields.refuse("user_ids", "must contain only strings")
                 break
             }
             if let user = UserID(text) { users.append(user) } else { namesNothing = true }

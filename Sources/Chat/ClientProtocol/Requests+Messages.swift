@@ -16,7 +16,7 @@ extension MessageDraft {
         if let threadText {
             thread = MessageID(threadText)
             if thread == nil || (channel != nil && thread?.channel != channel) {
-                fields.refuse("thread_id", "must be a message of the channel")
+                fields.refuse("thread_id", "must be a message in this channel")
             }
         }
         self.init(&fields, in: channel, thread: thread)
@@ -47,12 +47,12 @@ extension FieldReader {
         guard let value = self.object[field], value != .null else { return [] }
         var files: [FileID] = []
         guard case .array(let items) = value, items.count <= MessageContent.filesMax else {
-            self.refuse(field, "must be an array of at most \(MessageContent.filesMax)")
+            self.refuse(field, "must be an array of at most \(MessageContent.filesMax) file ids")
             return []
         }
         for item in items {
             guard case .string(let text) = item, let file = FileID(text), !files.contains(file) else {
-                self.refuse(field, "must hold ids of files, each once")
+                self.refuse(field, "must contain only file ids, without duplicates")
                 return []
             }
             files.append(file)
@@ -70,7 +70,7 @@ extension FieldReader {
     fileprivate mutating func attachments(_ field: String) -> String? {
         guard let value = self.object[field], value != .null else { return nil }
         guard case .array(let items) = value, items.count <= MessageContent.attachmentsMax else {
-            self.refuse(field, "must be an array of at most \(MessageContent.attachmentsMax)")
+            self.refuse(field, "must be an array of at most \(MessageContent.attachmentsMax) attachments")
             return nil
         }
         guard !items.isEmpty else { return nil }
@@ -87,7 +87,7 @@ extension FieldReader {
     mutating func emoji(_ field: String) -> String? {
         guard let text = self.string(field) else { return nil }
         guard let emoji = EmojiRule.normal(text) else {
-            self.refuse(field, "must be an emoji or its name, of 1 to 64 bytes")
+            self.refuse(field, "must be an emoji or an emoji name of 1 to 64 bytes")
             return nil
         }
         return EmojiSpelling.shown(emoji)
@@ -97,7 +97,7 @@ extension FieldReader {
     mutating func addableEmoji(_ field: String) -> String? {
         guard let emoji = self.emoji(field) else { return nil }
         guard EmojiRule.isAddable(emoji) else {
-            self.refuse(field, "must be an emoji or its name")
+            self.refuse(field, "must be an emoji or an emoji name")
             return nil
         }
         return emoji

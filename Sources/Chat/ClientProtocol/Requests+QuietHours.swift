@@ -10,8 +10,8 @@ extension QuietHours {
         let place = "notifications.quiet_hours"
         let from = object["from"]?.asString.flatMap { MinuteOfDay($0) }
         let to = object["to"]?.asString.flatMap { MinuteOfDay($0) }
-        if from == nil { fields.refuse("\(place).from", "must be a time of day as in '22:00'") }
-        if to == nil { fields.refuse("\(place).to", "must be a time of day as in '07:00'") }
+        if from == nil { fields.refuse("\(place).from", "must be a time of day, such as '22:00'") }
+        if to == nil { fields.refuse("\(place).to", "must be a time of day, such as '07:00'") }
         let offset = object["utc_offset_minutes"] ?? .integer(0)
         guard let minutes = offset.asInteger.flatMap({ Int16(exactly: $0) }), Self.offsets.contains(minutes) else {
             fields.refuse(
@@ -29,7 +29,7 @@ extension QuietHours {
         case let name:
             zone = name?.asString.flatMap { NamedZone($0, now: now) }
             if zone == nil {
-                fields.refuse("\(place).time_zone", "must be the name of a time zone, as 'Europe/Berlin'")
+                fields.refuse("\(place).time_zone", "must be a time zone name, such as 'Europe/Berlin'")
             }
         }
         guard let from, let to else { return nil }

@@ -13,17 +13,17 @@ extension ProfilePatch {
         let email = fields.optionalString("email", .emailAddress)
         var statusText = fields.optionalString("status_text", .topic)
         let until = fields.optionalTime("status_until")
-        if object["display_name"] == .null { fields.refuse("display_name", "can not be empty") }
+        if object["display_name"] == .null { fields.refuse("display_name", "cannot be empty") }
         if let text = statusText,
             text.utf8.count > FormLimits.statusTextBytesMax || text.count > Self.statusCharactersMax
         {
             fields.refuse("status_text", "must have at most \(Self.statusCharactersMax) characters")
         }
         if object["status_text"] == .null { statusText = "" }
-        if let until, until <= now { fields.refuse("status_until", "must lie ahead") }
+        if let until, until <= now { fields.refuse("status_until", "must be in the future") }
         let file = fields.optionalString("avatar_file_id")
         let avatar = file.flatMap { FileID($0) }
-        if file != nil, avatar == nil { fields.refuse("avatar_file_id", "names no file that you have uploaded") }
+        if file != nil, avatar == nil { fields.refuse("avatar_file_id", "must be a file that you uploaded") }
         if let problem = fields.problem { throw problem }
         self.init(
             displayName: displayName,
@@ -81,12 +81,12 @@ extension UserSettings {
 
     private mutating func readChannels(_ object: JSONObject, _ fields: inout FieldReader) {
         guard object.members.count <= Self.overridesMax else {
-            fields.refuse("notifications.channels", "must name at most \(Self.overridesMax) channels")
+            fields.refuse("notifications.channels", "must contain at most \(Self.overridesMax) channels")
             return
         }
         for member in object.members {
             guard let channel = ChannelID(member.name), let override = member.value.asObject else {
-                fields.refuse("notifications.channels", "must map ids of channels to objects")
+                fields.refuse("notifications.channels", "must map channel ids to objects")
                 return
             }
             let level = override["level"] ?? .null
@@ -122,7 +122,7 @@ package struct ReadNotificationsRequest: Sendable, Hashable {
         case .array(let values) where values.count <= FormLimits.notificationsReadMax:
             for value in values {
                 guard let id = value.asString.flatMap({ NotificationID($0) }) else {
-                    fields.refuse("ids", "must be ids of notifications")
+                    fields.refuse("ids", "must contain only notification ids")
                     break
                 }
                 numbers.append(id.number)
@@ -132,8 +132,10 @@ package struct ReadNotificationsRequest: Sendable, Hashable {
         }
         let last = fields.optionalString("through")
         let through = last.flatMap { NotificationID($0) }
-        if last != nil, through == nil { fields.refuse("through", "must be the id of a notification") }
-        if (object["ids"] ?? .null) == .null, last == nil { fields.refuse("ids", "is required, or 'through'") }
+        if last != nil, through == nil { fields.refuse("through", "must be a notification id") }
+        if (object["ids"] ?? .null) == .null, last == nil {
+            fields.refuse("ids", "is required unless 'through' is given")
+        }
         if let problem = fields.problem { throw problem }
         self.numbers = numbers
         self.through = through?.number
@@ -155,7 +157,7 @@ package struct ReminderRequest: Sendable, Hashable {
             fields.refuse("text", "must have at most \(FormLimits.reasonBytesMax) bytes")
         }
         if (object["message_id"] ?? .null) == .null, text?.isEmpty ?? true {
-            fields.refuse("text", "is required, or 'message_id'")
+            fields.refuse("text", "is required unless 'message_id' is given")
         }
         if let problem = fields.problem { throw problem }
         guard let at else { throw Problem(.invalid) }
@@ -174,11 +176,11 @@ extension FieldReader {
         }
         guard let time = self.optionalTime(field) else { return nil }
         guard time > now else {
-            self.refuse(field, "must lie ahead")
+            self.refuse(field, "must be in the future")
             return nil
         }
         guard time <= now.advanced(byMilliseconds: daysMax * 86_400_000) else {
-            self.refuse(field, "must lie at most \(daysMax) days ahead")
+            self.refuse(field, "must be at most \(daysMax) days in the future")
             return nil
         }
         return time

@@ -15,12 +15,12 @@ package enum ReservedUsername {
         if let last = username.utf8.last, MentionText.isMark(last) {
             return "must end with a letter or digit"
         }
-        return Self.forNobody.contains(username.lowercased()) ? "is a word that means others" : nil
+        return Self.forNobody.contains(username.lowercased()) ? "is a reserved name" : nil
     }
 
     /// - Returns: nil for a name that an account of `role` may have.
     package static func complaint(about username: String, of role: Role) -> String? {
         role != .admin && Self.forAdministrators.contains(username.lowercased())
-            ? "is kept for administrators" : nil
+            ? "is reserved for administrators" : nil
     }
 }

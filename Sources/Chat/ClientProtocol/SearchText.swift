@@ -35,7 +35,7 @@ package struct SearchText: Hashable, Sendable {
         var scanner = SearchScanner(text)
         while let piece = scanner.next() { try self.take(piece) }
         guard self.terms.count <= Self.termsMax else {
-            throw Self.problem("must have at most \(Self.termsMax) different words")
+            throw Self.problem("must have at most \(Self.termsMax) distinct words")
         }
         guard self.terms.count > Self.typedMax else { return }
         self.terms = self.terms.map { term in
@@ -90,11 +90,13 @@ package struct SearchText: Hashable, Sendable {
             self.channel = value.hasPrefix("#") ? String(value.dropFirst()) : value
         case .has:
             guard let feature = Self.feature(value.lowercased()) else {
-                throw Self.problem("'has:' takes link, file, pin or reaction")
+                throw Self.problem("'has:' must be followed by link, file, pin or reaction")
             }
             self.features |= feature
         case .before, .after:
-            guard let time = SearchTime(value) else { throw Self.problem("'\(name):' takes a day or a time") }
+            guard let time = SearchTime(value) else {
+                throw Self.problem("'\(name):' must be followed by a date or a timestamp")
+            }
             if name == .before { self.before.append(time) } else { self.after.append(time) }
         }
     }

@@ -66,11 +66,11 @@ package enum TextRule: Sendable, Hashable {
         case .topic:
             text.utf8.count > self.length.upperBound
                 ? "must have at most \(self.length.upperBound) bytes"
-                : Self.hasControlCharacter(text) ? "must not hold control characters" : nil
+                : Self.hasControlCharacter(text) ? "must not contain control characters" : nil
         case .emailAddress: self.emailAddressComplaint(text)
         case .postedText:
             Self.lengthComplaint(text.utf8.count, self.length, of: "bytes")
-                ?? (NameText.isBlank(text) ? "must not be blank: nothing in it can be seen" : nil)
+                ?? (NameText.isBlank(text) ? "must not be blank or only invisible characters" : nil)
         case .password, .messageText, .emoji, .idempotencyKey:
             Self.lengthComplaint(text.utf8.count, self.length, of: "bytes")
         }
@@ -88,8 +88,8 @@ package enum TextRule: Sendable, Hashable {
                 UInt8(ascii: "0")...UInt8(ascii: "9"):
                 continue
             case UInt8(ascii: "."), UInt8(ascii: "_"), UInt8(ascii: "-"):
-                if index == 0 { return "must begin with a letter or digit" }
-            default: return "must hold only letters a to z, digits, '.', '_' and '-'"
+                if index == 0 { return "must start with a letter or digit" }
+            default: return "must contain only the letters a to z, digits, '.', '_' and '-'"
             }
         }
         return nil
@@ -99,10 +99,10 @@ package enum TextRule: Sendable, Hashable {
         // Characters may be of many scalars, so bytes are bounded beside them.
         let count = text.utf8.count <= FormLimits.displayNameBytesMax ? text.count : .max
         if let complaint = Self.lengthComplaint(count, self.length, of: "characters") { return complaint }
-        if Self.hasControlCharacter(text) { return "must not hold control characters" }
-        if NameText.hasInvisible(text) { return "must not hold invisible characters" }
+        if Self.hasControlCharacter(text) { return "must not contain control characters" }
+        if NameText.hasInvisible(text) { return "must not contain invisible characters" }
         if text.first?.isWhitespace == true || text.last?.isWhitespace == true {
-            return "must not begin or end with white space"
+            return "must not start or end with whitespace"
         }
         return nil
     }
@@ -112,7 +112,7 @@ package enum TextRule: Sendable, Hashable {
         let isPlausible =
             text.utf8.count <= self.length.upperBound && parts.count == 2 && parts.allSatisfy { !$0.isEmpty }
             && !Self.hasControlCharacter(text) && !text.contains(where: \.isWhitespace)
-        return isPlausible ? nil : "must be a mail address"
+        return isPlausible ? nil : "must be an email address"
     }
 
     /// C0, DEL, C1, the line separators, and the marks that turn the direction of other people's text.

@@ -59,7 +59,8 @@ extension ChatActions {
         let people = Set(others + [actor.user]).sorted()
         guard people.count <= FormLimits.directPeopleMax else {
             throw Problem([
-                FieldError(field: "user_ids", detail: "must name at most \(FormLimits.directPeopleMax - 1) others")
+                FieldError(
+                    field: "user_ids", detail: "must contain at most \(FormLimits.directPeopleMax - 1) other users")
             ])
         }
         let id = ChannelID.direct(of: people)
@@ -87,7 +88,7 @@ extension ChatActions {
             return problem
         }
         return Problem(
-            .nameTaken, detail: "An archived channel has the name. Give that one another name, and this one is free.")
+            .nameTaken, detail: "An archived channel has this name. Rename that channel to free the name.")
     }
 
     /// Logs of the first version refuse it, when the name has been claimed already.

@@ -21,7 +21,7 @@ extension ChatActions {
                 try await Task.sleep(for: .milliseconds(Int.random(in: 0...20)))
             }
         }
-        throw Problem(.conflict, detail: "The settings were changed at the same time, again and again; try again.")
+        throw Problem(.conflict, detail: "The settings were changed concurrently by other requests. Try again.")
     }
 
     package func put(_ settings: UserSettings, of user: UserID) async throws -> UserSettings {

@@ -68,7 +68,7 @@ package struct ChatActions: Sendable {
         do throws(ServiceError) {
             _ = try await self.chat.perform(command)
         } catch {
-            logger.debug("left to the directory's leader", metadata: ["error": "\(error)"])
+            logger.debug("Cleanup deferred to the directory leader", metadata: ["error": "\(error)"])
         }
     }
 

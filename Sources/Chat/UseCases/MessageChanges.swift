@@ -17,7 +17,7 @@ package struct MessageChanges: Sendable {
     private static let pauseFirst = 10
     private static let pauseMax = 320
     private static let contested = Problem(
-        .conflict, detail: "The message was changed at the same time, again and again; try again.")
+        .conflict, detail: "The message was changed concurrently by other requests. Try again.")
     /// Names that this node's copy of the directory does not know, which are looked for in the directory itself.
     private static let strangersMax = MessageContent.mentionsMax
     /// Names of one message that the directory is asked for, about.

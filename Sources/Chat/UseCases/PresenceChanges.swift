@@ -19,7 +19,7 @@ package struct PresenceChanges: Sendable {
     /// - Throws: `Problem` and `ServiceError`.
     package func choose(_ choice: PresenceChoice, by actor: Actor, at now: Timestamp) async throws -> PresenceState {
         if let until = choice.until, until <= now {
-            throw Problem([FieldError(field: "until", detail: "must lie ahead")])
+            throw Problem([FieldError(field: "until", detail: "must be in the future")])
         }
         switch choice.status {
         case .dnd, .offline:
@@ -38,7 +38,7 @@ package struct PresenceChanges: Sendable {
         do throws(ServiceError) {
             try await self.chat.perform(ChoosePresence(user, choice))
         } catch .refused(.invalid) {
-            throw Problem([FieldError(field: "until", detail: "must lie ahead")])
+            throw Problem([FieldError(field: "until", detail: "must be in the future")])
         }
     }
 

@@ -21,17 +21,19 @@ extension Problem {
     package init(ofPost error: ServiceError, key: String = "client_id") {
         switch error {
         case .refused(.invalid):
-            self.init([FieldError(field: "thread_id", detail: "must be a message that is no reply itself")])
+            self.init([FieldError(field: "thread_id", detail: "must be a top-level message, not a reply")])
         case .refused(.unusableFile):
             self.init([
                 FieldError(
                     field: "file_ids",
-                    detail: "must be complete files that you have uploaded for this channel and not posted yet")
+                    detail: "must be files that you uploaded to this channel, completed and have not posted yet")
             ])
         case .refused(.idempotencyKeyReused):
             self.init(
                 .idempotencyKeyReused,
-                errors: [FieldError(field: key, detail: "was used for another message within 24 hours")])
+                errors: [
+                    FieldError(field: key, detail: "was already used for a different message in the last 24 hours")
+                ])
         case .refused, .unavailable, .outcomeUnknown, .overloaded, .storageFull, .foreignAnswer: self.init(error)
         }
     }

@@ -121,9 +121,10 @@ import Testing
 
     @Test(arguments: [
         (#""2027-01-15T08:00:01Z""#, nil), (#""2027-01-25T08:00:00Z""#, nil),
-        (#""2027-01-25T08:00:01Z""#, "must lie at most 10 days ahead"),
-        (#""2028-01-15T08:00:00Z""#, "must lie at most 10 days ahead"), (#""2027-01-15T08:00:00Z""#, "must lie ahead"),
-        ("null", "is required"), ("1", "must be a string"), (#""tomorrow""#, "must be a time as in RFC 3339"),
+        (#""2027-01-25T08:00:01Z""#, "must be at most 10 days in the future"),
+        (#""2028-01-15T08:00:00Z""#, "must be at most 10 days in the future"),
+        (#""2027-01-15T08:00:00Z""#, "must be in the future"),
+        ("null", "is required"), ("1", "must be a string"), (#""tomorrow""#, "must be an RFC 3339 timestamp"),
     ])
     func `a time that must lie ahead says what is wrong with it`(_ time: String, _ complaint: String?) throws {
         var fields = FieldReader(try Self.object(#"{"at":\#(time)}"#))

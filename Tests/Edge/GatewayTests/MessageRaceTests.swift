@@ -100,7 +100,7 @@ import UseCases
             _ = try await MessageChanges(chat).edit(self.message, "never", by: self.ada)
         }
         #expect(problem?.code == .conflict)
-        #expect(problem?.detail?.contains("at the same time") == true, "\(problem?.detail ?? "no detail")")
+        #expect(problem?.detail?.contains("concurrently") == true, "\(problem?.detail ?? "no detail")")
         #expect(ContinuousClock.now - start < .seconds(10))
     }
 }

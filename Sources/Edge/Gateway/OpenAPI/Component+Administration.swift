@@ -5,7 +5,7 @@ import ClientProtocol
 
 extension Component {
     static let inviteSchema = Schema.object([
-        .init("invite", .described(.id(InviteID.self), "The secret: whoever has it may use it.")),
+        .init("invite", .described(.id(InviteID.self), "The invite code. Anyone who has it can sign up.")),
         .init("url", .text),
         .init("role", .role),
         .init("max_uses", .count),
@@ -29,7 +29,7 @@ extension Component {
     static let auditEntrySchema = Schema.object([
         .init("id", .text(pattern: "^[0-9]+$")),
         .init("at", .time),
-        .init("actor_id", .nullable(.described(.id(UserID.self), "Null: the cluster itself."))),
+        .init("actor_id", .nullable(.described(.id(UserID.self), "Null for actions of the cluster itself."))),
         .init("action", .text),
         .init("target", .text),
         .init("details", .map(.text, countMax: FormLimits.auditDetailsMax)),
@@ -59,8 +59,9 @@ extension Component {
 
     static let emojiSchema = Schema.object([
         .init("name", .emojiName),
-        .init("alias", .described(.text, "The emoji that it names; of a picture its file's id.")),
-        .init("url", .nullable(.described(.text(pattern: "^/media/"), "The picture, the same path on every node."))),
+        .init("alias", .described(.text, "The emoji that the name stands for, or the file id of an image.")),
+        .init(
+            "url", .nullable(.described(.text(pattern: "^/media/"), "The image's path. It is the same on every node."))),
         .init("created_by", .id(UserID.self)),
         .init("created_at", .time),
     ])

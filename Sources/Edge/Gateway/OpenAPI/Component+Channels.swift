@@ -13,24 +13,28 @@ extension Component {
         .init("created_at", .time),
         .init("archived_at", .nullable(.time)),
         .init("member_count", .count),
-        .init("seq", .described(.seq, "The number of the channel's last event.")),
-        .init("mention_right", .nullable(.described(.mentionRight, "Null: what the workspace says."))),
-        .init("retention_days", .nullable(.described(.retentionDays, "Null: what the workspace says."))),
+        .init("seq", .described(.seq, "The sequence number of the channel's last event.")),
+        .init("mention_right", .nullable(.described(.mentionRight, "Null means the workspace default."))),
+        .init("retention_days", .nullable(.described(.retentionDays, "Null means the workspace default."))),
     ]
 
     static let readFields: [Schema.Field] = [
         .init("read_seq", .seq),
-        .init("unread", .described(.count, "Messages of others beyond the marker, without replies.")),
-        .init("mentions", .described(.count, "Those of them that name the reader.")),
+        .init(
+            "unread",
+            .described(.count, "The number of messages from other users after your read marker, excluding replies.")),
+        .init("mentions", .described(.count, "The number of unread messages that mention you.")),
     ]
 
     /// What a list of conversations shows beside them. While a cluster is upgraded, the last two are missing.
     static let sideFields: [Schema.Field] = [
         .init("muted", .bool),
-        .sometimes("last_message_at", .nullable(.described(.time, "When somebody wrote last, replies apart."))),
+        .sometimes("last_message_at", .nullable(.described(.time, "The time of the last message, excluding replies."))),
         .sometimes(
             "user_ids",
-            .described(.array(.id(UserID.self)), "Who is in a direct or group channel, the reader too; not of others.")),
+            .described(
+                .array(.id(UserID.self)),
+                "The members of a direct or group conversation, including you. Absent for other channels.")),
     ]
 
     static let memberSchema = Schema.object([

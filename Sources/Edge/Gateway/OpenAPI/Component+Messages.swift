@@ -9,25 +9,28 @@ extension Component {
         .init("channel_id", .id(ChannelID.self)),
         .init("seq", .seq),
         .init("user_id", .id(UserID.self)),
-        .sometimes("text", .described(.text, "Not in a message that was deleted.")),
+        .sometimes("text", .described(.text, "Absent for a deleted message.")),
         .sometimes("parsed", .ref(.parsedText)),
         .init("created_at", .time),
         .init("edited_at", .nullable(.time)),
         .init("deleted_at", .nullable(.time)),
         .init("pinned_at", .nullable(.time)),
-        .init("thread_id", .nullable(.described(.messageID, "The root that it is a reply to."))),
+        .init("thread_id", .nullable(.described(.messageID, "The root message of the thread, for a reply."))),
         .init("files", .array(Self.attachedFileSchema, count: 0...MessageContent.filesMax)),
         .init("attachments", .array(.any, count: 0...MessageContent.attachmentsMax)),
-        .init("reactions", .described(.array(.ref(.reaction)), "Each with the first twenty people.")),
+        .init("reactions", .described(.array(.ref(.reaction)), "Each reaction lists its first 20 users.")),
         .init("reply_count", .count),
         .init("last_reply_at", .nullable(.time)),
-        .init("participants", .described(.array(.id(UserID.self)), "The first ten who have a reply.")),
-        .sometimes("client_id", .nullable(.described(.text, "Shown to the author only."))),
+        .init("participants", .described(.array(.id(UserID.self)), "The first 10 users who replied.")),
+        .sometimes("client_id", .nullable(.described(.text, "Visible only to the author."))),
         .sometimes(
             "not_in_channel",
             .described(
                 .array(.id(UserID.self)),
-                "Whom the text names who is not in the channel: in the answer to a post or an edit, if there are any.")),
+                """
+                Mentioned users who are not in the channel. Present only in the response to a post or an edit, and \
+                only if there are any.
+                """)),
     ])
 
     static let attachedFileSchema = Schema.object([
@@ -35,7 +38,7 @@ extension Component {
         .init("name", .text),
         .init("size", .count),
         .init("content_type", .text),
-        .init("width", .nullable(.described(.count, "Of a picture."))),
+        .init("width", .nullable(.described(.count, "The width of an image, in pixels."))),
         .init("height", .nullable(.count)),
     ])
 
@@ -59,14 +62,16 @@ extension Component {
             ])),
         .init("offset", .count),
         .init("length", .count),
-        .sometimes("open", .described(.count, "The length of the marks before it; not of names.")),
-        .sometimes("close", .described(.count, "The length of the marks behind it; not of names.")),
-        .sometimes("language", .nullable(.described(.text, "Of `pre`."))),
-        .sometimes("level", .described(.integer(1...6), "Of a heading.")),
-        .sometimes("number", .nullable(.described(.count, "Of an item of a list that is counted."))),
-        .sometimes("url", .described(.text, "Of a link: http, https or mailto.")),
-        .sometimes("user_id", .described(.id(UserID.self), "Of a mention.")),
-        .sometimes("name", .described(.text, "Of a broadcast, or of an emoji.")),
+        .sometimes(
+            "open", .described(.count, "The length of the opening markup. Absent for mentions and other names.")),
+        .sometimes(
+            "close", .described(.count, "The length of the closing markup. Absent for mentions and other names.")),
+        .sometimes("language", .nullable(.described(.text, "The language of a `pre` block."))),
+        .sometimes("level", .described(.integer(1...6), "The level of a heading.")),
+        .sometimes("number", .nullable(.described(.count, "The number of an item in an ordered list."))),
+        .sometimes("url", .described(.text, "The URL of a link: http, https or mailto.")),
+        .sometimes("user_id", .described(.id(UserID.self), "The mentioned user.")),
+        .sometimes("name", .described(.text, "The name of a broadcast mention or an emoji.")),
         .sometimes("channel_id", .id(ChannelID.self)),
         .sometimes("message_id", .messageID),
     ])
@@ -99,8 +104,9 @@ extension Component {
             "matches",
             .described(
                 .array(.object([.init("offset", .count), .init("length", .count)]), count: 0...SearchMarks.placesMax),
-                "Where the message's `text` has what was found, in UTF-16 units.")),
-        .init("highlight", .described(.text, "HTML: escaped text with `<mark>` round what was found.")),
-        .sometimes("score", .described(.integer(Int64.min...Int64.max), "How well it fits, when sorted by that.")),
+                "The positions of the matches in the message's `text`, in UTF-16 code units.")),
+        .init("highlight", .described(.text, "Escaped HTML with the matches wrapped in `<mark>`.")),
+        .sometimes(
+            "score", .described(.integer(Int64.min...Int64.max), "The relevance score, when sorting by relevance.")),
     ])
 }

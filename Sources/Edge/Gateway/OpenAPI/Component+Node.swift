@@ -8,15 +8,16 @@ import ClusterModel
 extension Component {
     /// RFC 9457.
     static let problemSchema = Schema.object([
-        .init("type", .described(.text(pattern: "^urn:roost:error:[a-z_]+$"), "Ends with the code.")),
+        .init("type", .described(.text(pattern: "^urn:roost:error:[a-z_]+$"), "A URN that ends with the error code.")),
         .init("title", .text),
         .init("status", .integer(400...599)),
         .init("code", .choice(ProblemCode.allCases.filter { $0 != .unknownType }.map(\.rawValue))),
-        .init("detail", .described(.text, "For people; it may change.")),
+        .init("detail", .described(.text, "A human-readable explanation. The wording may change.")),
         .init("request_id", .text),
         .sometimes(
             "errors",
-            .described(.array(.object([.init("field", .text), .init("detail", .text)])), "Every field that is wrong.")),
+            .described(
+                .array(.object([.init("field", .text), .init("detail", .text)])), "One entry for each invalid field.")),
     ])
 
     static let clusterStatusSchema = Schema.object([
@@ -30,19 +31,22 @@ extension Component {
     static let clusterNodeSchema = Schema.object([
         .init("id", .text),
         .init("name", .text),
-        .init("address", .described(.text, "Where the other nodes reach it.")),
-        .init("client_address", .described(.text, "Where clients reach it.")),
+        .init("address", .described(.text, "The node's peer address.")),
+        .init("client_address", .described(.text, "The node's client address.")),
         .init("state", .choice { (state: NodeState) in state.name }),
-        .init("gossip", .described(.text, "alive, suspect or dead; empty when nothing was heard.")),
+        .init("gossip", .described(.text, "`alive`, `suspect` or `dead`. Empty if the status is unknown.")),
         .init("boot", .count),
         .init("versions", .object([.init("lowest", .count), .init("highest", .count)])),
-        .init("usage", .described(.nullable(usageSchema), "Of its machine; null when the node does not answer.")),
+        .init(
+            "usage",
+            .described(
+                .nullable(usageSchema), "Resource usage of the node's machine. Null if the node does not respond.")),
     ])
 
     private static let usageSchema = Schema.object([
-        .init("disk_bytes", .described(.count, "Of the file system that holds its data.")),
+        .init("disk_bytes", .described(.count, "The size of the file system that contains the data directory.")),
         .init("disk_free_bytes", .count),
-        .init("load_percent", .described(.count, "The load average of the last minute; 100 is one core's work.")),
+        .init("load_percent", .described(.count, "The one-minute load average; 100 is one busy core.")),
         .init("cores", .count),
     ])
 
@@ -56,9 +60,11 @@ extension Component {
                 .object([
                     .init("node_id", .text),
                     .init("role", .choice(["voter", "learner"])),
-                    .init("lag", .nullable(.described(.count, "Entries behind the leader; null when not known."))),
+                    .init(
+                        "lag",
+                        .nullable(.described(.count, "The number of log entries behind the leader. Null if unknown."))),
                 ]))),
-        .init("ideal", .described(.array(.text), "The nodes that it should be on.")),
+        .init("ideal", .described(.array(.text), "The nodes that the shard should be placed on.")),
     ])
 
     static let readinessSchema = Schema.object([
@@ -68,7 +74,7 @@ extension Component {
         .init("snapshots", .object([.init("sending", .count), .init("receiving", .count)])),
         .init("shards", .object([.init("refused", .count), .init("damaged", .count), .init("behind", .count)])),
         .sometimes(
-            "bucket", .described(.text, "`ok`, or why the bucket of files does not do its work: `unreachable`, …")),
+            "bucket", .described(.text, "`ok`, or the reason why the S3 bucket is unavailable, such as `unreachable`.")),
         .sometimes(
             "descriptors", .object([.init("open", .count), .init("limit", .count), .init("refused", .count)])),
     ])

@@ -23,9 +23,9 @@ extension Component {
     private static let quietHoursFields: [Schema.Field] = [
         .init("from", .minuteOfDay),
         .init("to", .minuteOfDay),
-        .init("utc_offset_minutes", .described(.utcOffset, "When the settings were made.")),
-        .sometimes("time_zone", .described(.text, "Where one was named.")),
-        .init("days", .described(.array(.integer(1...7), count: 0...7), "1 is Monday.")),
+        .init("utc_offset_minutes", .described(.utcOffset, "The UTC offset at the time the settings were saved.")),
+        .sometimes("time_zone", .described(.text, "Present if a time zone was set.")),
+        .init("days", .described(.array(.integer(1...7), count: 0...7), "Days of the week; 1 is Monday.")),
     ]
 
     static let notificationSchema = Schema.object([
@@ -34,12 +34,15 @@ extension Component {
         .init("channel_id", .nullable(.id(ChannelID.self))),
         .init("message_id", .nullable(.messageID)),
         .init("actor_id", .nullable(.id(UserID.self))),
-        .sometimes("text", .described(.text, "Of a reminder, or the beginning of what could not be sent.")),
+        .sometimes(
+            "text",
+            .described(.text, "The text of a reminder, or the start of a scheduled message that could not be sent.")),
         .init("read", .bool),
         .init("at", .time),
         .sometimes(
             "message",
-            .described(.ref(.message), "What it is about, where one may see it; not in `notification.created`.")),
+            .described(
+                .ref(.message), "The related message, if you can read it. Absent in `notification.created` events.")),
     ])
 
     static let draftSchema = Schema.object([

@@ -8,7 +8,7 @@ extension Component {
         .init("user", .ref(.user)),
         .init("access_token", .text),
         .init("token_type", .choice(["Bearer"])),
-        .init("expires_in", .described(.count, "Seconds that the access token is good for.")),
+        .init("expires_in", .described(.count, "The access token's lifetime in seconds.")),
         .init("refresh_token", .text),
     ])
 
@@ -32,22 +32,24 @@ extension Component {
         .init("expires_at", .time),
         .init("user_agent", .nullable(.text)),
         .init("address", .nullable(.text)),
-        .init("current", .described(.bool, "Whether the request itself came in this session.")),
+        .init("current", .described(.bool, "True for the session that made this request.")),
     ])
 
     static let userSchema = Schema.object([
         .init("id", .id(UserID.self)),
         .init("username", TextRule.username.schema),
         .init("display_name", .text),
-        .sometimes("email", .nullable(.described(.text, "Shown to the person itself and to administrators."))),
-        .init("avatar_url", .nullable(.described(.text(pattern: "^/media/"), "The same path on every node."))),
+        .sometimes("email", .nullable(.described(.text, "Visible only to the user and to administrators."))),
+        .init(
+            "avatar_url",
+            .nullable(.described(.text(pattern: "^/media/"), "The avatar's path. It is the same on every node."))),
         .init("role", .role),
         .init("status_text", .text),
         .init("status_until", .nullable(.time)),
         .init("created_at", .time),
         .init("deactivated_at", .nullable(.time)),
-        .sometimes("is_bot", .described(.bool, "True for bots; people do not have it.")),
-        .sometimes("owner_id", .described(.id(UserID.self), "Whose bot it is.")),
+        .sometimes("is_bot", .described(.bool, "True for bots. Absent for other users.")),
+        .sometimes("owner_id", .described(.id(UserID.self), "The bot's owner.")),
     ])
 
     static let presenceSchema = Schema.object([

@@ -15,11 +15,15 @@ enum ContractHeader: String, CaseIterable {
 
     private var summary: String {
         switch self {
-        case .requestID: "The name of the request, taken from it or made; it stands in every line of the log."
-        case .retryAfter: "Seconds to wait before the next attempt."
-        case .rateLimit: "What is left of the budget (draft-ietf-httpapi-ratelimit-headers); where limits are on."
-        case .rateLimitPolicy: "The budget; where limits are on."
-        case .authenticate: "How to sign in (RFC 6750)."
+        case .requestID: "The request id, copied from the request or generated. It appears in the request's log lines."
+        case .retryAfter: "Seconds to wait before retrying."
+        case .rateLimit:
+            """
+            The remaining rate limit quota (draft-ietf-httpapi-ratelimit-headers). Sent when rate limits are \
+            enabled.
+            """
+        case .rateLimitPolicy: "The rate limit policy. Sent when rate limits are enabled."
+        case .authenticate: "The authentication challenge (RFC 6750)."
         }
     }
 
@@ -77,8 +81,8 @@ extension JSONWriter {
         self.field("summary", doc.summary)
         switch operation.access {
         case .open, .bearer: break
-        case .moderator: self.field("description", "For moderators and administrators.")
-        case .admin: self.field("description", "For administrators.")
+        case .moderator: self.field("description", "Requires the moderator or administrator role.")
+        case .admin: self.field("description", "Requires the administrator role.")
         }
         self.security(operation.access)
         self.parameters(of: operation)
@@ -128,7 +132,10 @@ extension JSONWriter {
         self.field("in", "header")
         self.field(
             "description",
-            "Remembered for 24 hours, per user: a repetition is answered as the first request was, and does nothing.")
+            """
+            Makes the request safe to retry. A retry with the same key returns the first response and has no \
+            further effect. Keys are kept for 24 hours per user.
+            """)
         self.field("required", false)
         self.key("schema")
         self.schema(TextRule.idempotencyKey.schema)

@@ -28,10 +28,11 @@ struct OpenAPIDocument {
     }
 
     private static let description = """
-        Team chat that any node of a cluster serves alike. Times are RFC 3339 in UTC with milliseconds, ids are opaque. \
-        A field or query parameter that is not known is ignored, and null counts as absent unless something else is \
-        said. A success is on disk on a majority; an error means that nothing was applied, but for `outcome_unknown`. \
-        HEAD works wherever GET does. The socket at `GET /ws` is described in docs/api/socket.md.
+        The REST API of Roost team chat. Any node of a cluster can serve any request. Timestamps are RFC 3339 in \
+        UTC with milliseconds, and ids are opaque. Unknown fields and query parameters are ignored, and null is \
+        the same as an omitted field unless stated otherwise. A successful write is on disk on a majority of \
+        replicas. An error means that nothing was applied, except for `outcome_unknown`. HEAD works wherever GET \
+        does. The WebSocket at `GET /ws` is described in docs/api/socket.md.
         """
 
     private static func writeInfo(_ writer: inout JSONWriter) {

@@ -7,12 +7,14 @@ struct RouteDoc: Sendable, Hashable {
     enum Tag: String, Sendable, Hashable, CaseIterable {
         case sessions = "Sessions"
         case people = "People"
-        case own = "Own things"
+        case own = "Account"
         case channels = "Channels"
         case messages = "Messages"
         case threads = "Threads"
         case files = "Files"
         case search = "Search"
+        case webhooks = "Webhooks"
+        case bots = "Bots"
         case administration = "Administration"
         case cluster = "Cluster"
         case node = "Node"
@@ -89,14 +91,14 @@ extension RouteDoc.Answer {
     static func json(_ status: Int, _ schema: Schema, _ summary: String) -> Self {
         .init(status: status, summary: summary, schema: schema, contentType: "application/json")
     }
-    static func ok(_ schema: Schema, _ summary: String = "What was asked for.") -> Self {
+    static func ok(_ schema: Schema, _ summary: String = "Success.") -> Self {
         .json(200, schema, summary)
     }
-    static func created(_ schema: Schema, _ summary: String = "What was made.") -> Self { .json(201, schema, summary) }
+    static func created(_ schema: Schema, _ summary: String = "Created.") -> Self { .json(201, schema, summary) }
     static func accepted(_ schema: Schema) -> Self {
-        .json(202, schema, "On disk on a majority; its event is under way.")
+        .json(202, schema, "Stored on a majority of replicas. The event is delivered asynchronously.")
     }
-    static let noContent = Self(status: 204, summary: "Done.", schema: nil, contentType: "")
+    static let noContent = Self(status: 204, summary: "Success, with no content.", schema: nil, contentType: "")
 }
 
 extension RouteDoc.Parameter {
@@ -112,15 +114,18 @@ extension RouteDoc.Parameter {
 
     static let channel = Self.path("id", .id(ChannelID.self), "The channel.")
     static let message = Self.path("id", .messageID, "The message.")
-    static let user = Self.path("id", .id(UserID.self), "The person.")
+    static let user = Self.path("id", .id(UserID.self), "The user.")
 
     static let limit = Self.query(
         "limit", .integer(Int64(RestCall.limitRange.lowerBound)...Int64(RestCall.limitRange.upperBound)),
-        "Items of a page at most, \(RestCall.limitDefault) when absent.")
-    static let cursor = Self.query("cursor", .text, "The `next_cursor` of the page before, of this very list.")
+        "The maximum number of items per page. Default: \(RestCall.limitDefault).")
+    static let cursor = Self.query("cursor", .text, "The `next_cursor` from the previous page of the same list.")
     static let consistency = Self.query(
         "consistency", .text,
-        "`local`: what this node's replicas have, perhaps old; the answer says `Roost-Consistency: local`. Else linearizable."
+        """
+        Set to `local` to read from this node's replicas, which may be stale. The response then has \
+        `Roost-Consistency: local`. By default, reads are linearizable.
+        """
     )
 
     /// Of lists that have pages.

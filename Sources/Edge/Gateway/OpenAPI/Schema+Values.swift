@@ -34,7 +34,7 @@ extension Schema {
     /// The same where it is set.
     static let newRetentionDays = Schema.described(
         .retentionDays,
-        "Older messages are deleted, pinned ones too; a thread stays as long as one of its replies.")
+        "Messages older than this are deleted, even if pinned. A thread is kept as long as any of its replies.")
     static let editWindowSeconds = Schema.integer(0...Int64(FormLimits.editWindowSecondsMax))
     static let minuteOfDay = Schema.text(pattern: "^([01][0-9]|2[0-3]):[0-5][0-9]$")
     static let utcOffset = Schema.integer(

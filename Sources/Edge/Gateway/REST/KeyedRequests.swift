@@ -74,7 +74,8 @@ extension RestService {
         do {
             try await self.perform(CompleteKey(key, stored))
         } catch {
-            call.context.logger.debug("an answer was not kept", metadata: ["error": "\(error)"])
+            call.context.logger.debug(
+                "Cannot store the response for idempotent retries", metadata: ["error": "\(error)"])
         }
     }
 

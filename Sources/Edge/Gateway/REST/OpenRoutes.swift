@@ -36,7 +36,7 @@ extension RestService {
     private func readiness() throws(Problem) -> RestAnswer {
         let readiness = self.chat.readiness
         guard readiness.isReady, self.chat.directory.secrets != nil else {
-            let reasons = readiness.reasons.isEmpty ? ["The directory is not there yet."] : readiness.reasons
+            let reasons = readiness.reasons.isEmpty ? ["The directory shard is not available yet."] : readiness.reasons
             throw Problem(.notReady, detail: reasons.joined(separator: " "))
         }
         return .json { writer in

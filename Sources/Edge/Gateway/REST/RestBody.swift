@@ -57,7 +57,7 @@ enum RestBody {
         case .success(.object(let object)): return object
         case .success: throw Problem([FieldError(field: "", detail: "The body must be a JSON object.")])
         case .failure(let error):
-            throw Problem(.malformed, detail: "The body is not JSON: \(error.reason) at byte \(error.offset).")
+            throw Problem(.malformed, detail: "The body is not valid JSON: \(error.reason) at byte \(error.offset).")
         }
     }
 
@@ -75,7 +75,8 @@ enum RestBody {
     /// The whole body. Refuses what declares to be too large or encoded without reading it.
     static func collect(_ request: Request) async throws -> ByteBuffer {
         if let encoding = request.headers[.contentEncoding], encoding.lowercased() != "identity" {
-            throw Problem(.unsupportedMediaType, detail: "The body must not be encoded.")
+            throw Problem(
+                .unsupportedMediaType, detail: "Content-Encoding is not supported. Send the body uncompressed.")
         }
         if let declared = request.headers[.contentLength] {
             guard let length = Int(declared) else { throw Problem(.tooLarge) }

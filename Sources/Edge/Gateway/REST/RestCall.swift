@@ -25,7 +25,7 @@ struct RestCall: Sendable {
             return
         }
         guard let query = QueryParameters(parsing: text) else {
-            throw Problem(.malformed, detail: "The query can not be decoded.")
+            throw Problem(.malformed, detail: "The query string cannot be decoded.")
         }
         self.query = query
     }

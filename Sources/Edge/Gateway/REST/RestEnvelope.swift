@@ -67,7 +67,7 @@ struct RestEnvelope: RouterMiddleware {
         case let error as HTTPError where error.status == .contentTooLarge: return Problem(.tooLarge)
         case is NIOTooManyBytesError: return Problem(.tooLarge)
         default:
-            logger.error("a request failed", metadata: ["error.type": "\(type(of: error))", "error": "\(error)"])
+            logger.error("Request failed", metadata: ["error.type": "\(type(of: error))", "error": "\(error)"])
             return Problem(.internal)
         }
     }
@@ -126,14 +126,15 @@ struct RestMeter: Sendable {
     private let seconds: Histogram
 
     init(_ metrics: Metrics) {
-        let help = "Answered HTTP requests by method and class of status."
+        let help = "HTTP responses by method and status class."
         self.counters = (Self.methods.map(\.rawValue) + ["other"]).flatMap { method in
             (1...5).map { status in
                 metrics.counter(
                     "roost_http_requests_total", help, labels: ["method": method, "status": "\(status)xx"])
             }
         }
-        self.seconds = metrics.histogram("roost_http_request_seconds", "Time from a request's head to its answer.")
+        self.seconds = metrics.histogram(
+            "roost_http_request_seconds", "Time from receiving the request headers to the response.")
     }
 
     func record(_ method: HTTPRequest.Method, _ status: HTTPResponse.Status, _ elapsed: Duration) {

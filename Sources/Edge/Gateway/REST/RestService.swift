@@ -110,6 +110,6 @@ final class RestService: Sendable {
 
 extension FieldError {
     static func outsideOfTime(_ field: String, daysMax: Int64) -> FieldError {
-        FieldError(field: field, detail: "must lie ahead, by at most \(daysMax) days")
+        FieldError(field: field, detail: "must be in the future, by at most \(daysMax) days")
     }
 }

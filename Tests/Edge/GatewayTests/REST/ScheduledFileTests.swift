@@ -21,7 +21,7 @@ import Testing
         #expect(made.status == 201, "\(made.text)")
         #expect(made.json["files"]?.asArray?.first?.asObject?["name"]?.asString == "plan.txt")
         let again = try await self.schedule(file, in: world, by: world.ada.access)
-        #expect(again.status == 422 && again.text.contains("no other scheduled message"), "\(again.text)")
+        #expect(again.status == 422 && again.text.contains("another scheduled message"), "\(again.text)")
     }
 
     @Test func `only one's own complete files can be scheduled`() async throws {

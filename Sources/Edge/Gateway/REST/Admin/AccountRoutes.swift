@@ -50,7 +50,8 @@ extension RestService {
             let account = try await self.performRepeatedly(command)
             return try await answer(account)
         } catch let problem as Problem where problem.code == .conflict {
-            throw Problem(.conflict, detail: "It is the last active administrator.")
+            throw Problem(
+                .conflict, detail: "This is the last active administrator. Make another user an administrator first.")
         }
     }
 

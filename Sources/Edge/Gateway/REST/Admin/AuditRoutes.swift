@@ -43,7 +43,7 @@ extension RestService {
         func time(_ name: String) -> Timestamp? {
             guard let text = call.query[name] else { return nil }
             guard let time = CalendarTime(text) else {
-                errors.append(FieldError(field: name, detail: "must be a time as in RFC 3339"))
+                errors.append(FieldError(field: name, detail: "must be an RFC 3339 timestamp"))
                 return nil
             }
             return time.timestamp
@@ -51,7 +51,7 @@ extension RestService {
         var actor: UserID?
         if let text = call.query["actor_id"] {
             actor = UserID(text)
-            if actor == nil { errors.append(FieldError(field: "actor_id", detail: "must be the id of a user")) }
+            if actor == nil { errors.append(FieldError(field: "actor_id", detail: "must be a user id")) }
         }
         let filter = AuditFilter(
             actor: actor, action: text("action", FormLimits.nameBytesMax),

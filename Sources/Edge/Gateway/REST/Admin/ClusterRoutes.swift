@@ -52,7 +52,7 @@ extension RestService {
         return try await self.operate(command, refusedAs: Self.lastNode)
     }
 
-    private static let lastNode = Problem(.conflict, detail: "It is the last active node.")
+    private static let lastNode = Problem(.conflict, detail: "This is the last active node. Add another node first.")
 
     private func operate(_ command: some Command, refusedAs conflict: Problem) async throws -> RestAnswer {
         do {
@@ -81,7 +81,7 @@ extension RestService {
         let status = await self.chat.clusterStatus()
         guard let node = status.nodes.first(where: { $0.record.id == id }) else { throw Problem(.notFound) }
         guard node.record.state == .removed || !["alive", "suspect"].contains(node.gossip) else {
-            throw Problem(.conflict, detail: "The node is \(node.gossip); stop it first, or drain it.")
+            throw Problem(.conflict, detail: "The node is \(node.gossip). Stop it first, or drain it instead.")
         }
         return try await self.operate(RemoveNode(id), on: id, "node.remove", until: [.removed], call)
     }
@@ -89,17 +89,18 @@ extension RestService {
     private func finalizeUpgrade(_ call: RestCall) async throws -> RestAnswer {
         let registry = self.chat.directory.registry
         guard let version = registry.supportedVersion else {
-            throw Problem(.unsupportedVersion, detail: "A node has not said yet which versions it supports.")
+            throw Problem(.unsupportedVersion, detail: "A node has not yet reported which data versions it supports.")
         }
         guard version > registry.activeVersion else {
             // The first of these requests has raised it.
             if call.isRepetition { return .noContent }
-            throw Problem(.conflict, detail: "Version \(version.rawValue) is the highest that every node supports.")
+            throw Problem(.conflict, detail: "The highest data version that all nodes support is \(version.rawValue).")
         }
         let versions = [("from", "\(registry.activeVersion.rawValue)"), ("to", "\(version.rawValue)")]
         try await self.note("cluster.upgrade", "", versions, call)
         return try await self.operate(
-            SetActiveVersion(version), refusedAs: Problem(.conflict, detail: "A higher version is active already."))
+            SetActiveVersion(version), refusedAs: Problem(.conflict, detail: "A higher data version is already active.")
+        )
     }
 }
 

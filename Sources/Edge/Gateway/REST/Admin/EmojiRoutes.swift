@@ -41,18 +41,18 @@ extension RestService {
         do {
             file = try await self.answer(GetFile(id, for: actor))
         } catch let problem as Problem where problem.code == .notFound {
-            throw unusable("names no file that you have uploaded")
+            throw unusable("must be a file that you uploaded")
         }
-        guard file.uploader == actor.user else { throw unusable("names no file that you have uploaded") }
+        guard file.uploader == actor.user else { throw unusable("must be a file that you uploaded") }
         switch file.state {
-        case .pending: throw unusable("must be a complete file")
+        case .pending: throw unusable("must be a file whose upload is complete")
         case .scanning: throw Problem(.scanning)
         case .infected: throw Problem(.infected)
         case .unscanned: throw Problem(.unscanned, detail: Self.unscannedAdvice)
         case .clean: break
         }
         guard FileHeaders.isPicture(file.contentType) else {
-            throw unusable("must be a PNG, JPEG, GIF or WebP picture, and is \(file.contentType)")
+            throw unusable("must be a PNG, JPEG, GIF or WebP image, not \(file.contentType)")
         }
     }
 

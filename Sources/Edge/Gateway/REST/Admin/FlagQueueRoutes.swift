@@ -25,7 +25,7 @@ extension RestService {
         let limit = try call.limit()
         let state = call.query["state"] ?? "open"
         guard state == "open" || state == "resolved" else {
-            throw Problem([FieldError(field: "state", detail: "must be open or resolved")])
+            throw Problem([FieldError(field: "state", detail: "must be 'open' or 'resolved'")])
         }
         let page = ListPage(name: "flags \(state)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
         let after = try page.position(call.query["cursor"]) { FlagID($0) }

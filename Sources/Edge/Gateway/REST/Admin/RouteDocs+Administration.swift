@@ -5,52 +5,55 @@ import ClientProtocol
 
 extension RouteDoc {
     static let createInvite = RouteDoc(
-        "createInvite", .administration, "An invitation to sign up.",
+        "createInvite", .administration, "Create an invite.",
         body: .optional([
             .optional("role", .role),
             .optional("max_uses", .integer(1...Int64(FormLimits.inviteUsesMax))),
             .optional(
                 "expires_in",
                 .described(
-                    .integer(1...InviteRequest.secondsMax), "Seconds; \(InviteRequest.secondsDefault) when absent.")),
+                    .integer(1...InviteRequest.secondsMax),
+                    "The invite's lifetime in seconds. Default: \(InviteRequest.secondsDefault).")),
         ]),
         answers: [.created(.ref(.invite))], refusals: [.quota, .alreadyExists])
 
     static let listInvites = RouteDoc(
-        "listInvites", .administration, "The invitations that are still good, newest first.", Parameter.page,
+        "listInvites", .administration, "List valid invites, newest first.", Parameter.page,
         answers: [.ok(.list(.invite))])
 
     static let revokeInvite = RouteDoc(
-        "revokeInvite", .administration, "Makes an invitation worthless.",
-        [.path("id", .id(InviteID.self), "The invitation.")], answers: [.noContent])
+        "revokeInvite", .administration, "Revoke an invite.",
+        [.path("id", .id(InviteID.self), "The invite.")], answers: [.noContent])
 
     static let setRole = RouteDoc(
-        "setRole", .administration, "Gives a person a role.", [.user], body: .json([.init("role", .role)]),
-        answers: [.ok(.ref(.user), "As it is now.")], refusals: [.conflict])
+        "setRole", .administration, "Set a user's role.", [.user], body: .json([.init("role", .role)]),
+        answers: [.ok(.ref(.user), "The updated user.")], refusals: [.conflict])
 
     static let deactivateUser = RouteDoc(
-        "deactivateUser", .administration, "Locks a person out; all its sessions end.", [.user],
+        "deactivateUser", .administration, "Deactivate a user and end all their sessions.", [.user],
         body: .optional([
             .optional(
-                "policy", .described(.contentPolicy, "What becomes of the content; absent: as the settings say."))
+                "policy",
+                .described(.contentPolicy, "What happens to the user's content. Default: the workspace setting."))
         ]),
         answers: [.noContent], refusals: [.conflict])
 
     static let reactivateUser = RouteDoc(
-        "reactivateUser", .administration, "Lets a person in again.", [.user], answers: [.noContent],
+        "reactivateUser", .administration, "Reactivate a user.", [.user], answers: [.noContent],
         refusals: [.conflict])
 
     static let resetPassword = RouteDoc(
         "resetPassword", .administration,
-        "Gives a person who forgot the password another one, and signs the person out everywhere.", [.user],
+        "Reset a user's password and end all their sessions.", [.user],
         body: .json([.init("new_password", TextRule.password.schema)]), answers: [.noContent])
 
     static let getWorkspaceSettings = RouteDoc(
-        "getWorkspaceSettings", .administration, "What holds for all.", [.consistency],
+        "getWorkspaceSettings", .administration, "Get the workspace settings.", [.consistency],
         answers: [.ok(.ref(.workspaceSettings))])
 
     static let changeWorkspaceSettings = RouteDoc(
-        "changeWorkspaceSettings", .administration, "Changes what is named; null clears what may be without a value.",
+        "changeWorkspaceSettings", .administration,
+        "Update the workspace settings. Omitted fields are unchanged; null clears an optional field.",
         body: .json([
             .optional("name", TextRule.displayName.schema),
             .optional("registration", .registration),
@@ -61,26 +64,27 @@ extension RouteDoc {
             .optional("edit_window_seconds", .editWindowSeconds),
             .optional("public_url", .webAddress),
         ]),
-        answers: [.ok(.ref(.workspaceSettings), "As they are now.")])
+        answers: [.ok(.ref(.workspaceSettings), "The updated settings.")])
 
     static let listAudit = RouteDoc(
-        "listAudit", .administration, "What people with power did, newest first.",
+        "listAudit", .administration, "List audit log entries, newest first.",
         [
-            .query("actor_id", .id(UserID.self), "Only of this person."),
-            .query("action", .text(bytesMax: FormLimits.nameBytesMax), "How the action begins."),
-            .query("target", .text(bytesMax: FormLimits.auditTargetBytesMax), "Only what was done to this."),
-            .query("since", .time, "Not before."),
-            .query("until", .time, "Before."),
+            .query("actor_id", .id(UserID.self), "Only actions by this user."),
+            .query("action", .text(bytesMax: FormLimits.nameBytesMax), "Only actions that start with this prefix."),
+            .query("target", .text(bytesMax: FormLimits.auditTargetBytesMax), "Only actions on this target."),
+            .query("since", .time, "Only entries at or after this time."),
+            .query("until", .time, "Only entries before this time."),
         ] + Parameter.page,
         answers: [.ok(.list(.auditEntry))])
 
     static let listFlags = RouteDoc(
-        "listFlags", .administration, "What was reported.",
-        [.query("state", .choice(["open", "resolved"]), "open when absent.")] + Parameter.page,
+        "listFlags", .administration, "List reported messages.",
+        [.query("state", .choice(["open", "resolved"]), "Only reports in this state. Default: `open`.")]
+            + Parameter.page,
         answers: [.ok(.list(.flag))])
 
     static let resolveFlag = RouteDoc(
-        "resolveFlag", .administration, "Says what became of a report; the first word stays.",
+        "resolveFlag", .administration, "Resolve a report. The first resolution is final.",
         [.path("id", .id(FlagID.self), "The report.")],
         body: .json([
             .init("action", .flagAction),
@@ -89,29 +93,29 @@ extension RouteDoc {
         answers: [.noContent], refusals: [.quota, .channelArchived])
 
     static let listEmoji = RouteDoc(
-        "listEmoji", .administration, "Names that people gave to emoji and pictures.", Parameter.page,
+        "listEmoji", .administration, "List custom emoji.", Parameter.page,
         answers: [.ok(.object(Component.listFields(.ref(.emoji)) + [Self.standardEmoji]))])
 
     private static let standardEmoji = Schema.Field(
         "standard",
         .described(
             .array(.object([.init("emoji", .text), .init("names", .array(.text))])),
-            "Names that everybody has. A reaction by such a name is one with the character."))
+            "The standard emoji names. Reacting with one of these names is the same as reacting with its character."))
 
     static let putEmoji = RouteDoc(
-        "putEmoji", .administration, "Gives a name to an emoji (`alias`) or to a picture (`file_id`).",
+        "putEmoji", .administration, "Create a custom emoji from an existing emoji (`alias`) or an image (`file_id`).",
         body: .json([
             .init("name", .emojiName),
             .optional("alias", TextRule.emoji.schema),
             .optional(
                 "file_id",
-                .described(.id(FileID.self), "A picture that you have uploaded with `purpose: \"emoji\"`.")),
+                .described(.id(FileID.self), "An image that you uploaded with `purpose: \"emoji\"`.")),
         ]),
         answers: [.created(.ref(.emoji))], refusals: [.forbidden, .quota, .nameTaken, .scanning, .infected, .unscanned])
 
     static let deleteEmoji = RouteDoc(
-        "deleteEmoji", .administration, "Takes a name from an emoji: for who gave it, and moderators.",
-        [.path("name", .emojiName, "The name.")], answers: [.noContent], refusals: [.forbidden])
+        "deleteEmoji", .administration, "Delete a custom emoji. Allowed for its creator and for moderators.",
+        [.path("name", .emojiName, "The emoji name.")], answers: [.noContent], refusals: [.forbidden])
 }
 
 extension Schema {

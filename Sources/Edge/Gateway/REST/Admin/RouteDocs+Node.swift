@@ -5,42 +5,44 @@ import ClientProtocol
 
 extension RouteDoc {
     static let getHealth = RouteDoc(
-        "getHealth", .node, "Whether the process lives.",
+        "getHealth", .node, "Check that the process is running.",
         answers: [.ok(.object([.init("status", .choice(["ok"]))]))])
 
     static let getReadiness = RouteDoc(
-        "getReadiness", .node, "Whether the node has joined and every shard of it knows a leader.",
+        "getReadiness", .node, "Check that the node has joined the cluster and that all its shards have a leader.",
         answers: [.ok(.ref(.readiness))], refusals: [.notReady])
 
     static let getKeySet = RouteDoc(
-        "getKeySet", .node, "The keys by which access tokens are verified.", answers: [.ok(.ref(.keySet))],
+        "getKeySet", .node, "Get the public keys that verify access tokens.", answers: [.ok(.ref(.keySet))],
         refusals: [.notReady])
 
     static let getContract = RouteDoc(
-        "getContract", .node, "This document.",
+        "getContract", .node, "Get this OpenAPI document.",
         answers: [.ok(.object([.init("openapi", .text), .init("info", .map(.any)), .init("paths", .map(.any))]))])
 
     static let getMetrics = RouteDoc(
-        "getMetrics", .node, "Figures in the text format of Prometheus.",
+        "getMetrics", .node, "Get metrics in the Prometheus text format.",
         answers: [
             Answer(status: 200, summary: "All metrics of the node.", schema: .text, contentType: "text/plain")
         ])
 
     static let getCluster = RouteDoc(
-        "getCluster", .cluster, "Nodes with their states; shards with replicas, leader, term and lag.",
+        "getCluster", .cluster,
+        "Get the cluster status: each node's state, and each shard's replicas, leader, term and lag.",
         answers: [.ok(.ref(.clusterStatus))])
 
     private static let node = Parameter.path("id", .text, "The node.")
 
     static let drainNode = RouteDoc(
-        "drainNode", .cluster, "Moves everything off a node, which then serves nothing more.", [Self.node],
+        "drainNode", .cluster, "Drain a node: move all its shards to other nodes and take it out of service.",
+        [Self.node],
         answers: [.noContent], refusals: [.conflict])
 
     static let removeNode = RouteDoc(
-        "removeNode", .cluster, "Gives a node up that is gone.", [Self.node],
+        "removeNode", .cluster, "Remove a permanently lost node.", [Self.node],
         answers: [.noContent], refusals: [.conflict])
 
     static let finalizeUpgrade = RouteDoc(
-        "finalizeUpgrade", .cluster, "Allows what only the newest version understands, once every node has it.",
+        "finalizeUpgrade", .cluster, "Finalize an upgrade: activate the newest data version once all nodes support it.",
         answers: [.noContent], refusals: [.conflict, .unsupportedVersion])
 }

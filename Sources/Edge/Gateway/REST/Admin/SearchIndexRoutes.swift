@@ -36,13 +36,13 @@ extension JSONWriter {
 
 extension RouteDoc {
     static let rebuildSearch = RouteDoc(
-        "rebuildSearch", .administration, "Makes the index of texts anew on every node that can be reached.",
+        "rebuildSearch", .administration, "Rebuild the search index on every reachable node.",
         answers: [
             .json(
                 202,
                 .object([
-                    .init("nodes", .described(.array(.text), "Those that have begun.")),
-                    .init("unreached", .described(.array(.text), "Those that did not answer.")),
-                ]), "Under way; until a shard's index is whole again a search answers `search_behind`.")
+                    .init("nodes", .described(.array(.text), "The nodes that started rebuilding.")),
+                    .init("unreached", .described(.array(.text), "The nodes that did not respond.")),
+                ]), "The rebuild has started. Searches fail with `search_behind` until it finishes.")
         ])
 }

@@ -6,26 +6,26 @@ import ClientProtocol
 extension RouteDoc.Parameter {
     fileprivate static let cookie = Self.query(
         "cookie", .bool,
-        "Keeps the end of the refresh token in an HttpOnly cookie, for pages of the node that is asked.")
+        "Store part of the refresh token in an HttpOnly cookie. For web clients served by this node.")
 }
 
 extension RouteDoc {
     static let getSignUpOptions = RouteDoc(
-        "getSignUpOptions", .sessions, "What a client shows to those who have not signed in.",
-        [.query("cookie", .bool, "Tries whether the browser takes the cookie of a session for all nodes.")],
+        "getSignUpOptions", .sessions, "Get the options for the sign-in and sign-up screens.",
+        [.query("cookie", .bool, "Test whether the browser accepts a session cookie that is shared by all nodes.")],
         answers: [
             .ok(
                 .object([
                     .init("registration", .registration),
                     .init(
                         "first_account",
-                        .described(.bool, "True while there is no account: the next one needs no invite.")),
+                        .described(.bool, "True if no account exists yet. The first account needs no invite.")),
                 ]))
         ],
         refusals: [.notReady])
 
     static let register = RouteDoc(
-        "register", .sessions, "Signs up. The first account of a cluster is its administrator.", [.cookie],
+        "register", .sessions, "Sign up. The first account in a cluster becomes its administrator.", [.cookie],
         body: .json([
             .init("username", TextRule.newUsername),
             .init("password", TextRule.password.schema),
@@ -40,7 +40,7 @@ extension RouteDoc {
         ])
 
     static let login = RouteDoc(
-        "login", .sessions, "Signs in on a device.", [.cookie],
+        "login", .sessions, "Sign in and start a session.", [.cookie],
         body: .json([
             .init("username", .text(bytesMax: LoginRequest.bytesMax)),
             .init("password", .text(bytesMax: LoginRequest.bytesMax)),
@@ -52,23 +52,23 @@ extension RouteDoc {
         ])
 
     static let refresh = RouteDoc(
-        "refresh", .sessions, "Gives fresh tokens; the refresh token is used up.", [.cookie],
+        "refresh", .sessions, "Exchange a refresh token for new tokens. Each refresh token works once.", [.cookie],
         body: .json([.init("refresh_token", .text)]),
-        answers: [.ok(.ref(.grant), "The session with its next tokens.")],
+        answers: [.ok(.ref(.grant), "The session with its new tokens.")],
         refusals: [
             .invalidRefreshToken, .userDeactivated, .notReady, .unavailable, .outcomeUnknown, .overloaded, .diskFull,
         ])
 
     static let logout = RouteDoc(
-        "logout", .sessions, "Ends the session, and that of the refresh token if it is one's own.",
+        "logout", .sessions, "Sign out. Also ends the session of the given refresh token, if it is yours.",
         body: .optional([.optional("refresh_token", .text)]), answers: [.noContent])
 
     static let introspect = RouteDoc(
-        "introspect", .sessions, "What an access token says and whether it is good (RFC 7662).",
+        "introspect", .sessions, "Check whether an access token is valid and get its claims (RFC 7662).",
         body: .jsonOrForm([.init("token", .text)]), answers: [.ok(.ref(.introspection))])
 
     static let changePassword = RouteDoc(
-        "changePassword", .sessions, "Changes one's password and signs out everywhere but here.",
+        "changePassword", .sessions, "Change your password and end your other sessions.",
         body: .json([
             .init("current_password", .text(bytesMax: LoginRequest.bytesMax)),
             .init("new_password", TextRule.password.schema),
@@ -76,13 +76,13 @@ extension RouteDoc {
         answers: [.noContent], refusals: [.conflict, .rateLimited])
 
     static let listSessions = RouteDoc(
-        "listSessions", .sessions, "One's own devices, newest first.", Parameter.page,
+        "listSessions", .sessions, "List your sessions, newest first.", Parameter.page,
         answers: [.ok(.list(.session))])
 
     static let endOtherSessions = RouteDoc(
-        "endOtherSessions", .sessions, "Signs out everywhere but here.", answers: [.noContent])
+        "endOtherSessions", .sessions, "End all your other sessions.", answers: [.noContent])
 
     static let endSession = RouteDoc(
-        "endSession", .sessions, "Signs out one of one's own devices; its sockets close.",
+        "endSession", .sessions, "End one of your sessions and close its sockets.",
         [.path("id", .id(SessionID.self), "The session.")], answers: [.noContent])
 }

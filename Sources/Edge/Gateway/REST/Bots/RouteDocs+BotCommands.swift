@@ -7,7 +7,7 @@ extension RouteDoc {
     private static let name = Schema.Field("name", .text(pattern: "^[a-z0-9_-]{1,\(BotCommand.nameBytesMax)}$"))
 
     static let putBotCommands = RouteDoc(
-        "putBotCommands", .people, "Replaces the commands that a bot offers; for its owner and itself.",
+        "putBotCommands", .bots, "Replace a bot's slash commands. Allowed for the bot and its owner.",
         [.path("id", .id(UserID.self), "The bot.")],
         body: .json([
             .init(
@@ -21,7 +21,7 @@ extension RouteDoc {
         answers: [.noContent], refusals: [.nameTaken, .quota, .unsupportedVersion])
 
     static let listCommands = RouteDoc(
-        "listCommands", .messages, "The commands of all bots, on one page.", [.consistency],
+        "listCommands", .bots, "List the slash commands of all bots. Not paginated.", [.consistency],
         answers: [
             .ok(
                 .object([
@@ -37,23 +37,29 @@ extension RouteDoc {
         refusals: [.unsupportedVersion])
 
     static let invokeCommand = RouteDoc(
-        "invokeCommand", .messages, "Asks the bot that offers a command.",
+        "invokeCommand", .bots, "Invoke a slash command.",
         body: .json([
             .init("channel_id", .id(ChannelID.self)),
-            .init("text", .described(TextRule.messageText.schema, "The command with its slash, and more for the bot.")),
+            .init(
+                "text", .described(TextRule.messageText.schema, "The command, including its slash and any arguments.")),
         ]),
         answers: [
             .json(
-                202, .object([.init("id", .text), .init("bot_id", .id(UserID.self))]), "The bot's sockets hear of it.")
+                202, .object([.init("id", .text), .init("bot_id", .id(UserID.self))]),
+                "The invocation was sent to the bot's sockets.")
         ],
         refusals: [.notFound, .channelArchived, .conflict, .userDeactivated, .unsupportedVersion])
 
     static let answerCommand = RouteDoc(
-        "answerCommand", .messages, "Answers a command, for 30 minutes and as often as the bot likes.",
-        [.path("id", .text, "That of `command.invoked`.")],
+        "answerCommand", .bots, "Respond to a slash command. A bot can respond any number of times within 30 minutes.",
+        [.path("id", .text, "The id from the `command.invoked` event.")],
         body: .json([
             .init("text", TextRule.postedText.schema),
-            .optional("in_channel", .described(.bool, "As a message for all; else the asker alone is told.")),
+            .optional(
+                "in_channel",
+                .described(
+                    .bool,
+                    "Post the response in the channel. By default, only the user who invoked the command sees it.")),
         ]),
         answers: [.noContent], refusals: [.channelArchived, .quota, .userDeactivated, .unsupportedVersion])
 }

@@ -8,23 +8,23 @@ extension RouteDoc {
     private static let scopes = Schema.array(.choice(Scopes.ofBots.names))
     private static let botFields: [Schema.Field] = [.init("user", .ref(.user)), .init("scopes", scopes)]
     private static let newBot = Schema.object(
-        botFields + [.init("token", .described(.text, "Shown this once. It does not expire."))])
+        botFields + [.init("token", .described(.text, "Shown only once. The token does not expire."))])
 
     static let createBot = RouteDoc(
-        "createBot", .people, "Makes an account for a program.",
+        "createBot", .bots, "Create a bot.",
         body: .json([
             .init("username", TextRule.newUsername), .optional("display_name", TextRule.displayName.schema),
             .optional(
                 "scopes",
                 .described(
                     .array(.choice(Scopes.ofBots.names), count: 1...16),
-                    "What its tokens are good for; `read` and `write` when absent.")),
+                    "The scopes of the bot's tokens. Default: `read` and `write`.")),
         ]),
         answers: [.created(newBot)],
         refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .aborted, .unsupportedVersion])
 
     static let listBots = RouteDoc(
-        "listBots", .people, "The caller's bots; everybody's for administrators.", Parameter.page,
+        "listBots", .bots, "List your bots. Administrators see all bots.", Parameter.page,
         answers: [
             .ok(
                 .object([
@@ -35,11 +35,11 @@ extension RouteDoc {
         refusals: [.forbidden, .unsupportedVersion])
 
     static let renewBotToken = RouteDoc(
-        "renewBotToken", .people, "Gives a bot another token; those before it end at once.", [bot],
+        "renewBotToken", .bots, "Issue a new bot token and revoke the previous ones.", [bot],
         answers: [.ok(newBot, "The new token.")],
         refusals: [.forbidden, .conflict, .userDeactivated, .unsupportedVersion])
 
     static let endBot = RouteDoc(
-        "endBot", .people, "Ends a bot's tokens and deactivates its account.", [bot], answers: [.noContent],
+        "endBot", .bots, "Deactivate a bot and revoke its tokens.", [bot], answers: [.noContent],
         refusals: [.forbidden, .unsupportedVersion])
 }

@@ -4,20 +4,21 @@ import ClientProtocol
 // What the contract says of Slack's Web API. The arguments are Slack's: those that are not told here are ignored.
 
 extension RouteDoc {
-    private static let channel = Schema.Field("channel", .described(.text, "A channel's id, or its name."))
+    private static let channel = Schema.Field("channel", .described(.text, "A channel id or name."))
     private static let text = Schema.Field.optional("text", .text)
-    private static let token = Schema.Field.optional("token", .described(.text, "Where there is no bearer."))
+    private static let token = Schema.Field.optional(
+        "token", .described(.text, "The token, if there is no `Authorization` header."))
     private static let ts = Schema.Field("ts", .messageID)
 
     private static func slack(
         _ operation: String, _ summary: String, body: Body, _ fields: [Schema.Field]
     ) -> RouteDoc {
         let answer = Schema.object(
-            [.init("ok", .bool), .sometimes("error", .described(.text, "Slack's word for what is wrong."))] + fields)
+            [.init("ok", .bool), .sometimes("error", .described(.text, "The Slack error code."))] + fields)
         return RouteDoc(
-            operation, .messages, summary, body: body,
+            operation, .bots, summary, body: body,
             answers: [
-                .ok(answer, "Done, or `ok` is false."), .json(429, answer, "`ratelimited`"),
+                .ok(answer, "The result. On failure, `ok` is false."), .json(429, answer, "`ratelimited`"),
                 .json(503, answer, "`service_unavailable`"),
             ])
     }
@@ -33,7 +34,7 @@ extension RouteDoc {
     ]
 
     static let testSlackToken = Self.slack(
-        "testSlackToken", "Slack's `auth.test`: whose the token is.",
+        "testSlackToken", "Identify a token's owner (Slack's `auth.test`).",
         body: .init(schema: .object([token]), isRequired: false, isForm: true),
         [
             .sometimes("url", .uri), .sometimes("team", .text), .sometimes("user", .text),
@@ -41,29 +42,29 @@ extension RouteDoc {
         ])
 
     static let postAsSlack = Self.slack(
-        "postAsSlack", "Slack's `chat.postMessage`, with its text, attachments and blocks.",
+        "postAsSlack", "Post a message with text, attachments or blocks (Slack's `chat.postMessage`).",
         body: .jsonOrForm([channel, text, token, .optional("thread_ts", .messageID)]), message)
 
     static let updateAsSlack = Self.slack(
-        "updateAsSlack", "Slack's `chat.update`.", body: .jsonOrForm([channel, ts, text, token]),
+        "updateAsSlack", "Edit a message (Slack's `chat.update`).", body: .jsonOrForm([channel, ts, text, token]),
         [.sometimes("text", .text)] + message)
 
     static let deleteAsSlack = Self.slack(
-        "deleteAsSlack", "Slack's `chat.delete`.", body: .jsonOrForm([channel, ts, token]),
+        "deleteAsSlack", "Delete a message (Slack's `chat.delete`).", body: .jsonOrForm([channel, ts, token]),
         Array(message.prefix(2)))
 
     static let beginSlackUpload = Self.slack(
-        "beginSlackUpload", "Slack's `files.getUploadURLExternal`: where a POST of the bytes goes.",
+        "beginSlackUpload", "Get a URL to POST a file to (Slack's `files.getUploadURLExternal`).",
         body: .jsonOrForm([
-            .init("filename", .text), .init("length", .described(.count, "Bytes of the file.")), token,
+            .init("filename", .text), .init("length", .described(.count, "The file size in bytes.")), token,
         ]),
         [.sometimes("upload_url", .uri), .sometimes("file_id", .id(FileID.self))])
 
     static let completeSlackUpload = Self.slack(
-        "completeSlackUpload", "Slack's `files.completeUploadExternal`: posts what was sent.",
+        "completeSlackUpload", "Complete uploads and post the files (Slack's `files.completeUploadExternal`).",
         body: .jsonOrForm([
             .init("files", .described(.text, "A JSON array of objects, each with the `id` of a file.")),
-            .init("channel_id", .described(.text, "A channel's id, or its name.")),
+            .init("channel_id", .described(.text, "A channel id or name.")),
             .optional("initial_comment", .text), .optional("thread_ts", .messageID), token,
         ]),
         [.sometimes("files", .array(.object([.init("id", .id(FileID.self)), .init("title", .text)])))])

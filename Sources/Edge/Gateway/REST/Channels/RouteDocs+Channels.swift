@@ -5,7 +5,7 @@ import ClientProtocol
 
 extension RouteDoc {
     static let createChannel = RouteDoc(
-        "createChannel", .channels, "Makes a channel with the caller as its owner.",
+        "createChannel", .channels, "Create a channel, with you as its owner.",
         body: .json([
             .init("name", TextRule.channelName.schema),
             .init("type", .namedChannelType),
@@ -14,22 +14,25 @@ extension RouteDoc {
         answers: [.created(.ref(.channel))], refusals: [.forbidden, .nameTaken, .alreadyExists, .aborted])
 
     static let listChannels = RouteDoc(
-        "listChannels", .channels, "The public channels in the order of their names.",
+        "listChannels", .channels, "List public channels, sorted by name.",
         [
-            .query("query", .text(bytesMax: FormLimits.displayNameBytesMax), "How the name begins."),
-            .query("archived", .bool, "Whether to show archived ones too."),
+            .query(
+                "query", .text(bytesMax: FormLimits.displayNameBytesMax),
+                "Only channels whose name starts with this prefix."),
+            .query("archived", .bool, "Include archived channels."),
         ] + Parameter.page,
         answers: [.ok(.list(.channel))], refusals: [.forbidden])
 
     static let listOwnChannels = RouteDoc(
-        "listOwnChannels", .channels, "The channels that one is in, with what one has not read.", Parameter.page,
+        "listOwnChannels", .channels, "List your channels with their unread counts.", Parameter.page,
         answers: [.ok(.list(.sidebarChannel))])
 
     static let getChannel = RouteDoc(
-        "getChannel", .channels, "A channel.", [.channel, .consistency], answers: [.ok(.ref(.channel))])
+        "getChannel", .channels, "Get a channel.", [.channel, .consistency], answers: [.ok(.ref(.channel))])
 
     static let changeChannel = RouteDoc(
-        "changeChannel", .channels, "Changes what is named; null takes back the channel's own rule.", [.channel],
+        "changeChannel", .channels,
+        "Update a channel. Omitted fields are unchanged; null resets a setting to the workspace default.", [.channel],
         body: .json([
             .optional("name", TextRule.channelName.schema),
             .optional("topic", TextRule.topic.schema),
@@ -37,56 +40,56 @@ extension RouteDoc {
             .optional("mention_right", .mentionRight),
             .optional("retention_days", .newRetentionDays),
         ]),
-        answers: [.ok(.ref(.channel), "As it is now.")],
+        answers: [.ok(.ref(.channel), "The updated channel.")],
         refusals: [.forbidden, .quota, .nameTaken, .channelArchived, .conflict])
 
     static let archiveChannel = RouteDoc(
-        "archiveChannel", .channels, "Nothing is written to it any more.", [.channel], answers: [.noContent],
+        "archiveChannel", .channels, "Archive a channel, making it read-only.", [.channel], answers: [.noContent],
         refusals: [.forbidden, .quota])
 
     static let unarchiveChannel = RouteDoc(
-        "unarchiveChannel", .channels, "Opens an archived channel again.", [.channel], answers: [.noContent],
+        "unarchiveChannel", .channels, "Unarchive a channel.", [.channel], answers: [.noContent],
         refusals: [.forbidden, .quota])
 
     static let openDirect = RouteDoc(
-        "openDirect", .channels, "The direct or group channel of exactly these people, made once.",
+        "openDirect", .channels, "Get or create the direct or group conversation with exactly these users.",
         body: .json([
             .init(
                 "user_ids",
                 .described(
                     .array(.id(UserID.self), count: 1...FormLimits.directPeopleMax),
-                    "The others; oneself may be named too."))
+                    "The other users. You may include yourself."))
         ]),
-        answers: [.ok(.ref(.channel), "It was there."), .created(.ref(.channel))],
+        answers: [.ok(.ref(.channel), "The conversation already existed."), .created(.ref(.channel))],
         refusals: [.notFound, .forbidden, .userDeactivated, .alreadyExists, .aborted])
 
     static let readChannel = RouteDoc(
-        "readChannel", .channels, "Moves one's own marker on; it never goes back.", [.channel],
-        body: .json([.init("seq", .seq)]), answers: [.ok(.ref(.readState), "How far one has read now.")],
+        "readChannel", .channels, "Advance your read marker in a channel. It never moves back.", [.channel],
+        body: .json([.init("seq", .seq)]), answers: [.ok(.ref(.readState), "Your updated read state.")],
         refusals: [.forbidden])
 
     // MARK: Members
 
-    private static let member = Parameter.path("user_id", .id(UserID.self), "The person.")
+    private static let member = Parameter.path("user_id", .id(UserID.self), "The user.")
 
     static let joinChannel = RouteDoc(
-        "joinChannel", .channels, "Enters a public channel.", [.channel], answers: [.noContent],
+        "joinChannel", .channels, "Join a public channel.", [.channel], answers: [.noContent],
         refusals: [.forbidden, .quota, .channelArchived])
 
     static let leaveChannel = RouteDoc(
-        "leaveChannel", .channels, "Leaves a channel.", [.channel], answers: [.noContent],
+        "leaveChannel", .channels, "Leave a channel.", [.channel], answers: [.noContent],
         refusals: [.forbidden, .quota, .channelArchived, .lastOwner])
 
     static let listMembers = RouteDoc(
-        "listMembers", .channels, "Who is in a channel.", [.channel] + Parameter.page,
+        "listMembers", .channels, "List a channel's members.", [.channel] + Parameter.page,
         answers: [.ok(.list(.member))])
 
     static let addMember = RouteDoc(
-        "addMember", .channels, "Puts a person into a channel, or gives a member another role.",
+        "addMember", .channels, "Add a user to a channel, or change a member's role.",
         [.channel, Self.member], body: .optional([.optional("role", .channelRole)]), answers: [.ok(.ref(.member))],
         refusals: [.forbidden, .userDeactivated, .quota, .channelArchived, .lastOwner])
 
     static let removeMember = RouteDoc(
-        "removeMember", .channels, "Takes a person out of a channel.", [.channel, Self.member],
+        "removeMember", .channels, "Remove a user from a channel.", [.channel, Self.member],
         answers: [.noContent], refusals: [.forbidden, .quota, .channelArchived, .lastOwner])
 }

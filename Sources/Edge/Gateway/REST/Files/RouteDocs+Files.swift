@@ -10,83 +10,98 @@ extension RouteDoc {
     private static let fileFields: [Schema.Field] = [
         .init(
             "name",
-            .described(.text(1...FileRecord.nameBytesMax), "Folders before it are left out; no control characters.")),
-        .init("size", .described(.count, "Bytes.")),
+            .described(
+                .text(1...FileRecord.nameBytesMax),
+                "The file name. Directory components are removed. Control characters are not allowed.")),
+        .init("size", .described(.count, "The file size in bytes.")),
         .optional("content_type", .text(1...FileRecord.typeBytesMax)),
-        .optional("sha256", .described(.text(pattern: "^[0-9A-Fa-f]{64}$"), "Of all bytes; other bytes are refused.")),
+        .optional(
+            "sha256",
+            .described(
+                .text(pattern: "^[0-9A-Fa-f]{64}$"),
+                "The SHA-256 of the whole file. Content that does not match is rejected.")),
     ]
 
     static let createFile = RouteDoc(
-        "createFile", .files, "Announces a file of a channel, a picture of oneself or a custom emoji.",
+        "createFile", .files, "Start an upload of a channel file, an avatar or a custom emoji.",
         body: .json(
             .anyOf([
                 .object(Self.fileFields + [.init("channel_id", .id(ChannelID.self))]),
                 .object(Self.fileFields + [.init("purpose", .choice(["avatar", "emoji"]))]),
             ])),
-        answers: [.created(Self.begun, "The file, and where its bytes are to be sent.")],
+        answers: [.created(Self.begun, "The file and its upload URL.")],
         refusals: [
             .notFound, .forbidden, .quota, .channelArchived, .userDeactivated, .alreadyExists, .tooLarge,
             .unsupportedVersion,
         ])
 
     static let resumeFile = RouteDoc(
-        "resumeFile", .files, "A new address for an upload, to go on after a break or at another node.", [Self.file],
-        answers: [.ok(Self.begun, "The file, and where the rest is to be sent.")], refusals: [.conflict])
+        "resumeFile", .files, "Get a new upload URL to resume an upload, on any node.", [Self.file],
+        answers: [.ok(Self.begun, "The file and the upload URL for the remaining bytes.")], refusals: [.conflict])
 
     static let completeFile = RouteDoc(
-        "completeFile", .files, "Says that all bytes have been sent. From then on a message may carry the file.",
-        [Self.file], answers: [.ok(.ref(.file), "The file, which is checked next.")], refusals: [.invalid])
+        "completeFile", .files, "Complete an upload. The file can then be attached to a message.",
+        [Self.file], answers: [.ok(.ref(.file), "The file. It is scanned next.")], refusals: [.invalid])
 
     static let getFile = RouteDoc(
-        "getFile", .files, "What there is of a file.", [Self.file, .consistency], answers: [.ok(.ref(.file))])
+        "getFile", .files, "Get a file's metadata.", [Self.file, .consistency], answers: [.ok(.ref(.file))])
 
     static let deleteFile = RouteDoc(
-        "deleteFile", .files, "Removes a file for ever: one's own, or as a moderator.", [Self.file],
+        "deleteFile", .files, "Delete a file permanently. Allowed for its uploader and for moderators.", [Self.file],
         answers: [.noContent])
 
     static let rescanFile = RouteDoc(
-        "rescanFile", .files, "Has a file checked again that the virus scanner has refused.", [Self.file],
+        "rescanFile", .files, "Rescan a file that the virus scanner could not scan.", [Self.file],
         answers: [.noContent])
 
     private static let address = Schema.object([.init("url", .uri), .init("expires_at", .time)])
-    private static let found = Answer(status: 302, summary: "To the bytes.", schema: nil, contentType: "")
+    private static let found = Answer(status: 302, summary: "A redirect to the content.", schema: nil, contentType: "")
     private static let addressed: [Parameter] = [
         Self.file,
-        .query("redirect", .bool, "False: a 200 with the address, for pages. True when absent."),
-        .query("attachment", .bool, "Whether a browser is to save it, also where it could be shown."),
+        .query(
+            "redirect", .bool, "Set to `false` to get the URL in a 200 response instead of a redirect. Default: `true`."
+        ),
+        .query("attachment", .bool, "Make browsers save the file instead of displaying it."),
         .consistency,
     ]
 
     static let downloadFile = RouteDoc(
-        "downloadFile", .files, "Leads to a file's bytes.", Self.addressed,
-        answers: [.ok(Self.address, "Good for an hour at least."), Self.found],
+        "downloadFile", .files, "Download a file.", Self.addressed,
+        answers: [.ok(Self.address, "The download URL, valid for at least an hour."), Self.found],
         refusals: [.scanning, .infected, .unscanned, .conflict])
 
     static let getThumbnail = RouteDoc(
-        "getThumbnail", .files, "Leads to a small picture of a file.", Self.addressed,
-        answers: [.ok(Self.address, "Good for an hour at least."), Self.found],
+        "getThumbnail", .files, "Download a file's thumbnail.", Self.addressed,
+        answers: [.ok(Self.address, "The download URL, valid for at least an hour."), Self.found],
         refusals: [.scanning, .infected, .unscanned, .conflict])
 
     static let listFiles = RouteDoc(
-        "listFiles", .files, "The files of a channel's messages, newest first.",
-        [.channel, .query("query", .text(bytesMax: FileRecord.nameBytesMax), "A part of their names.")]
+        "listFiles", .files, "List the files posted in a channel, newest first.",
+        [
+            .channel,
+            .query("query", .text(bytesMax: FileRecord.nameBytesMax), "Only files whose name contains this text."),
+        ]
             + Parameter.page,
         answers: [.ok(.list(.file))])
 
     private static let usage: [Schema.Field] = [
-        .init("used", .described(.count, "Bytes, those of uploads that are not complete included.")),
-        .init("quota", .nullable(.described(.count, "Bytes; null where there is no limit."))),
+        .init("used", .described(.count, "Bytes used, including incomplete uploads.")),
+        .init("quota", .nullable(.described(.count, "The quota in bytes. Null if there is no limit."))),
     ]
 
     static let getFileUsage = RouteDoc(
-        "getFileUsage", .files, "What one's files take, and for administrators what all files take.",
+        "getFileUsage", .files, "Get your storage usage. Administrators also get the workspace total.",
         answers: [
-            .ok(.object(Self.usage + [.init("workspace", .nullable(.described(.object(Self.usage), "Of everybody.")))]))
+            .ok(
+                .object(
+                    Self.usage + [
+                        .init("workspace", .nullable(.described(.object(Self.usage), "The total for all users.")))
+                    ]))
         ])
 
     static let searchFiles = RouteDoc(
         "searchFiles", .search,
-        "Files of one's channels by a part of their names: one page, the newest first, whatever `sort` and `has` say.",
+        "Search files in your channels by name. Returns one page, newest first; `sort` and `has` are ignored.",
         RouteDoc.searched + [.limit],
         answers: [
             .ok(
@@ -96,15 +111,17 @@ extension RouteDoc {
                         .array(
                             .object([
                                 .init("file", .ref(.file)),
-                                .init("highlight", .described(.text, "HTML: the name, what was found in `<mark>`.")),
+                                .init(
+                                    "highlight",
+                                    .described(.text, "The file name as HTML, with the matches wrapped in `<mark>`.")),
                             ]))),
                     .init("next_cursor", .null),
                 ]))
         ])
 
     static let getMedia = RouteDoc(
-        "getMedia", .files, "The picture of a person, or a custom emoji. It never changes.", [Self.file],
+        "getMedia", .files, "Get an avatar or custom emoji image. The content never changes.", [Self.file],
         answers: [
-            .init(status: 200, summary: "The picture.", schema: .text, contentType: "image/*")
+            .init(status: 200, summary: "The image.", schema: .text, contentType: "image/*")
         ], refusals: [.scanning, .overloaded, .unavailable, .notReady])
 }

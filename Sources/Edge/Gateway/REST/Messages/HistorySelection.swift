@@ -29,7 +29,7 @@ struct HistorySelection: Sendable {
     private static func time(_ text: String?) throws(Problem) -> Timestamp? {
         guard let text else { return nil }
         guard let time = CalendarTime(text) else {
-            throw Problem([FieldError(field: "at", detail: "must be a time as in RFC 3339")])
+            throw Problem([FieldError(field: "at", detail: "must be an RFC 3339 timestamp")])
         }
         return time.timestamp
     }

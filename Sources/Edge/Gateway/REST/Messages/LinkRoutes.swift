@@ -14,7 +14,7 @@ extension RestService {
             throw Problem([FieldError(field: "url", detail: "is required")])
         }
         guard ["http://", "https://"].contains(where: url.lowercased().hasPrefix) else {
-            throw Problem([FieldError(field: "url", detail: "must begin with http:// or https://")])
+            throw Problem([FieldError(field: "url", detail: "must start with http:// or https://")])
         }
         // Most links have none, and browsers show each 404 as an error of the page.
         guard let preview = await self.settings.links?.preview(of: url) else { return .noContent }

@@ -3,8 +3,8 @@ import ClientProtocol
 
 extension RouteDoc {
     static let previewLink = RouteDoc(
-        "previewLink", .messages, "What the page behind a link says of itself.",
-        [.required("url", .text(pattern: "^[Hh][Tt][Tt][Pp][Ss]?://"), "The link, as a message has it.")],
+        "previewLink", .messages, "Get a link preview.",
+        [.required("url", .text(pattern: "^[Hh][Tt][Tt][Pp][Ss]?://"), "The URL, as it appears in the message.")],
         answers: [
             .ok(
                 .object([
@@ -12,7 +12,9 @@ extension RouteDoc {
                     .init("site_name", .text),
                 ])),
             .init(
-                status: 204, summary: "It says nothing, or can not be read, or previews are off.", schema: nil,
+                status: 204,
+                summary: "No preview: the page has no metadata or cannot be fetched, or previews are disabled.",
+                schema: nil,
                 contentType: ""),
         ])
 }

@@ -8,17 +8,17 @@ extension RouteDoc {
     static let messageFields: [Schema.Field] = [.init("channel_id", .id(ChannelID.self))] + Self.replyFields
 
     private static let replyFields: [Schema.Field] = [
-        .optional("text", .described(TextRule.postedText.schema, "Required without files; may be empty beside them.")),
+        .optional("text", .described(TextRule.postedText.schema, "Required unless the message has files.")),
         .optional(
             "client_id",
             .described(
                 TextRule.idempotencyKey.schema,
-                "The message's idempotency key; beside it the header is ignored.")),
+                "The message's idempotency key. Overrides the `Idempotency-Key` header.")),
         .optional(
             "file_ids",
             .described(
                 .array(.id(FileID.self), count: 0...MessageContent.filesMax),
-                "Complete files that you have uploaded for this channel; each belongs to one message.")),
+                "Completed uploads of yours in this channel. A file can be attached to only one message.")),
         .optional(
             "attachments",
             .described(
@@ -27,121 +27,145 @@ extension RouteDoc {
     ]
 
     static let postMessage = RouteDoc(
-        "postMessage", .messages, "Writes a message.",
+        "postMessage", .messages, "Post a message.",
         body: .json(
             Self.messageFields + [
-                .optional("thread_id", .described(.messageID, "A message of the channel that is no reply."))
+                .optional("thread_id", .described(.messageID, "The top-level message in this channel to reply to."))
             ]),
         answers: [.accepted(.ref(.message))], refusals: Self.postRefusals)
 
     private static let postRefusals: [ProblemCode] = [.notFound, .forbidden, .quota, .channelArchived]
 
     static let listMessages = RouteDoc(
-        "listMessages", .messages, "A page of a channel, oldest first; without a position the newest.",
+        "listMessages", .messages, "List a channel's messages, oldest first. Returns the newest page by default.",
         [
             .required("channel_id", .id(ChannelID.self), "The channel."),
-            .query("before", .seq, "Only messages before this number; excludes the other two."),
-            .query("after", .seq, "Only messages after this number; excludes the other two."),
-            .query("around", .seq, "The messages round this number; excludes the other two."),
-            .query("at", .time, "The messages round the first one at or after this time; excludes the other three."),
-            .query("replies", .bool, "`false`: without the replies, which stand in their threads."),
+            .query(
+                "before", .seq,
+                "Only messages before this sequence number. Cannot be combined with `after`, `around` or `at`."),
+            .query(
+                "after", .seq,
+                "Only messages after this sequence number. Cannot be combined with `before`, `around` or `at`."),
+            .query(
+                "around", .seq,
+                "The messages around this sequence number. Cannot be combined with `before`, `after` or `at`."),
+            .query(
+                "at", .time,
+                """
+                The messages around the first one at or after this time. Cannot be combined with `before`, `after` \
+                or `around`.
+                """),
+            .query("replies", .bool, "Set to `false` to omit thread replies."),
             .limit, .consistency,
         ],
         answers: [
             .ok(
                 .object(
                     Component.listFields(.ref(.message))
-                        + [.init("seq", .described(.seq, "The channel's last event that the page has in it."))]))
+                        + [
+                            .init(
+                                "seq",
+                                .described(
+                                    .seq, "The sequence number of the last channel event that this page reflects."))
+                        ]))
         ], refusals: [.notFound, .unsupportedVersion])
 
     static let getMessage = RouteDoc(
-        "getMessage", .messages, "A message.", [.message, .consistency], answers: [.ok(.ref(.message))])
+        "getMessage", .messages, "Get a message.", [.message, .consistency], answers: [.ok(.ref(.message))])
 
     static let editMessage = RouteDoc(
-        "editMessage", .messages, "Gives one's own message another text.", [.message],
-        body: .json([.init("text", TextRule.postedText.schema)]), answers: [.ok(.ref(.message), "As it is now.")],
+        "editMessage", .messages, "Edit your own message.", [.message],
+        body: .json([.init("text", TextRule.postedText.schema)]),
+        answers: [.ok(.ref(.message), "The updated message.")],
         refusals: [.forbidden, .quota, .editWindowOver, .channelArchived, .conflict])
 
     static let deleteMessage = RouteDoc(
-        "deleteMessage", .messages, "Erases a message; a tombstone stays.", [.message], answers: [.noContent],
+        "deleteMessage", .messages, "Delete a message, leaving a tombstone.", [.message], answers: [.noContent],
         refusals: [.forbidden, .quota, .channelArchived])
 
     static let deleteMessageAsModerator = RouteDoc(
-        "deleteMessageAsModerator", .administration, "Erases a message of any channel.", [.message],
+        "deleteMessageAsModerator", .administration, "Delete a message in any channel.", [.message],
         answers: [.noContent], refusals: [.quota, .channelArchived])
 
     static let listEdits = RouteDoc(
-        "listEdits", .messages, "All texts that a message had, oldest first.", [.message] + Parameter.page,
+        "listEdits", .messages, "List a message's edit history, oldest first.", [.message] + Parameter.page,
         answers: [.ok(.list(.edit))])
 
     static let flagMessage = RouteDoc(
-        "flagMessage", .messages, "Reports a message to the moderators.", [.message],
+        "flagMessage", .messages, "Report a message to the moderators.", [.message],
         body: .json([.init("reason", .text(1...FormLimits.reasonBytesMax))]),
         answers: [.created(.object([.init("id", .id(FlagID.self))]), "The report.")])
 
     // MARK: Reactions and pins
 
     private static let emoji = Parameter.path(
-        "emoji", .text(TextRule.emoji.length), "The emoji itself or its name, without white space.")
+        "emoji", .text(TextRule.emoji.length), "The emoji character or its name, without whitespace.")
 
     static let addReaction = RouteDoc(
-        "addReaction", .messages, "Puts an emoji on a message.", [.message, Self.emoji],
+        "addReaction", .messages, "Add a reaction to a message.", [.message, Self.emoji],
         answers: [.ok(.object([.init("items", .array(.ref(.reaction)))]), "All reactions to the message.")],
         refusals: [.forbidden, .quota, .channelArchived])
 
     static let removeReaction = RouteDoc(
-        "removeReaction", .messages, "Takes one's own emoji from a message.", [.message, Self.emoji],
+        "removeReaction", .messages, "Remove your reaction from a message.", [.message, Self.emoji],
         answers: [.noContent], refusals: [.forbidden, .quota, .channelArchived])
 
     static let listReactions = RouteDoc(
-        "listReactions", .messages, "All reactions, each with all of its people.", [.message] + Parameter.page,
+        "listReactions", .messages, "List a message's reactions and the users who reacted.",
+        [.message] + Parameter.page,
         answers: [.ok(.list(.reaction))])
 
     static let pinMessage = RouteDoc(
-        "pinMessage", .messages, "Keeps a message in sight.", [.message],
-        answers: [.ok(.ref(.message), "As it is now.")],
+        "pinMessage", .messages, "Pin a message.", [.message],
+        answers: [.ok(.ref(.message), "The updated message.")],
         refusals: [.forbidden, .quota, .channelArchived, .conflict])
 
     static let unpinMessage = RouteDoc(
-        "unpinMessage", .messages, "Lets a pinned message go.", [.message], answers: [.noContent],
+        "unpinMessage", .messages, "Unpin a message.", [.message], answers: [.noContent],
         refusals: [.forbidden, .quota, .channelArchived, .conflict])
 
     static let listPins = RouteDoc(
-        "listPins", .messages, "The pinned messages of a channel, newest pin first.", [.channel] + Parameter.page,
+        "listPins", .messages, "List a channel's pinned messages, most recently pinned first.",
+        [.channel] + Parameter.page,
         answers: [.ok(.list(.message))])
 
     // MARK: Threads
 
-    private static let root = Parameter.path("id", .messageID, "The root of the thread.")
+    private static let root = Parameter.path("id", .messageID, "The thread's root message.")
 
     static let postReply = RouteDoc(
-        "postReply", .threads, "Replies to a message that is no reply itself.", [Self.root],
+        "postReply", .threads, "Reply to a top-level message.", [Self.root],
         body: .json(Self.replyFields), answers: [.accepted(.ref(.message))], refusals: Self.postRefusals)
 
     static let getThread = RouteDoc(
-        "getThread", .threads, "A message and the replies to it, oldest first.", [Self.root] + Parameter.page,
+        "getThread", .threads, "Get a message and its replies, oldest first.", [Self.root] + Parameter.page,
         answers: [.ok(.ref(.thread))])
 
     static let listThreads = RouteDoc(
-        "listThreads", .threads, "The threads that one follows, newest activity first.",
-        [.query("unread", .bool, "Only those with unread replies.")] + Parameter.page,
+        "listThreads", .threads, "List the threads that you follow, most recently active first.",
+        [.query("unread", .bool, "Only threads with unread replies.")] + Parameter.page,
         answers: [
             .ok(
                 .object(
                     Component.listFields(.ref(.followedThread))
-                        + [.init("unread", .described(.count, "Threads with unread replies, of all pages."))]))
+                        + [
+                            .init(
+                                "unread",
+                                .described(.count, "The number of threads with unread replies, across all pages."))
+                        ]))
         ], refusals: [.unsupportedVersion])
 
     static let followThread = RouteDoc(
-        "followThread", .threads, "Has oneself told of replies.", [Self.root], answers: [.ok(.ref(.threadState))],
+        "followThread", .threads, "Follow a thread to be notified of replies.", [Self.root],
+        answers: [.ok(.ref(.threadState))],
         refusals: [.forbidden])
 
     static let unfollowThread = RouteDoc(
-        "unfollowThread", .threads, "Is told of replies no more.", [Self.root], answers: [.noContent],
+        "unfollowThread", .threads, "Unfollow a thread.", [Self.root], answers: [.noContent],
         refusals: [.forbidden])
 
     static let readThread = RouteDoc(
-        "readThread", .threads, "Moves one's own marker in a thread on; it never goes back.", [Self.root],
+        "readThread", .threads, "Advance your read marker in a thread. It never moves back.", [Self.root],
         body: .json([.init("seq", .seq)]), answers: [.ok(.ref(.threadState))], refusals: [.forbidden])
 
     // MARK: Searching
@@ -149,18 +173,18 @@ extension RouteDoc {
     static let searched: [Parameter] = [
         .query(
             "q", .text(bytesMax: SearchText.bytesMax),
-            "Words and operators; required where no other filter is given."),
-        .query("channel_id", .text, "Only in this channel: an id, or a name."),
-        .query("from", .text, "Only of this person: an id, a user name, or `me`."),
-        .query("has", Self.features, "`link`, `file`, `pin`, `reaction`, or several with commas."),
-        .query("before", .dayOrTime, "Only messages before that time or day."),
-        .query("after", .dayOrTime, "Only messages after that time or day."),
+            "Search terms and operators. Required unless another filter is given."),
+        .query("channel_id", .text, "Only messages in this channel: an id or a name."),
+        .query("from", .text, "Only messages from this user: an id, a username or `me`."),
+        .query("has", Self.features, "A comma-separated list of `link`, `file`, `pin` and `reaction`."),
+        .query("before", .dayOrTime, "Only messages before this date or time."),
+        .query("after", .dayOrTime, "Only messages after this date or time."),
         .query(
             "time_zone", .choice(QuietHours.zoneNames),
-            "Where days begin and end, as `Europe/Berlin`; when absent as in one's quiet hours, else UTC."),
+            "The time zone for dates, such as `Europe/Berlin`. Default: the zone of your quiet hours, or else UTC."),
         .query(
             "sort", .choice { (order: SearchOrder) in order.name },
-            "Newest first, or first what fits best; newest when absent."),
+            "Sort by time or by relevance. Default: `newest`."),
     ]
 
     /// As `SearchText.feature` has them; commas may be too many.
@@ -170,6 +194,6 @@ extension RouteDoc {
     }()
 
     static let searchMessages = RouteDoc(
-        "searchMessages", .search, "Messages that fit, from all channels that one may see now.",
+        "searchMessages", .search, "Search messages in all channels that you can read.",
         Self.searched + Parameter.page, answers: [.ok(.list(.searchHit))], refusals: [.searchBehind])
 }

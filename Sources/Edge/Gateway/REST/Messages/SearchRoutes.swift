@@ -57,7 +57,9 @@ extension RestService {
     /// The text and the parameters, which say the same as its operators.
     private static func searchText(_ call: RestCall) throws(Problem) -> SearchText {
         let text = try Self.filters(call, with: try SearchText(call.query["q"] ?? ""))
-        guard !text.isEmpty else { throw Problem([FieldError(field: "q", detail: "must have a word to look for")]) }
+        guard !text.isEmpty else {
+            throw Problem([FieldError(field: "q", detail: "must contain at least one search term")])
+        }
         return text
     }
 
@@ -86,16 +88,16 @@ extension RestService {
         }
         if let before = call.query["before"] {
             guard let time = SearchTime(before) else {
-                throw refuse("before", "must be a day or a time as in RFC 3339")
+                throw refuse("before", "must be a date or an RFC 3339 timestamp")
             }
             text.before.append(time)
         }
         if let after = call.query["after"] {
-            guard let time = SearchTime(after) else { throw refuse("after", "must be a day or a time as in RFC 3339") }
+            guard let time = SearchTime(after) else { throw refuse("after", "must be a date or an RFC 3339 timestamp") }
             text.after.append(time)
         }
         if let zone = call.query["time_zone"], SearchZone(named: zone) == nil {
-            throw refuse("time_zone", "must be a name as in 'Europe/Berlin'")
+            throw refuse("time_zone", "must be a time zone name, such as 'Europe/Berlin'")
         }
         return text
     }

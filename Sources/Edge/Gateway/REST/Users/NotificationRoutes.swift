@@ -32,7 +32,7 @@ extension RestService {
         var kind: NotificationKind?
         if let name = call.query["type"] {
             kind = NotificationKind(name: name)
-            if kind == nil { throw Problem([FieldError(field: "type", detail: "is no type of notification")]) }
+            if kind == nil { throw Problem([FieldError(field: "type", detail: "is not a notification type")]) }
         }
         let unreadOnly = try call.flag("unread")
         let limit = try call.limit()

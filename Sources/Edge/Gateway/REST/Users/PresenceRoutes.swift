@@ -36,7 +36,7 @@ extension RestService {
         let names = text.split(separator: ",")
         guard names.count <= Self.presenceMax else {
             throw Problem([
-                FieldError(field: "user_ids", detail: "must not have more than \(Self.presenceMax) items")
+                FieldError(field: "user_ids", detail: "must have at most \(Self.presenceMax) items")
             ])
         }
         let users = names.compactMap { UserID(String($0)) }

@@ -5,23 +5,23 @@ import ClientProtocol
 
 extension RouteDoc {
     static let getSettings = RouteDoc(
-        "getSettings", .own, "One's own settings.", [.consistency], answers: [.ok(.ref(.settings))])
+        "getSettings", .own, "Get your settings.", [.consistency], answers: [.ok(.ref(.settings))])
 
     static let putSettings = RouteDoc(
-        "putSettings", .own, "Replaces one's own settings; what is absent gets its default.",
-        body: .json(Self.settingsFields(isPatch: false)), answers: [.ok(.ref(.settings), "As they are now.")])
+        "putSettings", .own, "Replace your settings. Omitted fields are reset to their defaults.",
+        body: .json(Self.settingsFields(isPatch: false)), answers: [.ok(.ref(.settings), "The updated settings.")])
 
     static let changeSettings = RouteDoc(
         "changeSettings", .own,
-        "Changes one's own settings by a JSON Merge Patch (RFC 7396): what is absent stays, null removes a value.",
-        body: .json(Self.settingsFields(isPatch: true)), answers: [.ok(.ref(.settings), "As they are now.")],
+        "Update your settings with a JSON Merge Patch (RFC 7396). Omitted fields are unchanged; null removes a value.",
+        body: .json(Self.settingsFields(isPatch: true)), answers: [.ok(.ref(.settings), "The updated settings.")],
         refusals: [.conflict])
 
     /// - Parameter isPatch: whether they are merged into what there is: then every value may be left out or removed.
     private static func settingsFields(isPatch: Bool) -> [Schema.Field] {
         let override = Schema.object([.optional("level", .notifyLevel), .optional("muted", .bool)])
-        let offset = Schema.described(.utcOffset, "Counts where no zone is named.")
-        let days = Schema.described(.array(.integer(1...7)), "1 is Monday; all when absent.")
+        let offset = Schema.described(.utcOffset, "Used when no time zone is given.")
+        let days = Schema.described(.array(.integer(1...7)), "Days of the week; 1 is Monday. Default: every day.")
         let quietHours: [Schema.Field] = [
             .init("from", .minuteOfDay, isRequired: !isPatch),
             .init("to", .minuteOfDay, isRequired: !isPatch),
@@ -29,7 +29,7 @@ extension RouteDoc {
                 "time_zone",
                 .described(
                     .choice(QuietHours.zoneNames),
-                    "The hours follow its summer time. Older names of a zone are taken, too.")),
+                    "Quiet hours follow this zone's daylight saving time. Former zone names are also accepted.")),
             .init("utc_offset_minutes", isPatch ? .nullable(offset) : offset, isRequired: false),
             .init("days", isPatch ? .nullable(days) : days, isRequired: false),
         ]
@@ -56,20 +56,20 @@ extension RouteDoc {
     }()
 
     static let listNotifications = RouteDoc(
-        "listNotifications", .own, "What one was told of, newest first.",
+        "listNotifications", .own, "List your notifications, newest first.",
         [
-            .query("type", .notificationType, "Only these."),
-            .query("unread", .bool, "Only those that were not read."),
+            .query("type", .notificationType, "Only notifications of this type."),
+            .query("unread", .bool, "Only unread notifications."),
         ] + Parameter.page,
         answers: [
             .ok(
                 .object(
                     Component.listFields(.ref(.notification))
-                        + [.init("unread", .described(.count, "Unread ones of every type."))]))
+                        + [.init("unread", .described(.count, "The number of unread notifications of all types."))]))
         ])
 
     static let readNotifications = RouteDoc(
-        "readNotifications", .own, "Marks notifications as read: some by their ids, or all up to one.",
+        "readNotifications", .own, "Mark notifications as read, either by id or all up to a given one.",
         body: .json(
             .anyOf([
                 .object([
@@ -81,7 +81,7 @@ extension RouteDoc {
                     .init("through", .notificationID),
                 ]),
             ])),
-        answers: [.ok(.object([.init("unread", .count)]), "How many are left.")])
+        answers: [.ok(.object([.init("unread", .count)]), "The number of notifications that are still unread.")])
 
     private static let notificationIDs = Schema.array(.notificationID, count: 0...FormLimits.notificationsReadMax)
 
@@ -89,69 +89,69 @@ extension RouteDoc {
 
     private static let draftPlace: [Parameter] = [
         .path("channel_id", .id(ChannelID.self), "The channel."),
-        .query("thread_id", .messageID, "The root of a thread of the channel."),
+        .query("thread_id", .messageID, "The root message of a thread in the channel."),
     ]
 
     static let listDrafts = RouteDoc(
-        "listDrafts", .own, "All drafts.", [.consistency], answers: [.ok(.list(.draft))])
+        "listDrafts", .own, "List your drafts.", [.consistency], answers: [.ok(.list(.draft))])
 
     static let putDraft = RouteDoc(
-        "putDraft", .own, "Keeps what one has begun to write in a channel or thread. A blank text removes it.",
+        "putDraft", .own, "Save a draft for a channel or thread. Blank text deletes the draft.",
         Self.draftPlace,
         body: .json([.init("text", .text(bytesMax: MessageContent.textBytesMax))]),
-        answers: [.ok(.ref(.draft), "As it is kept.")],
+        answers: [.ok(.ref(.draft), "The saved draft.")],
         refusals: [.quota, .userDeactivated])
 
     static let deleteDraft = RouteDoc(
-        "deleteDraft", .own, "Throws a draft away, if there is one.", Self.draftPlace, answers: [.noContent])
+        "deleteDraft", .own, "Delete a draft, if it exists.", Self.draftPlace, answers: [.noContent])
 
     // MARK: Scheduled messages
 
     static let listScheduled = RouteDoc(
-        "listScheduled", .own, "What one lets be posted later.", [.consistency],
+        "listScheduled", .own, "List your scheduled messages.", [.consistency],
         answers: [.ok(.list(.scheduledMessage))])
 
     static let schedule = RouteDoc(
-        "schedule", .own, "Has a message posted later, within 120 days.",
+        "schedule", .own, "Schedule a message, up to 120 days ahead.",
         body: .json(
             Self.messageFields + [
-                .optional("thread_id", .described(.messageID, "A message of the channel.")),
-                .init("send_at", .described(.time, "Must lie ahead.")),
+                .optional("thread_id", .described(.messageID, "The message in this channel to reply to.")),
+                .init("send_at", .described(.time, "Must be in the future.")),
             ]),
         answers: [.created(.ref(.scheduledMessage))],
         refusals: [.notFound, .forbidden, .quota, .userDeactivated, .alreadyExists])
 
     static let changeScheduled = RouteDoc(
-        "changeScheduled", .own, "Gives a scheduled message another text or time; what is left out stays.",
+        "changeScheduled", .own, "Update a scheduled message's text or time. Omitted fields are unchanged.",
         [.path("id", .id(ScheduledID.self), "The scheduled message.")],
         body: .json([
             .optional("text", TextRule.messageText.schema),
-            .optional("send_at", .described(.time, "Must lie ahead.")),
+            .optional("send_at", .described(.time, "Must be in the future.")),
         ]),
-        answers: [.ok(.ref(.scheduledMessage), "As it is now.")])
+        answers: [.ok(.ref(.scheduledMessage), "The updated scheduled message.")])
 
     static let cancelScheduled = RouteDoc(
-        "cancelScheduled", .own, "Takes a scheduled message back.",
+        "cancelScheduled", .own, "Cancel a scheduled message.",
         [.path("id", .id(ScheduledID.self), "The scheduled message.")], answers: [.noContent])
 
     // MARK: Reminders
 
     static let listReminders = RouteDoc(
-        "listReminders", .own, "What one wants to be told.", [.consistency], answers: [.ok(.list(.reminder))])
+        "listReminders", .own, "List your reminders.", [.consistency], answers: [.ok(.list(.reminder))])
 
     static let setReminder = RouteDoc(
-        "setReminder", .own, "Has oneself told of a message or a text at a time, within five years.",
+        "setReminder", .own, "Set a reminder for a message or a note, up to five years ahead.",
         body: .json(
             .anyOf([
                 .object([
                     .init("message_id", .messageID),
                     .optional("text", Self.reminderText),
-                    .init("at", .described(.time, "Must lie ahead.")),
+                    .init("at", .described(.time, "Must be in the future.")),
                 ]),
                 .object([
                     .optional("message_id", .messageID),
                     .init("text", .text(1...FormLimits.reasonBytesMax)),
-                    .init("at", .described(.time, "Must lie ahead.")),
+                    .init("at", .described(.time, "Must be in the future.")),
                 ]),
             ])),
         answers: [.created(.ref(.reminder))], refusals: [.notFound, .quota, .userDeactivated, .alreadyExists])
@@ -159,6 +159,6 @@ extension RouteDoc {
     private static let reminderText = Schema.text(bytesMax: FormLimits.reasonBytesMax)
 
     static let cancelReminder = RouteDoc(
-        "cancelReminder", .own, "Takes a reminder back.", [.path("id", .id(ReminderID.self), "The reminder.")],
+        "cancelReminder", .own, "Cancel a reminder.", [.path("id", .id(ReminderID.self), "The reminder.")],
         answers: [.noContent])
 }

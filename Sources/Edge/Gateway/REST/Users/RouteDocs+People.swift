@@ -5,23 +5,23 @@ import ClientProtocol
 
 extension RouteDoc {
     static let getOwnUser = RouteDoc(
-        "getOwnUser", .people, "Oneself.", [.consistency], answers: [.ok(.ref(.user))])
+        "getOwnUser", .people, "Get your own user record.", [.consistency], answers: [.ok(.ref(.user))])
 
     static let getUser = RouteDoc(
-        "getUser", .people, "A person.", [.user, .consistency], answers: [.ok(.ref(.user))])
+        "getUser", .people, "Get a user.", [.user, .consistency], answers: [.ok(.ref(.user))])
 
     static let changeOwnUser = RouteDoc(
-        "changeOwnUser", .people, "Changes what is named; null empties what may be empty.",
+        "changeOwnUser", .people, "Update your profile. Omitted fields are unchanged; null clears an optional field.",
         body: .json([
             .init("display_name", TextRule.displayName.schema, isRequired: false),
             .optional("email", TextRule.emailAddress.schema),
             .optional("status_text", Self.statusText),
-            .optional("status_until", .described(.time, "Must lie ahead.")),
+            .optional("status_until", .described(.time, "Must be in the future.")),
             .optional(
                 "avatar_file_id",
-                .described(.id(FileID.self), "A picture that you have uploaded with `purpose: \"avatar\"`.")),
+                .described(.id(FileID.self), "An image that you uploaded with `purpose: \"avatar\"`.")),
         ]),
-        answers: [.ok(.ref(.user), "As it is now.")], refusals: [.userDeactivated])
+        answers: [.ok(.ref(.user), "The updated user.")], refusals: [.userDeactivated])
 
     private static let statusText: Schema = {
         guard case .string(var form) = TextRule.topic.schema else { return TextRule.topic.schema }
@@ -32,46 +32,48 @@ extension RouteDoc {
 
     private static let prefix = Schema.text(bytesMax: FormLimits.displayNameBytesMax)
     private static let deactivated = Parameter.query(
-        "deactivated", .bool, "Whether to show deactivated people too: for administrators.")
+        "deactivated", .bool, "Include deactivated users. Administrators only.")
 
     static let findUsers = RouteDoc(
-        "findUsers", .people, "People by any part of their names, in the order of their user names; or by their ids.",
+        "findUsers", .people, "List users, sorted by username. Filter by name or by ids.",
         [
-            .query("query", Self.prefix, "How words of their names begin, in any order."), Self.deactivated,
+            .query("query", Self.prefix, "Prefixes of words in the user's names, in any order."), Self.deactivated,
             .query(
                 "ids", .text,
-                "These people, in this order: ids with commas between them, at most \(RestService.namedUsersMax). "
-                    + "Who is not there or not visible is left out; the other parameters are ignored."),
+                """
+                A comma-separated list of at most \(RestService.namedUsersMax) user ids. Users are returned in \
+                this order; unknown and hidden users are omitted. Other parameters are ignored.
+                """),
         ]
             + Parameter.page,
         answers: [.ok(.list(.user))], refusals: [.forbidden])
 
     static let searchUsers = RouteDoc(
-        "searchUsers", .search, "People by any part of their names, in the order of their user names.",
-        [.query("q", Self.prefix, "How words of their names begin, in any order."), Self.deactivated]
+        "searchUsers", .search, "Search users by name, sorted by username.",
+        [.query("q", Self.prefix, "Prefixes of words in the user's names, in any order."), Self.deactivated]
             + Parameter.page,
         answers: [.ok(.list(.user))], refusals: [.forbidden])
 
     static let choosePresence = RouteDoc(
-        "choosePresence", .people, "Says how one wants to be seen.",
+        "choosePresence", .people, "Set your presence status.",
         body: .json(
             .anyOf([
                 .object([
                     .init("status", .choice([PresenceStatus.dnd.name])),
-                    .optional("until", .described(.time, "Must lie ahead.")),
+                    .optional("until", .described(.time, "Must be in the future.")),
                 ]),
                 .object([
                     .init("status", .choice(PresenceStatus.allCases.filter { $0 != .dnd }.map(\.name))),
                     .init("until", .null, isRequired: false),
                 ]),
             ])),
-        answers: [.ok(.ref(.presence), "As one is seen now.")], refusals: [.userDeactivated])
+        answers: [.ok(.ref(.presence), "Your updated presence.")], refusals: [.userDeactivated])
 
     static let listPresence = RouteDoc(
-        "listPresence", .people, "How people are seen; who is not there or not visible is left out.",
+        "listPresence", .people, "Get the presence of users. Unknown and hidden users are omitted.",
         [
             .required(
-                "user_ids", .text, "Ids with commas between them, at most \(RestService.presenceMax).")
+                "user_ids", .text, "A comma-separated list of at most \(RestService.presenceMax) user ids.")
         ],
         answers: [.ok(.list(.presence))])
 }

@@ -57,7 +57,9 @@ extension RestService {
             content.files = try await self.postable(content.files, to: draft.channel, by: actor)
             let others = try await self.answer(ListScheduled(actor.user)).filter { $0.id != id }
             guard Set(others.flatMap(\.content.files)).isDisjoint(with: content.files) else {
-                throw Problem([FieldError(field: "file_ids", detail: "must be files of no other scheduled message")])
+                throw Problem([
+                    FieldError(field: "file_ids", detail: "must not be attached to another scheduled message")
+                ])
             }
         }
         let message = ScheduledMessage(

@@ -63,7 +63,7 @@ struct ListPage: Sendable {
         guard let cursor else { return nil }
         guard let text = self.cursors.position(of: cursor, list: self.name, reader: self.reader),
             let position = read(text)
-        else { throw Problem([FieldError(field: "cursor", detail: "is not a cursor of this list")]) }
+        else { throw Problem([FieldError(field: "cursor", detail: "is not a valid cursor for this list")]) }
         return position
     }
 

@@ -11,17 +11,17 @@ extension RouteDoc {
     ]
     private static let newHook = Schema.object(
         hookFields + [
-            .init("token", .described(.text, "Shown this once.")),
-            .init("url", .described(.text, "Where tools post: the address that ends with the token.")),
+            .init("token", .described(.text, "Shown only once.")),
+            .init("url", .described(.text, "The URL to post to. It ends with the token.")),
         ])
 
     static let createHook = RouteDoc(
-        "createHook", .channels, "Makes an address under which a tool posts into a channel.",
+        "createHook", .webhooks, "Create an incoming webhook for a channel.",
         body: .json([.init("channel_id", .id(ChannelID.self)), .init("name", TextRule.displayName.schema)]),
         answers: [.created(newHook)], refusals: [.notFound, .forbidden, .quota, .channelArchived, .alreadyExists])
 
     static let listHooks = RouteDoc(
-        "listHooks", .channels, "The incoming webhooks of a channel, for its owners.",
+        "listHooks", .webhooks, "List a channel's incoming webhooks. Allowed for the channel's owners.",
         [.required("channel_id", .id(ChannelID.self), "The channel."), .consistency],
         answers: [
             .ok(
@@ -37,32 +37,36 @@ extension RouteDoc {
         refusals: [.notFound, .forbidden])
 
     static let rotateHook = RouteDoc(
-        "rotateHook", .channels, "Gives a webhook another token; the old one ends at once.", [hook],
-        answers: [.ok(newHook, "The new address.")], refusals: [.forbidden])
+        "rotateHook", .webhooks, "Issue a new token for an incoming webhook and revoke the old one.", [hook],
+        answers: [.ok(newHook, "The webhook with its new URL.")], refusals: [.forbidden])
 
     static let endHook = RouteDoc(
-        "endHook", .channels, "Ends a webhook at once.", [hook], answers: [.noContent], refusals: [.forbidden])
+        "endHook", .webhooks, "Delete an incoming webhook.", [hook], answers: [.noContent], refusals: [.forbidden])
 
     static func postByHook(_ format: HookFormat) -> RouteDoc {
         let (name, summary) =
             switch format {
-            case .slack: ("postByHook", "Takes what Slack's incoming webhooks take, and payloads of known tools.")
-            case .github: ("postByHookOfGitHub", "Takes GitHub's events.")
-            case .alertmanager: ("postByHookOfAlertmanager", "Takes Alertmanager's alerts.")
-            case .grafana: ("postByHookOfGrafana", "Takes Grafana's alerts.")
+            case .slack:
+                (
+                    "postByHook",
+                    "Post a message in Slack's incoming webhook format or in the format of a supported tool."
+                )
+            case .github: ("postByHookOfGitHub", "Post a GitHub event.")
+            case .alertmanager: ("postByHookOfAlertmanager", "Post Alertmanager alerts.")
+            case .grafana: ("postByHookOfGrafana", "Post Grafana alerts.")
             }
         return self.postByHook(name, summary)
     }
 
     static let postByMattermostHook = postByHook(
-        "postByHookOfMattermost", "The same webhook where Mattermost's clients look for it.")
+        "postByHookOfMattermost", "Post a message at the Mattermost-compatible webhook URL.")
 
     private static func postByHook(_ name: String, _ summary: String) -> RouteDoc {
         func word(_ status: Int, _ summary: String) -> Answer {
             Answer(status: status, summary: summary, schema: .text, contentType: "text/plain")
         }
         return RouteDoc(
-            name, .messages, summary, [.path("token", .text, "What the webhook's address ends with.")],
+            name, .webhooks, summary, [.path("token", .text, "The webhook's token.")],
             body: .jsonOrForm([.optional("text", .text)]),
             answers: [
                 word(200, "`ok`"), word(400, "`invalid_payload`, `no_text` or `too_many_attachments`"),

@@ -11,19 +11,19 @@ extension RouteDoc {
 
     private static let retries = Schema.described(
         .array(.integer(1...Int64(OutgoingHook.retrySecondsMax)), count: 0...OutgoingHook.retriesMax),
-        "Pauses between attempts; `[]` is a single attempt.")
+        "The delays between attempts, in seconds. `[]` disables retries.")
 
     private static let hookFields: [Schema.Field] = [
         .init("id", .id(HookID.self)), .init("name", .text), .init("url", .text), .init("events", events),
-        .init("channel_ids", .described(.nullable(channels), "null: all public channels.")),
+        .init("channel_ids", .described(.nullable(channels), "Null means all public channels.")),
         .init("retry_seconds", retries), .init("post_answers", .bool),
         .init("enabled", .bool), .init("disabled_reason", .nullable(.text)), .init("created_by", .id(UserID.self)),
         .init("created_at", .time),
     ]
     private static let newHook = Schema.object(
-        hookFields + [.init("secret", .described(.text, "What posts are signed with. Shown this once."))])
+        hookFields + [.init("secret", .described(.text, "The secret that signs deliveries. Shown only once."))])
     private static let deliveryFields: [Schema.Field] = [
-        .init("id", .described(.text, "Also the post's `webhook-id`, the same however often it is sent.")),
+        .init("id", .described(.text, "Also sent as the `webhook-id` header. It is the same for every attempt.")),
         .init("type", .choice(EventKind.subscribable.map(\.typeName))), .init("channel_id", .id(ChannelID.self)),
         .init("seq", .seq),
         .init("at", .time), .init("state", .choice { (state: HookDelivery.State) in state.name }),
@@ -35,44 +35,45 @@ extension RouteDoc {
                     .init("at", .time), .init("status", .nullable(.count)), .init("error", .nullable(.text)),
                     .init("duration_ms", .count),
                 ]))),
-        .init("response", .described(.text, "The first bytes of the last answer.")),
+        .init("response", .described(.text, "The start of the last response body.")),
     ]
     private static let changes: [Schema.Field] = [
         .optional("name", TextRule.displayName.schema), .optional("events", events),
         .optional("channel_ids", .nullable(channels)), .optional("retry_seconds", retries),
-        .optional("post_answers", .described(.bool, "Whether the text of a receiver's answer becomes a message.")),
+        .optional("post_answers", .described(.bool, "Post the text of the receiver's response as a message.")),
     ]
 
     static let createOutgoingHook = RouteDoc(
-        "createOutgoingHook", .channels, "Has the events of channels posted to an address.",
+        "createOutgoingHook", .webhooks, "Create an outgoing webhook that sends channel events to a URL.",
         body: .json([.init("url", .text)] + changes), answers: [.created(newHook)],
         refusals: [.notFound, .forbidden, .quota, .conflict, .unsupportedVersion])
 
     static let listOutgoingHooks = RouteDoc(
-        "listOutgoingHooks", .channels, "The outgoing webhooks that one manages.",
-        [.query("channel_id", .id(ChannelID.self), "Only those that hear this channel."), .consistency],
+        "listOutgoingHooks", .webhooks, "List the outgoing webhooks that you manage.",
+        [.query("channel_id", .id(ChannelID.self), "Only webhooks that receive this channel's events."), .consistency],
         answers: [
             .ok(.object([.init("items", .array(.object(hookFields))), .init("next_cursor", .nullable(.text))]))
         ], refusals: [.notFound])
 
     static let getOutgoingHook = RouteDoc(
-        "getOutgoingHook", .channels, "An outgoing webhook.", [hook], answers: [.ok(.object(hookFields))])
+        "getOutgoingHook", .webhooks, "Get an outgoing webhook.", [hook], answers: [.ok(.object(hookFields))])
 
     static let updateOutgoingHook = RouteDoc(
-        "updateOutgoingHook", .channels, "Changes, pauses or resumes an outgoing webhook.", [hook],
+        "updateOutgoingHook", .webhooks, "Update, pause or resume an outgoing webhook.", [hook],
         body: .json([.optional("url", .text)] + changes + [.optional("enabled", .bool)]),
         answers: [.ok(.object(hookFields))], refusals: [.forbidden, .conflict])
 
     static let removeOutgoingHook = RouteDoc(
-        "removeOutgoingHook", .channels, "Ends an outgoing webhook, and its delivery log.", [hook],
+        "removeOutgoingHook", .webhooks, "Delete an outgoing webhook and its delivery log.", [hook],
         answers: [.noContent], refusals: [.forbidden])
 
     static let rotateOutgoingHook = RouteDoc(
-        "rotateOutgoingHook", .channels, "Makes another secret; for a day posts carry signatures of both.", [hook],
+        "rotateOutgoingHook", .webhooks,
+        "Rotate the signing secret. For 24 hours, deliveries are signed with both secrets.", [hook],
         answers: [.ok(newHook)], refusals: [.forbidden, .conflict])
 
     static let pingOutgoingHook = RouteDoc(
-        "pingOutgoingHook", .channels, "Posts a `ping` at once and tells what came back.", [hook],
+        "pingOutgoingHook", .webhooks, "Send a `ping` event and return the receiver's response.", [hook],
         answers: [
             .ok(
                 .object([
@@ -82,26 +83,28 @@ extension RouteDoc {
         ])
 
     static let listDeliveries = RouteDoc(
-        "listDeliveries", .channels, "What was posted, newest first: the last 1,000 of each shard.",
+        "listDeliveries", .webhooks, "List deliveries, newest first. The last 1,000 per shard are kept.",
         [
-            hook, .query("day", .string(TextForm(format: "date")), "Of this day, in UTC."),
-            .query("state", .choice { (state: HookDelivery.State) in state.name }, "Only these."), .limit, .cursor,
+            hook, .query("day", .string(TextForm(format: "date")), "Only deliveries on this date, in UTC."),
+            .query("state", .choice { (state: HookDelivery.State) in state.name }, "Only deliveries in this state."),
+            .limit, .cursor,
         ],
         answers: [
             .ok(.object([.init("items", .array(.object(deliveryFields))), .init("next_cursor", .nullable(.text))]))
         ])
 
     static let getDelivery = RouteDoc(
-        "getDelivery", .channels, "One delivery with its payload.", [hook, delivery],
+        "getDelivery", .webhooks, "Get a delivery and its payload.", [hook, delivery],
         answers: [.ok(.object(deliveryFields + [.init("payload", .any)]))])
 
     static let redeliver = RouteDoc(
-        "redeliver", .channels, "Posts an event once more, under its old id.", [hook, delivery],
-        answers: [.json(202, .object(deliveryFields), "It is posted at once.")], refusals: [.conflict, .quota])
+        "redeliver", .webhooks, "Redeliver an event with its original id.", [hook, delivery],
+        answers: [.json(202, .object(deliveryFields), "The delivery is queued for immediate sending.")],
+        refusals: [.conflict, .quota])
 
     static let redeliverFailed = RouteDoc(
-        "redeliverFailed", .channels, "Posts once more what failed in a time, 1,000 events at most.", [hook],
+        "redeliverFailed", .webhooks, "Redeliver up to 1,000 events that failed in a time range.", [hook],
         body: .json([.init("since", .time), .optional("until", .time)]),
-        answers: [.json(202, .object([.init("count", .count)]), "They are posted at once.")],
+        answers: [.json(202, .object([.init("count", .count)]), "The deliveries are queued for immediate sending.")],
         refusals: [.conflict, .quota])
 }
