@@ -41,11 +41,28 @@ package struct AccountTable: Sendable {
     /// nil for people, and for a bot that is not known here yet.
     package func bot(_ user: UserID) -> BotRecord? { self.bots.isEmpty ? nil : self.bots[user] }
 
-    /// Whether the account, or the bot's token that the session stands for, has ended. What is newer than this table is
-    /// good: the log has decided it.
+    /// The bots that a person owns and has not ended, sorted.
+    package func bots(of owner: UserID) -> [UserID] { self.activeBots.filter { $0.owner == owner }.map(\.id).sorted() }
+
+    /// All bots that have not been ended, including those whose owner may no longer have them.
+    package var activeBots: [BotRecord] { self.bots.values.filter { self.byID[$0.id]?.deactivatedAt == nil } }
+
+    package var anyAdministrator: AccountRecord? {
+        self.byID.values.first { $0.role == .admin && $0.deactivatedAt == nil }
+    }
+
+    /// nil for an account that is not known here yet.
+    package func creator(_ user: UserID) -> Creator? {
+        guard let account = self.byID[user] else { return nil }
+        let bot = self.bot(user)
+        return Creator(account, bot: bot, owner: bot.flatMap { self.byID[$0.owner] })
+    }
+
+    /// Whether the account is deactivated or, for a bot, the token is replaced or the owner may not have bots. An account
+    /// or token that is newer than this table is valid: the log has accepted it.
     package func haveEnded(_ user: UserID, _ session: SessionID) -> Bool {
         if self.byID[user]?.deactivatedAt != nil { return true }
         guard let bot = self.bot(user) else { return false }
-        return session.botGeneration < bot.generation || self.byID[bot.owner]?.deactivatedAt != nil
+        return session.botGeneration < bot.generation || self.byID[bot.owner]?.mayOwnBots == false
     }
 }

@@ -34,7 +34,7 @@ extension ChatActions {
         let id: UserID = self.newID()
         let name = UniqueName(kind: .user, name: new.username)
         let role = try await self.performRepeatedly(
-            ReserveAccount(name, id, displayName: new.displayName, invite: new.invite))
+            ReserveAccount(name, id, displayName: new.displayName, invite: try await self.checked(new.invite)))
         // Only the directory knows who becomes an administrator, and it has said so just now.
         if let complaint = ReservedUsername.complaint(about: new.username, of: role) {
             try await self.performRepeatedly(ReleaseName(name, .user(id)))
@@ -44,6 +44,19 @@ extension ChatActions {
             id: id, username: new.username, displayName: new.displayName, email: new.email, role: role,
             passwordHash: new.passwordHash, createdAt: self.now())
         return try await self.open(record, name, logger)
+    }
+
+    /// Before the fourth version the directory accepts the invite of a former administrator. Such an invite is replaced
+    /// by one that does not exist, so that the directory refuses it like any other.
+    private func checked(_ invite: InviteID?) async throws -> InviteID? {
+        let accounts = self.chat.directory.accounts
+        guard let invite, !self.hasFourthVersion, let administrator = accounts.anyAdministrator else { return invite }
+        let unknown = InviteID(high: 0, low: 0)
+        let invites = try await self.answer(ListInvites(by: Actor(administrator.id, as: .admin)))
+        guard let record = invites.first(where: { $0.id == invite }) else { return unknown }
+        // A directory leader that runs an older program lists such invites too.
+        let creator = try await self.answer(GetAccount(record.createdBy))
+        return creator.role == .admin && creator.deactivatedAt == nil ? invite : unknown
     }
 
     /// The steps behind the reservation of the name.

@@ -46,6 +46,22 @@ extension ChatActions {
     /// Ends the tokens that the bot has. The answer's generation is that of its next one.
     package func renewToken(of id: UserID, by actor: Actor) async throws -> BotRecord {
         let bot = try await self.bot(id, of: actor)
+        let owner = try await self.answer(GetAccount(bot.owner))
+        if !owner.mayOwnBots {
+            guard self.hasFourthVersion || owner.deactivatedAt != nil else {
+                throw Problem(
+                    .unsupportedVersion,
+                    detail: "The bot's owner is a guest. Finalize the cluster's upgrade to take the bot over.")
+            }
+            try await self.removeIncomingHooks(of: id)
+            try await self.cancelScheduledMessages(of: id)
+        }
+        // From the fourth version on the directory does this itself.
+        if !self.hasFourthVersion {
+            for hook in try await self.answer(ListOutgoingHooks(viewer: Actor(id, as: .member))) {
+                try await self.performRepeatedly(PauseOutgoingHook(hook.id, reason: LostRight.tokenReplaced.reason))
+            }
+        }
         try await self.performRepeatedly(ChangeBot(id, to: bot.generation + 1, by: actor))
         return try await self.bot(id, of: actor)
     }

@@ -136,9 +136,7 @@ extension ChannelView {
     fileprivate func mayBeRenamed(by actor: Actor) -> Bool {
         switch self.channel.type {
         case .direct, .group: false
-        case .public, .private:
-            self.member?.role == .owner || (self.channel.type == .public && actor.role >= .moderator)
-                || (self.member != nil && actor.role == .admin)
+        case .public, .private: actor.role.manages(self.channel.type, as: self.member?.role)
         }
     }
 }

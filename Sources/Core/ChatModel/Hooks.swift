@@ -18,7 +18,8 @@ package struct HookID: PrefixedID {
 package struct HookRecord: Hashable, Sendable {
     package let id: HookID
     package let name: String
-    package let createdBy: UserID
+    /// The account whose rights it posts with: the one that was last shown its token.
+    package var createdBy: UserID
     package let createdAt: Timestamp
     /// The hash of the token that its address ends with; the token itself is kept nowhere.
     package var secret: Digest

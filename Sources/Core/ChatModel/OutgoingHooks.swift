@@ -18,7 +18,8 @@ package struct OutgoingHook: Hashable, Sendable {
     package var retrySeconds: [UInt32]
     /// Whether the text of a receiver's answer becomes a message.
     package var postsAnswers: Bool
-    package let createdBy: UserID
+    /// The account whose rights it reads with: the one that last set its URL.
+    package var createdBy: UserID
     package let createdAt: Timestamp
     /// Counts changes, so that one made on an older form is refused.
     package var version: UInt64

@@ -68,7 +68,7 @@ extension ShardMachine {
         guard self.registration != .closed else { return .failure(.registrationClosed) }
         guard let invite else { return self.registrationRefusal.map { .failure($0) } ?? .success(nil) }
         guard let record = self.directory.invites[invite], record.uses < record.usesMax,
-            record.expiresAt > self.clock
+            record.expiresAt > self.clock, self.rules < .fourth || self.isBacked(record)
         else { return .failure(.inviteInvalid) }
         return .success(record)
     }
@@ -148,10 +148,12 @@ extension ShardMachine {
         guard !self.isCongested else { throw .congested }
         var account = changed
         account.version = self.changeVersion
+        self.stopCreations(of: account.id, &effects)
         self.put(account, &effects)
         self.setPromisedRole(account, &effects)
         if known.deactivatedAt == nil, account.deactivatedAt != nil { self.endTokens(of: account.id, &effects) }
         self.auditStanding(from: known, to: account, policy, actor, &effects)
+        self.stopCreations(of: account.id, &effects)
         let standing = Standing(
             role: account.role, deactivatedAt: account.deactivatedAt, version: account.version, policy: policy)
         self.send(.setStanding(account.id, standing), to: .user(account.id), &effects)

@@ -41,8 +41,21 @@ extension ShardMachine {
     /// Those that are still good for somebody, the newest first.
     func invitesAnswer(_ actor: Actor) throws(Refusal) -> Found<[InviteRecord]> {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
-        let live = self.directory.invites.values.filter { $0.expiresAt > self.clock && $0.uses < $0.usesMax }
+        let live = self.directory.invites.values.filter {
+            $0.expiresAt > self.clock && $0.uses < $0.usesMax && self.isBacked($0)
+        }
         return .answer(live.sorted { ($1.createdAt, $1.id) < ($0.createdAt, $0.id) })
+    }
+
+    /// An invite is valid only while its creator could create it.
+    func isBacked(_ invite: InviteRecord) -> Bool { self.account(invite.createdBy)?.isActiveAdministrator == true }
+
+    mutating func revokeInvites(of creator: UserID, _ effects: inout ApplyEffects) {
+        for invite in self.directory.invites.values.filter({ $0.createdBy == creator }).sorted(by: { $0.id < $1.id }) {
+            self.dropInvite(invite.id, &effects)
+            guard invite.expiresAt > self.clock, invite.uses < invite.usesMax else { continue }
+            self.audit("invite.revoke", invite.id.description, by: nil, &effects)
+        }
     }
 
     mutating func put(_ invite: InviteRecord, _ effects: inout ApplyEffects) {

@@ -30,7 +30,9 @@ extension ShardMachine {
     /// All that can be asked for, in the order of the bots' ids.
     func offersAnswer(_ viewer: Actor) throws(Refusal) -> Found<[BotRecord]> {
         if let refusal = self.refusal(of: viewer, below: .guest) { throw refusal }
-        let found = self.directory.bots.values.filter { !$0.commands.isEmpty && self.isActive($0) }
+        let found = self.directory.bots.values.filter {
+            !$0.commands.isEmpty && self.isActive($0) && self.account($0.owner)?.mayOwnBots == true
+        }
         return .answer(found.sorted { $0.id < $1.id })
     }
 }

@@ -57,9 +57,14 @@ extension ShardMachine {
         guard generation == record.generation + 1 else { throw .conflict }
         record.generation = generation
         // Somebody must answer for it: whoever goes on with the bot of a person who has left does.
-        if self.account(record.owner)?.deactivatedAt != nil { record.owner = actor.user }
+        if let owner = self.account(record.owner),
+            self.rules >= .fourth ? !owner.mayOwnBots : owner.deactivatedAt != nil
+        {
+            record.owner = actor.user
+        }
         self.put(record, &effects)
         self.audit("bot.token", bot.description, by: actor.user, &effects)
+        self.pauseOutgoingHooks(ofReplacedToken: bot, &effects)
     }
 
     /// Nothing that was given out comes back to life with the account.

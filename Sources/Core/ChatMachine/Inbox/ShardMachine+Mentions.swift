@@ -183,8 +183,6 @@ extension ChannelEntry {
 
     /// Its owners; in a public channel moderators too, and administrators wherever they are members.
     func isModerated(by actor: Actor) -> Bool {
-        let member = self.member(actor.user)
-        return member?.role == .owner || (self.record.type == .public && actor.role >= .moderator)
-            || (actor.role == .admin && member != nil)
+        actor.role.manages(self.record.type, as: self.member(actor.user)?.role)
     }
 }

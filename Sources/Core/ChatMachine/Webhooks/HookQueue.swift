@@ -42,10 +42,21 @@ package struct HookHearing: Sendable {
     package let channelName: String
     /// The number of the channel's last event.
     package let head: UInt64
-    /// False once the channel is private and the webhook's maker has left it.
-    package let isHeard: Bool
+    /// False once the creator has left the private channel. `checkingRights` also considers the creator's account.
+    package internal(set) var isHeard: Bool
     /// So many events wait for another attempt that no further one may be tried.
     package let isFull: Bool
+    let channelType: ChannelType
+    let creatorChannelRole: ChannelRole?
+
+    /// A channel's shard knows no accounts, so the delivering node supplies the creator from its copy of the directory.
+    package func checkingRights(of creator: Creator) -> HookHearing {
+        var checked = self
+        checked.isHeard =
+            self.isHeard && self.hook.lostRight(of: creator) == nil
+            && creator.actor.role.manages(self.channelType, as: self.creatorChannelRole)
+        return checked
+    }
 }
 
 /// The channels that any webhook of a shard asks for. Spares the events of other channels a look at each webhook.

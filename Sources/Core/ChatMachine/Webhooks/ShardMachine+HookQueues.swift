@@ -86,10 +86,13 @@ extension ShardMachine {
         guard isPresent, self.hookQueues[place].hook.pause == nil,
             let index = self.channels.index(forKey: channel)
         else { return nil }
+        let creator = self.hookQueues[place].hook.createdBy
         return HookHearing(
             hook: self.hookQueues[place].hook, channelName: self.channels.values[index].record.name,
             head: self.channels.values[index].record.seq, isHeard: self.isHeard(index, by: place),
-            isFull: self.hookQueues[place].repeats.count >= HookQueue.repeatsMax)
+            isFull: self.hookQueues[place].repeats.count >= HookQueue.repeatsMax,
+            channelType: self.channels.values[index].record.type,
+            creatorChannelRole: self.channels.values[index].member(creator)?.role)
     }
 
     private mutating func recordLane(

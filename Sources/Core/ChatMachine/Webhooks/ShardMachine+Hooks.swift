@@ -29,6 +29,8 @@ extension ShardMachine {
         } else {
             guard isPresent else { throw .notFound }
             hooks[place].secret = secret
+            // Only the actor knows the new secret, so the webhook posts with the actor's rights from now on.
+            if self.rules >= .fourth { hooks[place].createdBy = actor.user }
         }
         self.hooks[channel] = hooks
         self.record(.put(kind: .hook, key: RecordKey.of(channel, id), value: hooks[place].encoded), &effects)

@@ -17,7 +17,10 @@ extension ShardMachine {
             let known = self.directory.outgoingHooks[place]
             guard known.isManaged(by: actor) else { throw .notFound }
             guard known != hook else { return }
-            guard hook.version == known.version + 1, hook.createdBy == known.createdBy else { throw .conflict }
+            let takesOver = self.rules >= .fourth && hook.createdBy == actor.user
+            guard hook.version == known.version + 1, hook.createdBy == known.createdBy || takesOver else {
+                throw .conflict
+            }
             self.directory.outgoingHooks[place] = hook
             old = known
         } else {
@@ -46,7 +49,6 @@ extension ShardMachine {
         self.tell(silent, instead: old, &effects)
     }
 
-    /// The receiver wants no more.
     mutating func pauseOutgoingHook(_ id: HookID, _ reason: String, _ effects: inout ApplyEffects) {
         let (place, isPresent) = self.directory.outgoingHooks.place(of: id, by: \.id)
         guard isPresent, self.directory.outgoingHooks[place].pause == nil else { return }

@@ -7,9 +7,16 @@ import HTTPTypes
 extension RouteOperation {
     var scope: Scopes {
         if self.isOfAccount { return .account }
-        if self.path.hasPrefix("/v1/webhooks/") { return .manage }
+        if self.path.hasPrefix("/v1/webhooks/") { return self.webhookScopes }
         if self.method == .get || self.path == "/auth/introspect" { return .read }
         return self.isOfChannelsThemselves ? .manage : .write
+    }
+
+    /// An outgoing webhook reads channels for its creator, and an incoming one posts.
+    private var webhookScopes: Scopes {
+        if self.method == .delete { return .manage }
+        if self.path.hasPrefix("/v1/webhooks/outgoing") { return [.manage, .read] }
+        return self.method == .get ? .manage : HookRecord.scopes
     }
 
     /// Who somebody is here, and what only people with power do.

@@ -44,10 +44,9 @@ extension RestService {
         _ call: RestCall, role: Role? = nil, isDeactivated: Bool? = nil, policy: ContentPolicy? = nil,
         _ answer: (AccountRecord) async throws -> RestAnswer
     ) async throws -> RestAnswer {
-        let command = SetStanding(
-            try call.pathID(), role: role, isDeactivated: isDeactivated, policy: policy, by: try call.actor)
         do {
-            let account = try await self.performRepeatedly(command)
+            let account = try await self.actions.setStanding(
+                of: try call.pathID(), role: role, isDeactivated: isDeactivated, policy: policy, by: try call.actor)
             return try await answer(account)
         } catch let problem as Problem where problem.code == .conflict {
             throw Problem(

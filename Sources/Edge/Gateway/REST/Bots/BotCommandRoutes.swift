@@ -74,7 +74,7 @@ extension RestService {
     private func checkAnswering(_ bot: BotRecord, in channel: ChannelID) async throws {
         let name = try await self.actions.user(bot.id).username
         guard bot.scopes.contains(.write) else {
-            throw Problem(.conflict, detail: "The bot '\(name)' may not write, so it can not answer.")
+            throw Problem(.conflict, detail: "The bot '\(name)' lacks the scope write, so it cannot respond.")
         }
         let actor = Actor(user: bot.id, role: .member, session: SessionID(high: 0, low: 0))
         do {
@@ -100,6 +100,11 @@ extension RestService {
             let addressed = try await self.messageChanges.addressed(draft, by: actor)
             _ = try await self.postJoining(addressed.command(by: actor, key: try call.idempotencyKey()))
         } else {
+            // Both must still see the channel: the response may quote it.
+            let asker = try await self.account(claim.user)
+            for viewer in [actor, Actor(asker.id, as: asker.role)] {
+                _ = try await self.actions.channel(claim.channel, viewer: viewer)
+            }
             let answer = CommandAnswer(id: id, text: request.text, channel: claim.channel, bot: actor.user)
             try await self.perform(TellUser(claim.user, .commandAnswered(answer)))
         }

@@ -35,8 +35,7 @@ extension RestService {
             let view = try await self.actions.channel(channel, viewer: actor)
             return .json { $0.channel(view) }
         }
-        let command = UpdateChannel(channel, request.patch, by: actor, nil)
-        let view = try await self.perform(command)
+        let view = try await self.actions.updateChannel(channel, request.patch, by: actor)
         return .json { $0.channel(view) }
     }
 }

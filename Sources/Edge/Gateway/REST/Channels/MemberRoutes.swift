@@ -31,7 +31,7 @@ extension RestService {
                 let channel: ChannelID = try call.pathID()
                 let user: UserID = try call.pathID("user_id")
                 guard user != (try call.actor.user) else { return try await self.leave(channel, call) }
-                try await self.perform(RemoveMember(channel, user, by: try call.actor))
+                try await self.actions.removeMember(user, from: channel, by: try call.actor)
                 return .noContent
             },
         ]
@@ -47,7 +47,7 @@ extension RestService {
             return .noContent
         }
         do {
-            try await self.perform(LeaveChannel(channel, by: actor))
+            try await self.actions.removeMember(actor.user, from: channel, by: actor)
         } catch let problem as Problem where problem.code == .notFound {
             // It was there a moment ago.
         }
@@ -64,7 +64,7 @@ extension RestService {
         guard try await self.actions.user(user).deactivatedAt == nil else { throw Problem(.userDeactivated) }
         try await self.perform(AddMember(channel, user, by: actor))
         if let role = request.role {
-            try await self.perform(SetChannelRole(channel, user, role, by: actor, nil))
+            try await self.actions.setRole(role, of: user, in: channel, by: actor)
         }
         let member = try await self.answer(GetMember(channel, user, viewer: actor))
         return .json { $0.member(member) }

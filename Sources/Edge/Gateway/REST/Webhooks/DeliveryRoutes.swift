@@ -6,6 +6,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import UseCases
 
 // The delivery log of an outgoing webhook. Each shard has that of its own channels.
 
@@ -20,8 +21,8 @@ extension RestService {
             RestRoute(
                 .post, "\(path)/deliveries/:delivery/redeliver", .bearer, keying: .ignored, doc: .redeliver
             ) { call in
-                let hook = try await self.outgoingHook(call)
                 let event = try call.pathEvent()
+                let hook = try await self.redeliveringHook(call, in: event.channel)
                 let known = try await self.event(event, for: hook)
                 try await self.performRepeatedly(
                     RedeliverEvent(event, known.body.kind, to: hook.id, by: try call.actor))
@@ -37,6 +38,22 @@ extension RestService {
 
     /// What one request sends again at most.
     private static let redeliveriesMax = 1_000
+
+    /// - Parameter channel: of the event that is to be sent again; nil for a request that names none.
+    /// - Throws: 404 unless the webhook covers the channel and the caller manages it; 409 if nothing would be sent.
+    private func redeliveringHook(_ call: RestCall, in channel: ChannelID?) async throws -> OutgoingHook {
+        let view = try await self.editableHookView(call)
+        if let channel {
+            let isCovered =
+                view.hook.channels == nil
+                ? try await self.actions.channel(channel, viewer: view.viewer).channel.type == .public
+                : view.managedChannels.contains(channel)
+            guard isCovered else { throw Problem(.notFound) }
+        }
+        let isPaused = channel.map(view.pausedChannels.contains) ?? false
+        if let lost = view.lostRight ?? (isPaused ? .channel : nil) { throw Problem(.conflict, detail: lost.reason) }
+        return view.hook
+    }
 
     private func listDeliveries(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
@@ -54,7 +71,7 @@ extension RestService {
         // The next page goes on before this time: none of the same may be left out.
         while shown.count < found.count, found[shown.count].at == shown.last?.at { shown.append(found[shown.count]) }
         let next = shown.count < found.count ? shown.last.map { "\($0.at.milliseconds)" } : nil
-        let items = shown
+        let items = try await self.readable(shown, by: actor)
         return .json { writer in page.write(items, next: next, to: &writer) { $0.delivery($1) } }
     }
 
@@ -76,6 +93,12 @@ extension RestService {
             for try await deliveries in tasks { all += deliveries }
             return all.sorted { ($1.at, $1.event) < ($0.at, $0.event) }
         }
+    }
+
+    /// The log keeps the receiver's responses, which may quote messages.
+    private func readable(_ deliveries: [HookDelivery], by actor: Actor) async throws -> [HookDelivery] {
+        let managed = try await self.actions.managed(deliveries.map(\.event.channel), by: actor)
+        return deliveries.filter { managed.contains($0.event.channel) }
     }
 
     private func getDelivery(_ call: RestCall) async throws -> RestAnswer {
@@ -107,7 +130,7 @@ extension RestService {
 
     private func redeliverFailed(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let hook = try await self.outgoingHook(call)
+        let hook = try await self.redeliveringHook(call, in: nil)
         var fields = FieldReader(try await call.object())
         let since = fields.optionalTime("since")
         if since == nil { fields.refuse("since", "is required") }
@@ -115,9 +138,10 @@ extension RestService {
         if let problem = fields.problem { throw problem }
         let failed = try await self.deliveries(
             of: hook, before: until, since: since, .failed, limit: UInt32(Self.redeliveriesMax), actor)
+        let allowed = try await self.readable(failed, by: actor)
         var seen: Set<MessageID> = []
         // The oldest first, as they happened.
-        for delivery in failed.prefix(Self.redeliveriesMax).reversed() where seen.insert(delivery.event).inserted {
+        for delivery in allowed.prefix(Self.redeliveriesMax).reversed() where seen.insert(delivery.event).inserted {
             try await self.performRepeatedly(RedeliverEvent(delivery.event, delivery.kind, to: hook.id, by: actor))
         }
         let count = seen.count
@@ -149,7 +173,7 @@ extension RestCall {
     fileprivate func day() throws(Problem) -> Range<Timestamp>? {
         guard let text = self.query["day"] else { return nil }
         guard text.utf8.count == 10, let start = CalendarTime("\(text)T00:00:00Z")?.timestamp else {
-            throw Problem([FieldError(field: "day", detail: "must be a day as in 2026-01-31")])
+            throw Problem([FieldError(field: "day", detail: "must be a date such as 2026-01-31")])
         }
         return start..<start.advanced(byMilliseconds: 86_400_000)
     }

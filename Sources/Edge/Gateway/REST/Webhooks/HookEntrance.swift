@@ -38,19 +38,23 @@ extension RestService {
 
     private func postByHook(_ call: RestCall, _ format: HookFormat) async throws -> RestAnswer {
         guard let token = call.context.parameters.get("token").flatMap(HookToken.init) else {
-            return .hook(.notFound, "no_service", "No incoming webhook has this address.")
+            return .hook(.notFound, "no_service", "No incoming webhook has this URL.")
         }
         let secret = token.digest
         if self.settings.rateLimits {
             let allowance = self.hookPosts.take(secret, at: self.now())
             guard allowance.isAllowed else {
-                var answer = RestAnswer.hook(.tooManyRequests, "rate_limited", "This webhook posts too often.")
+                var answer = RestAnswer.hook(
+                    .tooManyRequests, "rate_limited", "Too many requests for this webhook. Retry later.")
                 answer.headers[.retryAfter] = "\(allowance.retryAfterSeconds)"
                 return answer
             }
         }
         do {
             let hook = try await self.answer(GetHook(token.channel, secret: secret))
+            if let lost = try await self.actions.lostRight(of: hook, in: token.channel) {
+                return .hook(.notFound, "no_service", lost.reason)
+            }
             guard let post = try await self.post(call, format, token) else { return .hook(.ok, "ok") }
             let content = await self.content(post, of: hook, in: token.channel)
             try await self.perform(PostByHook(token.channel, content, secret: secret, call.deliveryKey(secret)))
@@ -60,9 +64,9 @@ extension RestService {
         } catch is HookSignature.Mismatch {
             return .hook(
                 .unauthorized, "invalid_signature",
-                "The signature does not fit: the secret at GitHub must be the webhook's token.")
+                "The signature does not match. Set the secret in GitHub to the webhook's token.")
         } catch let problem as Problem where problem.code == .notFound {
-            return .hook(.notFound, "no_service", "No incoming webhook has this address.")
+            return .hook(.notFound, "no_service", "No incoming webhook has this URL.")
         } catch let problem as Problem where problem.code == .channelArchived {
             return .hook(.gone, "channel_is_archived", "The webhook's channel is archived.")
         }

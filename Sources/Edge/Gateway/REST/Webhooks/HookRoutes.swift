@@ -6,6 +6,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import UseCases
 
 // Incoming webhooks as a channel's owners see them. The token is shown when it is made, and never again.
 
@@ -44,6 +45,14 @@ extension RestService {
         let place = try call.pathHook()
         let hooks = try await self.answer(ListHooks(place.channel, viewer: actor))
         guard let hook = hooks.first(where: { $0.id == place.hook }) else { throw Problem(.notFound) }
+        // Before the fourth version the webhook keeps its creator, so the new token would not work either.
+        if self.chat.directory.registry.activeVersion < .fourth,
+            let lost = try await self.actions.lostRight(of: hook, in: place.channel)
+        {
+            throw Problem(
+                .unsupportedVersion, detail: "\(lost.reason) Create another webhook, or finalize the cluster's upgrade."
+            )
+        }
         let token = HookToken(place.channel, try self.newSecret(of: place.hook, for: call))
         try await self.performRepeatedly(
             PutHook(place.channel, place.hook, name: nil, secret: token.digest, by: actor))
@@ -81,6 +90,12 @@ extension RestService {
         }
         guard let channel = ChannelID(text) else { throw Problem(.notFound) }
         let hooks = try await self.answer(ListHooks(channel, viewer: try call.actor), call.consistency)
+        var found: [UserID: LostRight?] = [:]
+        for hook in hooks where found[hook.createdBy] == nil {
+            let lost = try await self.actions.lostRight(of: hook, in: channel, call.consistency)
+            found.updateValue(lost, forKey: hook.createdBy)
+        }
+        let lostRights = found.compactMapValues { $0 }
         return .json { writer in
             writer.beginObject()
             writer.key("items")
@@ -90,6 +105,8 @@ extension RestService {
                 writer.field("id", HookPlace(channel, hook.id).description)
                 writer.field("channel_id", channel)
                 writer.field("name", hook.name)
+                writer.field("enabled", lostRights[hook.createdBy] == nil)
+                writer.field("disabled_reason", lostRights[hook.createdBy]?.reason)
                 writer.field("created_by", hook.createdBy)
                 writer.field("created_at", hook.createdAt)
                 writer.endObject()

@@ -17,15 +17,14 @@ extension RestService {
             RestRoute(.post, path, .bearer, doc: .createOutgoingHook) { try await self.createOutgoingHook($0) },
             RestRoute(.get, path, .bearer, doc: .listOutgoingHooks) { try await self.listOutgoingHooks($0) },
             RestRoute(.get, "\(path)/:id", .bearer, doc: .getOutgoingHook) { call in
-                let hook = try await self.outgoingHook(call)
-                return .json { $0.outgoingHook(hook) }
+                let view = try await self.outgoingHookView(call)
+                return .json { $0.outgoingHook(view) }
             },
             RestRoute(.patch, "\(path)/:id", .bearer, doc: .updateOutgoingHook) { call in
                 try await self.updateOutgoingHook(call)
             },
             RestRoute(.delete, "\(path)/:id", .bearer, doc: .removeOutgoingHook) { call in
-                try await self.perform(RemoveOutgoingHook(try call.pathID(), by: try call.actor))
-                return .noContent
+                try await self.removeOutgoingHook(call)
             },
             RestRoute(.post, "\(path)/:id/rotate", .bearer, keying: .byCommand, doc: .rotateOutgoingHook) { call in
                 try await self.rotateOutgoingHook(call)
@@ -39,12 +38,20 @@ extension RestService {
     /// For how long posts carry signatures of both secrets after a rotation.
     private static let rotationMilliseconds: Int64 = 86_400_000
 
-    /// One that the caller manages; for everybody else there is none.
-    func outgoingHook(_ call: RestCall) async throws -> OutgoingHook {
+    /// - Throws: 404 unless the caller may edit the webhook.
+    func outgoingHook(_ call: RestCall) async throws -> OutgoingHook { try await self.editableHookView(call).hook }
+
+    func editableHookView(_ call: RestCall) async throws -> OutgoingHookView {
+        let view = try await self.outgoingHookView(call)
+        guard view.canEdit else { throw Problem(.notFound) }
+        return view
+    }
+
+    private func outgoingHookView(_ call: RestCall) async throws -> OutgoingHookView {
         let id: HookID = try call.pathID()
-        let hooks = try await self.answer(ListOutgoingHooks(viewer: try call.actor))
-        guard let hook = hooks.first(where: { $0.id == id }) else { throw Problem(.notFound) }
-        return hook
+        guard let view = try await self.actions.outgoingHooks(viewer: try call.actor, where: { $0.id == id }).first
+        else { throw Problem(.notFound) }
+        return view
     }
 
     private func createOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
@@ -58,6 +65,7 @@ extension RestService {
         let retries = fields.retrySeconds()
         let postsAnswers = fields.optionalFlag("post_answers")
         if let problem = fields.problem { throw problem }
+        try self.checkScopes(postsAnswers: postsAnswers, of: actor)
         let id: HookID = try self.newID(for: call)
         try await self.checkRights(in: channels, of: actor)
         let hook = OutgoingHook(
@@ -66,24 +74,26 @@ extension RestService {
             retrySeconds: retries ?? OutgoingHook.usualRetrySeconds, postsAnswers: postsAnswers ?? false,
             createdBy: actor.user, createdAt: self.now())
         if call.isRepetition,
-            let known = try await self.answer(ListOutgoingHooks(viewer: actor)).first(where: {
-                $0.id == id
-            })
+            let known = try await self.actions.outgoingHooks(viewer: actor, where: { $0.id == id }).first, known.canEdit
         {
             return .json(.created) { $0.outgoingHook(known, showsSecret: true) }
         }
         try await self.performRepeatedly(PutOutgoingHook(hook, by: actor))
-        return .json(.created) { $0.outgoingHook(hook, showsSecret: true) }
+        let view = OutgoingHookView(hook, viewer: actor, managedChannels: channels ?? [])
+        return .json(.created) { $0.outgoingHook(view, showsSecret: true) }
     }
 
     private func listOutgoingHooks(_ call: RestCall) async throws -> RestAnswer {
-        var hooks = try await self.answer(ListOutgoingHooks(viewer: try call.actor), call.consistency)
+        let actor = try call.actor
+        var channel: ChannelRecord?
         if let text = call.query["channel_id"] {
-            guard let channel = ChannelID(text) else { throw Problem(.notFound) }
-            let state = try await self.answer(GetChannel(channel, viewer: try call.actor))
-            hooks = hooks.filter { $0.channels?.contains(channel) ?? (state.channel.type == .public) }
+            guard let id = ChannelID(text) else { throw Problem(.notFound) }
+            channel = try await self.answer(GetChannel(id, viewer: actor)).channel
         }
-        let found = hooks
+        let found = try await self.actions.outgoingHooks(viewer: actor, call.consistency) { hook in
+            guard let channel else { return true }
+            return hook.channels?.contains(channel.id) ?? (channel.type == .public)
+        }
         return .json { writer in
             writer.beginObject()
             writer.key("items")
@@ -107,43 +117,68 @@ extension RestService {
         let postsAnswers = fields.optionalFlag("post_answers")
         let isEnabled = fields.optionalFlag("enabled")
         if let problem = fields.problem { throw problem }
-        if let channels { try await self.checkRights(in: channels, of: try call.actor) }
-        let hook = try await self.change(call) { hook in
-            if let url { hook.url = url }
+        let actor = try call.actor
+        try self.checkScopes(postsAnswers: postsAnswers, of: actor)
+        if let channels { try await self.checkRights(in: channels, of: actor) }
+        let onlyPauses = isEnabled == false && object.members.count == 1
+        let canTakeOver = self.chat.directory.registry.activeVersion >= .fourth
+        try await self.change(call) { view, hook in
+            guard view.canEdit || (onlyPauses && view.canStop) else { throw Problem(.notFound) }
+            if let url, url != hook.url {
+                hook.url = url
+                // Whoever chooses the receiver reads the channels through it, so it must stop with their rights.
+                if canTakeOver { hook.createdBy = actor.user }
+            }
             if let name { hook.name = name }
             if let events { hook.events = events }
             if object["channel_ids"] != nil { hook.channels = channels }
             if let retries { hook.retrySeconds = retries }
             if let postsAnswers { hook.postsAnswers = postsAnswers }
             if let isEnabled { hook.pause = isEnabled ? nil : hook.pause ?? "Paused by hand." }
+            if isEnabled == true, hook.createdBy != actor.user, let lost = view.lostRight {
+                throw Problem(.conflict, detail: "\(lost.reason) Give the webhook a new URL, or create another one.")
+            }
         }
-        return .json { $0.outgoingHook(hook) }
+        let view = try await self.outgoingHookView(call)
+        return .json { $0.outgoingHook(view) }
+    }
+
+    /// A caller who manages only some of the webhook's channels takes those out of it.
+    private func removeOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
+        let view = try await self.outgoingHookView(call)
+        if view.canStop {
+            try await self.perform(RemoveOutgoingHook(view.hook.id, by: view.viewer.managingWebhooks))
+        } else {
+            try await self.change(call) { view, hook in hook.channels?.removeAll(where: view.managedChannels.contains) }
+        }
+        return .noContent
     }
 
     private func rotateOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
         let id: HookID = try call.pathID()
         let secret = try self.newSecret("rotated \(id)", for: call)
         let until = self.now().advanced(byMilliseconds: Self.rotationMilliseconds)
-        let hook = try await self.change(call) { hook in
+        try await self.change(call) { view, hook in
+            guard view.canEdit else { throw Problem(.notFound) }
             guard hook.secret != secret else { return }
             hook.replaced = OutgoingHook.ReplacedSecret(hook.secret, until: until)
             hook.secret = secret
         }
-        return .json { $0.outgoingHook(hook, showsSecret: true) }
+        let view = try await self.editableHookView(call)
+        return .json { $0.outgoingHook(view, showsSecret: true) }
     }
 
-    /// Changes the webhook as it is then, also where somebody else changes it at the same time.
-    private func change(_ call: RestCall, _ body: (inout OutgoingHook) -> Void) async throws -> OutgoingHook {
+    /// Applies `body`, which checks the caller's rights, to the current webhook. Starts again after a concurrent change.
+    private func change(_ call: RestCall, _ body: (OutgoingHookView, inout OutgoingHook) throws -> Void) async throws {
         var triesLeft = 5
         while true {
-            let old = try await self.outgoingHook(call)
-            var hook = old
-            body(&hook)
-            guard hook != old else { return old }
+            let view = try await self.outgoingHookView(call)
+            var hook = view.hook
+            try body(view, &hook)
+            guard hook != view.hook else { return }
             hook.version += 1
             do {
-                try await self.performRepeatedly(PutOutgoingHook(hook, by: try call.actor))
-                return hook
+                return try await self.performRepeatedly(PutOutgoingHook(hook, by: view.viewer.managingWebhooks))
             } catch let problem as Problem where problem.code == .conflict && triesLeft > 0 {
                 triesLeft -= 1
             }
@@ -175,6 +210,11 @@ extension RestService {
     /// who manage each of them.
     private func checkRights(in channels: [ChannelID]?, of actor: Actor) async throws {
         for channel in channels ?? [] { _ = try await self.answer(ListHooks(channel, viewer: actor)) }
+    }
+
+    private func checkScopes(postsAnswers: Bool?, of actor: Actor) throws(Problem) {
+        guard postsAnswers == true, let bot = self.bot(actor.user) else { return }
+        if let problem = Problem(of: bot.scopes, without: .write) { throw problem }
     }
 
     /// The same for every repetition of a request with a key.
@@ -214,7 +254,7 @@ extension FieldReader {
         var kinds: EventKinds = []
         for name in names {
             guard let kind = EventKind.named(name) else {
-                self.refuse("events", "\"\(name.prefix(bytes: 64))\" is no event")
+                self.refuse("events", "\"\(name.prefix(bytes: 64))\" is not an event type")
                 return nil
             }
             kinds.insert(EventKinds(kind))
@@ -229,7 +269,7 @@ extension FieldReader {
         if channels.isEmpty || channels.count > OutgoingHook.channelsMax
             || texts.contains(where: { ChannelID($0) == nil })
         {
-            self.refuse("channel_ids", "must have from 1 to \(OutgoingHook.channelsMax) ids of channels")
+            self.refuse("channel_ids", "must have from 1 to \(OutgoingHook.channelsMax) channel ids")
         }
         return channels.sorted()
     }
@@ -248,12 +288,21 @@ extension FieldReader {
     }
 }
 
+extension OutgoingHook {
+    /// The URL without its path and query, which often hold the receiver's secret.
+    fileprivate var origin: String {
+        let parts = self.url.split(maxSplits: 3, omittingEmptySubsequences: false) { "/?#".contains($0) }
+        return parts.prefix(3).joined(separator: "/") + "/"
+    }
+}
+
 extension JSONWriter {
-    fileprivate mutating func outgoingHook(_ hook: OutgoingHook, showsSecret: Bool = false) {
+    fileprivate mutating func outgoingHook(_ view: OutgoingHookView, showsSecret: Bool = false) {
+        let hook = view.hook
         self.beginObject()
         self.field("id", hook.id)
         self.field("name", hook.name)
-        self.field("url", hook.url)
+        self.field("url", hook.isManaged(by: view.viewer) ? hook.url : hook.origin)
         self.key("events")
         self.beginArray()
         for kind in EventKind.subscribable where hook.events.contains(EventKinds(kind)) {
@@ -273,8 +322,13 @@ extension JSONWriter {
         for seconds in hook.retrySeconds { self.value(seconds) }
         self.endArray()
         self.field("post_answers", hook.postsAnswers)
-        self.field("enabled", hook.pause == nil)
-        self.field("disabled_reason", hook.pause)
+        self.field("enabled", view.pauseReason == nil)
+        self.field("disabled_reason", view.pauseReason)
+        self.key("paused_channel_ids")
+        self.beginArray()
+        for channel in view.pausedChannels { self.value(channel) }
+        self.endArray()
+        self.field("can_edit", view.canEdit)
         self.field("created_by", hook.createdBy)
         self.field("created_at", hook.createdAt)
         if showsSecret { self.field("secret", hook.secret) }

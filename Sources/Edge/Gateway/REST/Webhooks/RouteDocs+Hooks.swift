@@ -30,7 +30,13 @@ extension RouteDoc {
                         "items",
                         .array(
                             .object(
-                                hookFields + [.init("created_by", .id(UserID.self)), .init("created_at", .time)]))),
+                                hookFields + [
+                                    .init("enabled", .bool), .init("disabled_reason", .nullable(.text)),
+                                    .init(
+                                        "created_by",
+                                        .described(.id(UserID.self), "The account whose rights the webhook uses.")),
+                                    .init("created_at", .time),
+                                ]))),
                     .init("next_cursor", .nullable(.text)),
                 ]))
         ],
@@ -38,7 +44,7 @@ extension RouteDoc {
 
     static let rotateHook = RouteDoc(
         "rotateHook", .webhooks, "Issue a new token for an incoming webhook and revoke the old one.", [hook],
-        answers: [.ok(newHook, "The webhook with its new URL.")], refusals: [.forbidden])
+        answers: [.ok(newHook, "The webhook with its new URL.")], refusals: [.forbidden, .unsupportedVersion])
 
     static let endHook = RouteDoc(
         "endHook", .webhooks, "Delete an incoming webhook.", [hook], answers: [.noContent], refusals: [.forbidden])

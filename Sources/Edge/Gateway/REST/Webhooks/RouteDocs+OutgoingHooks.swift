@@ -14,10 +14,15 @@ extension RouteDoc {
         "The delays between attempts, in seconds. `[]` disables retries.")
 
     private static let hookFields: [Schema.Field] = [
-        .init("id", .id(HookID.self)), .init("name", .text), .init("url", .text), .init("events", events),
+        .init("id", .id(HookID.self)), .init("name", .text),
+        .init("url", .described(.text, "Only the creator and administrators see the path and query.")),
+        .init("events", events),
         .init("channel_ids", .described(.nullable(channels), "Null means all public channels.")),
         .init("retry_seconds", retries), .init("post_answers", .bool),
-        .init("enabled", .bool), .init("disabled_reason", .nullable(.text)), .init("created_by", .id(UserID.self)),
+        .init("enabled", .bool), .init("disabled_reason", .nullable(.text)),
+        .init("paused_channel_ids", .described(channels, "Not delivered, because the creator no longer manages them.")),
+        .init("can_edit", .described(.bool, "Whether you may change and test the webhook and read its deliveries.")),
+        .init("created_by", .described(.id(UserID.self), "The account whose rights the webhook uses.")),
         .init("created_at", .time),
     ]
     private static let newHook = Schema.object(
@@ -49,7 +54,7 @@ extension RouteDoc {
         refusals: [.notFound, .forbidden, .quota, .conflict, .unsupportedVersion])
 
     static let listOutgoingHooks = RouteDoc(
-        "listOutgoingHooks", .webhooks, "List the outgoing webhooks that you manage.",
+        "listOutgoingHooks", .webhooks, "List the outgoing webhooks that you created or whose channels you manage.",
         [.query("channel_id", .id(ChannelID.self), "Only webhooks that receive this channel's events."), .consistency],
         answers: [
             .ok(.object([.init("items", .array(.object(hookFields))), .init("next_cursor", .nullable(.text))]))

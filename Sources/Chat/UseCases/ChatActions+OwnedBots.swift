@@ -1,0 +1,136 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+
+// Changes that take a right from a person, and from that person's bots with it.
+
+extension ChatActions {
+    var hasFourthVersion: Bool { self.chat.directory.registry.activeVersion >= .fourth }
+
+    // MARK: Accounts
+
+    package func setStanding(
+        of user: UserID, role: Role?, isDeactivated: Bool?, policy: ContentPolicy?, by actor: Actor
+    ) async throws -> AccountRecord {
+        let accounts = self.chat.directory.accounts
+        let account = try await self.performRepeatedly(
+            SetStanding(user, role: role, isDeactivated: isDeactivated, policy: policy, by: actor))
+        // From the fourth version on the directory does this itself.
+        let replacesTokens = !self.hasFourthVersion && accounts[user]?.deactivatedAt != nil && account.mayOwnBots
+        for bot in accounts.bots(of: user) {
+            if !account.mayOwnBots { try await self.cancelScheduledMessages(of: bot) }
+            if replacesTokens { _ = try await self.renewToken(of: bot, by: actor) }
+        }
+        return account
+    }
+
+    package func cancelScheduledMessages(of bot: UserID) async throws {
+        try await self.ignoring([.notFound]) {
+            for message in try await self.answer(ListScheduled(bot)) {
+                try await self.ignoring([.notFound]) { try await self.perform(CancelScheduled(bot, message.id)) }
+            }
+        }
+    }
+
+    /// Before a bot passes to a new owner: the old owner knows the URLs of its incoming webhooks.
+    func removeIncomingHooks(of bot: UserID) async throws {
+        let actor = Actor(bot, as: .member)
+        for channel in try await self.managed(try await self.answer(ListMemberships(bot)), by: actor) {
+            for hook in try await self.answer(ListHooks(channel, viewer: actor)) where hook.createdBy == bot {
+                try await self.ignoring([.notFound]) { try await self.perform(RemoveHook(channel, hook.id, by: actor)) }
+            }
+        }
+    }
+
+    // MARK: Channels
+
+    /// The member's bots leave a private channel too. In a public one they stay, but not as owners.
+    package func removeMember(_ user: UserID, from channel: ChannelID, by actor: Actor) async throws {
+        try await self.demote(user, in: channel, removes: true, by: actor) {
+            try await self.perform(RemoveMember(channel, user, by: actor))
+        }
+    }
+
+    package func setRole(_ role: ChannelRole, of user: UserID, in channel: ChannelID, by actor: Actor) async throws {
+        let command = SetChannelRole(channel, user, role, by: actor)
+        guard role == .member else {
+            try await self.perform(command)
+            return
+        }
+        try await self.demote(user, in: channel, removes: false, by: actor) { try await self.perform(command) }
+    }
+
+    /// - Parameter alone: changes the member without the bots.
+    private func demote(
+        _ user: UserID, in channel: ChannelID, removes: Bool, by actor: Actor, alone: () async throws -> Void
+    ) async throws {
+        let bots = self.chat.directory.accounts.bots(of: user)
+        guard !bots.isEmpty else { return try await alone() }
+        let before = try await self.channels([channel], viewer: Actor(user, as: .member), .linearizable).first
+        try await alone()
+        guard let before, let member = before.member, removes || member.role == .owner else { return }
+        for bot in bots {
+            if removes, before.channel.type == .private {
+                try await self.dismiss(bot: bot, from: channel)
+            } else {
+                try await self.ignoring([.notFound, .forbidden, .lastOwner]) {
+                    try await self.perform(SetChannelRole(channel, bot, .member, by: Actor(bot, as: .member)))
+                }
+            }
+        }
+    }
+
+    /// When a public channel becomes private, the bots of people outside it leave.
+    package func updateChannel(_ channel: ChannelID, _ patch: ChannelPatch, by actor: Actor) async throws -> ChannelView
+    {
+        let command = UpdateChannel(channel, patch, by: actor, nil)
+        guard patch.type == .private, try await self.channel(channel, viewer: actor).channel.type == .public else {
+            return try await self.perform(command)
+        }
+        // Listed first: a moderator outside the channel cannot see it afterwards.
+        let members = try await self.members(of: channel, viewer: actor)
+        let view = try await self.perform(command)
+        for bot in self.chat.directory.accounts.activeBots
+        where members.contains(bot.id) && !members.contains(bot.owner) && bot.id != actor.user {
+            try await self.dismiss(bot: bot.id, from: channel)
+        }
+        return view
+    }
+
+    /// A bot cannot leave an archived channel, or one of which it is the last owner.
+    ///
+    /// - Returns: whether the bot has left.
+    @discardableResult
+    package func dismiss(bot: UserID, from channel: ChannelID) async throws -> Bool {
+        try await self.ignoring([.notFound, .lastOwner, .channelArchived]) {
+            try await self.perform(LeaveChannel(channel, by: Actor(bot, as: .member)))
+        }
+    }
+
+    private func members(of channel: ChannelID, viewer: Actor) async throws -> Set<UserID> {
+        var members: Set<UserID> = []
+        var last: UserID?
+        repeat {
+            let page = try await self.answer(
+                ListMembers(channel, viewer: viewer, after: last, limit: UInt32(ShardMachine.pageMax)))
+            members.formUnion(page.map(\.user))
+            last = page.count == ShardMachine.pageMax ? page.last?.user : nil
+        } while last != nil
+        return members
+    }
+
+    /// For refusals that mean that nothing is left to do.
+    ///
+    /// - Returns: false if `body` was refused.
+    @discardableResult
+    private func ignoring(_ codes: [ProblemCode], _ body: () async throws -> Void) async throws -> Bool {
+        do {
+            try await body()
+            return true
+        } catch let problem as Problem where codes.contains(problem.code) {
+            return false
+        }
+    }
+}
