@@ -22,6 +22,8 @@ struct Roost: AsyncParsableCommand {
     @MainActor
     static func main() async {
         if let source = PreviewProgram.Source(CommandLine.arguments) { PreviewProgram.run(source) }
+        // SIGHUP must not end a node, even before `ServeCommand` has installed its handler.
+        if CommandLine.arguments.dropFirst().first == "serve" { signal(SIGHUP, SIG_IGN) }
         await Self.runCommand()
     }
 

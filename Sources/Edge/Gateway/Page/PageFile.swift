@@ -88,7 +88,7 @@ extension PageFile {
 enum EntityTags {
     static func match(_ tag: String, in fields: [String]) -> Bool {
         fields.flatMap { $0.split(separator: ",") }.contains { candidate in
-            var candidate = candidate.trimmingBlanks
+            var candidate = candidate.trimmingSpaces
             if candidate.hasPrefix("W/") { candidate = candidate.dropFirst(2) }
             return candidate == "*" || candidate == tag
         }
@@ -101,7 +101,7 @@ enum AcceptedEncoding {
     static func allowsGzip(_ fields: [String]) -> Bool {
         var any = false
         for item in fields.flatMap({ $0.split(separator: ",") }) {
-            let parts = item.split(separator: ";", omittingEmptySubsequences: false).map(\.trimmingBlanks)
+            let parts = item.split(separator: ";", omittingEmptySubsequences: false).map(\.trimmingSpaces)
             guard let coding = parts.first?.lowercased() else { continue }
             let weight = parts.dropFirst().first { $0.lowercased().hasPrefix("q=") }
             let isWanted = weight.map { !$0.dropFirst(2).allSatisfy { "0.".contains($0) } } ?? true
@@ -112,14 +112,5 @@ enum AcceptedEncoding {
             }
         }
         return any
-    }
-}
-
-extension Substring {
-    fileprivate var trimmingBlanks: Substring {
-        let isBlank: (Character) -> Bool = { $0 == " " || $0 == "\t" }
-        var rest = self.drop(while: isBlank)
-        while let last = rest.last, isBlank(last) { rest.removeLast() }
-        return rest
     }
 }

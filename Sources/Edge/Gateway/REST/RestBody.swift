@@ -99,7 +99,8 @@ enum RestBody {
 }
 
 extension Substring {
-    fileprivate var trimmingSpaces: Substring {
+    /// Without the spaces and tabs that HTTP allows around a value.
+    var trimmingSpaces: Substring {
         var text = self
         while text.first == " " || text.first == "\t" { text.removeFirst() }
         while text.last == " " || text.last == "\t" { text.removeLast() }

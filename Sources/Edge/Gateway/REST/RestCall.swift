@@ -4,6 +4,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import UseCases
 
 /// One request as a route's handler sees it.
 struct RestCall: Sendable {
@@ -40,8 +41,11 @@ struct RestCall: Sendable {
 
     func object() async throws -> JSONObject { try await RestBody.object(self.request) }
 
-    /// The peer's address as limits count it.
-    var address: ConnectionLedger.Key { ConnectionLedger.Key(self.context.remoteAddress) }
+    var client: SignInClient {
+        SignInClient(
+            address: self.context.source.address, userAgent: self.request.headers[.userAgent] ?? "",
+            logger: self.context.logger)
+    }
 
     var consistency: Consistency { self.query["consistency"] == "local" ? .local : .linearizable }
 

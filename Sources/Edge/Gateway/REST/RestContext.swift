@@ -1,14 +1,15 @@
 import ClientProtocol
 import HTTPTypes
 import Hummingbird
+import Identity
 import Logging
 import NIOCore
 
 /// What belongs to one request beside its bytes.
 package struct RestContext: RequestContext {
     package var coreContext: CoreRequestContextStorage
-    /// The peer's address. Headers that claim another one are not believed: no proxy is configured.
-    let remoteAddress: SocketAddress?
+    /// The client's address and scheme. `RestEnvelope` applies the headers of trusted proxies before anything else runs.
+    var source: RequestSource
     /// The request's own: a connection, or a stream of one.
     let channel: any Channel
     /// Taken from the request or made; set by `RestEnvelope` before anything else runs.
@@ -18,7 +19,7 @@ package struct RestContext: RequestContext {
 
     package init(source: ApplicationRequestContextSource) {
         self.coreContext = .init(source: source)
-        self.remoteAddress = source.channel.remoteAddress
+        self.source = RequestSource(address: ClientAddress(source.channel.remoteAddress))
         self.channel = source.channel
     }
 
@@ -81,6 +82,8 @@ extension HTTPField.Name {
     /// `local` where the answer may be past.
     static let consistency = Self("Roost-Consistency")!
     static let idempotencyKey = Self("Idempotency-Key")!
+    static let forwardedFor = Self("X-Forwarded-For")!
+    static let forwardedProto = Self("X-Forwarded-Proto")!
     static let rateLimit = Self("RateLimit")!
     static let rateLimitPolicy = Self("RateLimit-Policy")!
     static let referrerPolicy = Self("Referrer-Policy")!

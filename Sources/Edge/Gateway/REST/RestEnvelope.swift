@@ -3,8 +3,10 @@ import ChatService
 import ClientProtocol
 import HTTPTypes
 import Hummingbird
+import Identity
 import Logging
 import NIOCore
+import NIOHTTP1
 import Telemetry
 import UseCases
 
@@ -15,11 +17,15 @@ struct RestEnvelope: RouterMiddleware {
 
     let meter: RestMeter
     let nodes: @Sendable () -> NodeOrigins
+    let proxies: TrustedProxies
 
     func handle(
         _ request: Request, context: RestContext, next: (Request, RestContext) async throws -> Response
     ) async throws -> Response {
         var context = context
+        context.source = self.proxies.source(
+            peer: context.source.address, forwardedFor: request.headers[values: .forwardedFor],
+            forwardedProto: request.headers[values: .forwardedProto])
         context.requestID = RequestLabel.label(for: request.headers[.requestID])
         context.logger[metadataKey: "request.id"] = .string(context.requestID)
         let start = ContinuousClock.now
@@ -50,10 +56,11 @@ struct RestEnvelope: RouterMiddleware {
         let elapsed = ContinuousClock.now - start
         self.meter.record(request.method, response.status, elapsed)
         context.logger.debug(
-            "answered",
+            "Request completed",
             metadata: [
                 "http.method": "\(request.method)", "http.route": "\(context.endpointPath ?? "")",
                 "http.status": "\(response.status.code)", "http.duration": "\(elapsed)",
+                "client.address": "\(context.source.address)",
             ])
         return response
     }
@@ -66,6 +73,7 @@ struct RestEnvelope: RouterMiddleware {
         case let error as HTTPError where error.status == .notFound: return Problem(.notFound)
         case let error as HTTPError where error.status == .contentTooLarge: return Problem(.tooLarge)
         case is NIOTooManyBytesError: return Problem(.tooLarge)
+        case is HTTPParserError: return Problem(.malformed, detail: "The request body is incomplete or not valid HTTP.")
         default:
             logger.error("Request failed", metadata: ["error.type": "\(type(of: error))", "error": "\(error)"])
             return Problem(.internal)

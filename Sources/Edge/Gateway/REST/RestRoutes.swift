@@ -83,7 +83,7 @@ package func buildRouter(
         requests: requests, now: now)
     let router = Router(context: RestContext.self, options: .autoGenerateHeadEndpoints)
     let nodes: @Sendable () -> NodeOrigins = { NodeOrigins(service.directory.registry) }
-    router.add(middleware: RestEnvelope(meter: RestMeter(metrics), nodes: nodes))
+    router.add(middleware: RestEnvelope(meter: RestMeter(metrics), nodes: nodes, proxies: settings.trustedProxies))
     for route in rest.routes {
         router.on(RouterPath(route.path), method: route.method) { request, context in
             try await rest.respond(to: request, context, by: route)

@@ -15,6 +15,7 @@ package struct RestSettings: Sendable {
     package var rateLimits = true
     /// Whether `/metrics` is answered here; false where it has a listener of its own.
     package var servesMetrics = true
+    package var trustedProxies = TrustedProxies()
     package var page = PageSource.program
     /// Who posts to outgoing webhooks; nil where nothing leaves the cluster.
     package var posts: (any OutgoingPosts)?
@@ -48,12 +49,11 @@ final class RestService: Sendable {
     let chat: any ChatService
     let actions: ChatActions
     let authenticator: Authenticator
-    let passwords: PasswordHasher
+    let signIn: SignInActions
     let settings: RestSettings
     let metrics: Metrics
     let now: @Sendable () -> Timestamp
-    let signIns = SignInLimiter()
-    let registrations = RateLimiter<ConnectionLedger.Key>(.registrations)
+    let registrations = RateLimiter<ClientAddress.LimitKey>(.registrations)
     let requests: RateLimiter<UserID>
     let searches = RateLimiter<UserID>(.searches)
     let hookPosts = RateLimiter<Digest>(HookEntrance.policy)
@@ -68,7 +68,8 @@ final class RestService: Sendable {
         self.chat = chat
         self.actions = ChatActions(chat, now: now)
         self.authenticator = authenticator
-        self.passwords = passwords
+        self.signIn = SignInActions(
+            self.actions, authenticator: authenticator, passwords: passwords, limitsAttempts: settings.rateLimits)
         self.settings = settings
         self.metrics = metrics
         self.requests = requests

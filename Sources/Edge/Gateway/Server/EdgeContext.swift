@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import HummingbirdCore
 import HummingbirdHTTP2
+import Identity
 import Logging
 import NIOCore
 import NIOHTTPTypes
@@ -25,6 +26,9 @@ final class EdgeContext: Sendable {
     private let ownOrigins: OriginRule
     let logger: Logger
     let http2: HTTP2Channel
+    let ledger: ConnectionLedger
+    /// For new connections; nil without TLS.
+    let certificate = Mutex<ServerCertificate?>(nil)
     /// The socket side of each event loop, by the loop's identity.
     let loops: [ObjectIdentifier: SocketLoop]
 
@@ -41,6 +45,8 @@ final class EdgeContext: Sendable {
         self.ownOrigins = OriginRule(allowed: settings.allowedOrigins)
         self.logger = logger
         self.http2 = http2
+        self.ledger = ConnectionLedger(
+            totalMax: settings.limits.connectionsMax, perAddressMax: settings.limits.connectionsPerAddressMax)
         self.loops = Dictionary(uniqueKeysWithValues: loops.map { (ObjectIdentifier($0.loop), $0) })
         self.connections = connections
     }
@@ -48,7 +54,23 @@ final class EdgeContext: Sendable {
     /// The node's own settings, the workspace's as they are now, and the other nodes.
     var origins: OriginRule {
         guard let directory = self.loops.values.first?.services.service.directory else { return self.ownOrigins }
-        return self.ownOrigins.adding(directory.workspace.allowedOrigins + NodeOrigins(directory.registry).all)
+        let publicOrigin = BaseURL(directory.workspace.publicURL).map { [$0.origin] } ?? []
+        return self.ownOrigins.adding(
+            directory.workspace.allowedOrigins + publicOrigin + NodeOrigins(directory.registry).all)
+    }
+
+    /// Counts a WebSocket that a trusted proxy forwards for its client, until the connection closes.
+    ///
+    /// - Returns: false if that client has too many connections.
+    func attribute(_ handshake: WebSocketHandshake, on channel: any Channel) -> Bool {
+        let proxies = self.settings.trustedProxies
+        let peer = ClientAddress(channel.remoteAddress)
+        let client = proxies.source(peer: peer, forwardedFor: handshake.forwardedFor, forwardedProto: []).address
+        // A direct client was counted when it connected, and a proxy has no limit of its own.
+        guard client != peer, !proxies.contains(client) else { return true }
+        guard self.ledger.attribute(to: client.limitKey) else { return false }
+        channel.closeFuture.whenComplete { _ in self.ledger.releaseAttribution(to: client.limitKey) }
+        return true
     }
 
     var isDraining: Bool { self.isDrainingFlag.load(ordering: .relaxed) }

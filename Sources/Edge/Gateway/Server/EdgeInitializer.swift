@@ -1,22 +1,23 @@
 import HummingbirdCore
 import HummingbirdHTTP2
+import Identity
 import NIOCore
 import NIOHTTP1
 import NIOSSL
 import NIOTLS
+import Synchronization
 
 /// Sets up the pipeline of an accepted connection.
 struct EdgeInitializer: Sendable {
     let edge: EdgeContext
-    let ledger: ConnectionLedger
-    let tls: NIOSSLContext?
 
     func callAsFunction(_ channel: any Channel) -> EventLoopFuture<Void> {
-        let key = ConnectionLedger.Key(channel.remoteAddress)
-        guard !self.edge.settings.isShort(), self.ledger.admit(key) else { return self.turnAway(channel) }
-        channel.closeFuture.whenComplete { _ in self.ledger.release(key) }
+        let peer = ClientAddress(channel.remoteAddress)
+        let key = self.edge.settings.trustedProxies.contains(peer) ? nil : peer.limitKey
+        guard !self.edge.settings.isShort(), self.edge.ledger.admit(key) else { return self.turnAway(channel) }
+        channel.closeFuture.whenComplete { _ in self.edge.ledger.release(key) }
         return channel.eventLoop.makeCompletedFuture {
-            if let tls = self.tls {
+            if let tls = self.edge.certificate.withLock({ $0?.context }) {
                 try self.addTLS(tls, to: channel)
             } else {
                 try self.addHTTP1(to: channel, isSecure: false)
@@ -64,7 +65,7 @@ struct EdgeInitializer: Sendable {
 
     /// Over the bounds: says so where it costs nothing, and closes.
     private func turnAway(_ channel: any Channel) -> EventLoopFuture<Void> {
-        guard self.tls == nil else { return channel.close() }
+        guard self.edge.settings.tls == nil else { return channel.close() }
         let (head, body) = DirectReply.overloaded.parts(requestID: RequestName.make(), allocator: channel.allocator)
         var reply = channel.allocator.buffer(capacity: 512)
         reply.writeString("HTTP/1.1 \(head.status.code) \(head.status.reasonPhrase)\r\n")

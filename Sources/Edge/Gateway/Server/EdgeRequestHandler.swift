@@ -60,6 +60,10 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
     /// The newest of them is the connection's last request: the client has said so, or the decoder stops after it because it
     /// asks for an upgrade.
     private var hasLastRequest = false
+    /// The body of the newest request has not ended yet.
+    private var isReadingBody = false
+    /// The connection's last response has been written.
+    private var hasEnded = false
     /// A client waits to be told to send its body, until the requests before it are answered.
     private var owesContinue = false
     /// One that waits until the route asks for the body (`BodyWanted`): it may refuse a gigabyte before it is sent.
@@ -119,7 +123,8 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
             } else {
                 self.pass(head, context: context)
             }
-        case (.http, _):
+        case (.http, let part):
+            if case .end = part { self.isReadingBody = false }
             context.fireChannelRead(data)
         case (.last(.socket(let head, isComplete: false)), .end):
             self.state = .last(.socket(head, isComplete: true))
@@ -139,6 +144,11 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
         case .http:
             // The task behind answers it with a bare 400, once the requests before it are answered; then it is our turn.
             if parserError != nil { self.unparsed = reply }
+            // An error in a body is no new request. The route's response is the only one, and the connection's last.
+            if parserError != nil, self.isReadingBody {
+                self.hasLastRequest = true
+                if self.answersOpen == 0 { self.linger(context: context) }
+            }
             context.fireErrorCaught(error)
         case .last(.socket(let head, isComplete: false)):
             guard parserError != nil else { return context.close(promise: nil) }
@@ -169,6 +179,11 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
     }
 
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+        if self.hasEnded {
+            // The task behind this handler does not know yet, and would add a response that nobody asked for.
+            promise?.succeed()
+            return
+        }
         let part = self.unwrapOutboundIn(data)
         if case .head(let head) = part {
             // The client may send its body or not: what comes next can not be told apart.
@@ -202,6 +217,7 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
             context.write(data, promise: promise)
         case .end:
             self.isReplacing = false
+            self.hasEnded = true
             let bound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
             context.writeAndFlush(data).whenComplete { _ in
                 let (handler, context) = bound.value
@@ -292,6 +308,7 @@ extension EdgeRequestHandler {
     private func pass(_ head: HTTPRequestHead, context: ChannelHandlerContext) {
         self.hasLastRequest = Self.isLast(head)
         self.answersOpen += 1
+        self.isReadingBody = true
         if ObjectPath.contains(head.uri) {
             self.awaitsRoute = Self.expectsContinue(head, bytesMax: .max)
         } else if Self.expectsContinue(head, bytesMax: RestBody.bytesMax) {
@@ -324,14 +341,14 @@ extension EdgeRequestHandler {
             self.edge.serve(.http1(connection), on: context.channel)
             self.pass(head, context: context)
         } catch {
-            self.edge.logger.error("cannot set up an HTTP connection", metadata: ["error": "\(error)"])
+            self.edge.logger.error("Cannot set up an HTTP connection", metadata: ["error": "\(error)"])
             context.close(promise: nil)
         }
     }
 
     /// Where requests came before, the connection's task goes on waiting for another one until the connection ends.
     private func upgrade(_ handshake: WebSocketHandshake, context: ChannelHandlerContext) {
-        guard let loop = self.edge.loops[ObjectIdentifier(context.eventLoop)] else {
+        guard let loop = self.edge.loops[ObjectIdentifier(context.eventLoop)], self.edge.attribute(handshake, on: context.channel) else {
             return self.refuse(.overloaded, context: context)
         }
         self.deadline?.cancel()
@@ -354,7 +371,7 @@ extension EdgeRequestHandler {
             pipeline.removeHandler(self.codec.encoder, promise: nil)
             pipeline.removeHandler(self.codec.decoder, promise: nil)
         } catch {
-            self.edge.logger.error("cannot set up a socket", metadata: ["error": "\(error)"])
+            self.edge.logger.error("Cannot set up a WebSocket", metadata: ["error": "\(error)"])
             context.close(promise: nil)
         }
     }
@@ -389,6 +406,7 @@ extension EdgeRequestHandler {
     /// still sends, and a reset may overtake the answer.
     private func linger(context: ChannelHandlerContext) {
         self.state = .refused
+        self.hasEnded = true
         guard !self.isSecure else { return context.close(promise: nil) }
         context.close(mode: .output, promise: nil)
         let bound = NIOLoopBound(context, eventLoop: context.eventLoop)

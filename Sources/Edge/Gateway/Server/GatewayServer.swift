@@ -12,7 +12,6 @@ import NIOCore
 import NIOHTTP1
 import NIOHTTPTypes
 import NIOPosix
-import NIOSSL
 import Synchronization
 
 /// A node's client listener: HTTP/1.1, HTTP/2 (over TLS, by ALPN) and WebSockets on one port.
@@ -35,7 +34,6 @@ package final class GatewayServer: Sendable {
     private let settings: GatewaySettings
     private let group: any EventLoopGroup
     private let logger: Logger
-    private let ledger: ConnectionLedger
     private let edge: EdgeContext
     private let http1: HTTP1Channel
     private let http2: HTTP2Channel
@@ -61,8 +59,6 @@ package final class GatewayServer: Sendable {
         self.group = group
         self.logger = logger
         let limits = settings.limits
-        self.ledger = ConnectionLedger(
-            totalMax: limits.connectionsMax, perAddressMax: limits.connectionsPerAddressMax)
         let hub = FanoutHub(source: service.feeds, presence: service.presence)
         self.hub = hub
         service.feeds.setSink(hub)
@@ -91,8 +87,8 @@ package final class GatewayServer: Sendable {
     /// - Returns: where clients reach it.
     /// - Throws: what binding or reading the certificate throws.
     package func start() async throws -> (host: String, port: Int) {
-        let tls = try self.settings.tls.map { try Self.tlsContext($0) }
-        let initializer = EdgeInitializer(edge: self.edge, ledger: self.ledger, tls: tls)
+        try self.edge.certificate.withLock { $0 = try self.settings.tls.map(ServerCertificate.init) }
+        let initializer = EdgeInitializer(edge: self.edge)
         let prepare = self.settings.prepareListener
         let listener = try await ServerBootstrap(group: self.group)
             .serverChannelOption(.backlog, value: 1_024)
@@ -121,6 +117,21 @@ package final class GatewayServer: Sendable {
             state.ticking = ticking + [hubTicking]
         }
         return (self.settings.host, listener.localAddress?.port ?? self.settings.port)
+    }
+
+    /// When the certificate in use expires; nil without TLS.
+    package var certificateExpiry: Timestamp? { self.edge.certificate.withLock { $0?.expiresAt } }
+
+    /// Reads the certificate and key again and uses them for new connections. Open connections are not affected.
+    ///
+    /// - Throws: if the files cannot be used. The current certificate then stays.
+    package func reloadCertificate() throws {
+        guard let files = self.settings.tls else { return }
+        let certificate = try ServerCertificate(files)
+        guard certificate.expiresAt > SocketServices.now().wall else {
+            throw ServerCertificate.Failure(description: "the certificate \(files.certificate) has expired")
+        }
+        self.edge.certificate.withLock { $0 = certificate }
     }
 
     /// Stops accepting, sends every socket to another node and waits until all are closed: at most
@@ -215,7 +226,7 @@ extension GatewayServer {
                 // The request's body is not HTTP: the connection's handler answers 400 and closes.
                 throw error
             } catch {
-                logger.error("a route failed", metadata: ["error.type": "\(type(of: error))"])
+                logger.error("Route failed", metadata: ["error.type": "\(type(of: error))"])
                 response = Response(status: .internalServerError)
             }
             response.headers[.date] = HTTPDate.shared.text()
@@ -235,15 +246,5 @@ extension GatewayServer {
     /// Whether an answer ends with its head, whatever that says of a length (RFC 9110, 6.4.1).
     private static func isBodiless(_ method: HTTPRequest.Method, _ status: HTTPResponse.Status) -> Bool {
         method == .head || status == .noContent || status == .notModified || status.kind == .informational
-    }
-
-    private static func tlsContext(_ files: GatewaySettings.TLSFiles) throws -> NIOSSLContext {
-        let chain = try NIOSSLCertificate.fromPEMFile(files.certificate).map { NIOSSLCertificateSource.certificate($0) }
-        let key = try NIOSSLPrivateKey(file: files.key, format: .pem)
-        var configuration = TLSConfiguration.makeServerConfiguration(
-            certificateChain: chain, privateKey: .privateKey(key))
-        configuration.minimumTLSVersion = .tlsv12
-        configuration.applicationProtocols = ["h2", "http/1.1"]
-        return try NIOSSLContext(configuration: configuration)
     }
 }

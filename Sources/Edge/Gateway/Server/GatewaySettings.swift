@@ -20,6 +20,7 @@ package struct GatewaySettings: Sendable {
     package var rateLimits: Bool
     /// Origins beside the node's own that browsers may open sockets from, as `scheme://host[:port]`.
     package var allowedOrigins: [String]
+    package var trustedProxies = TrustedProxies()
     package var limits: ListenerLimits
     package var socket: SocketSettings
     /// Adds to the pipeline of the listening socket what decides when to accept; on its loop, before it is bound.
@@ -45,7 +46,7 @@ package struct GatewaySettings: Sendable {
 package struct ListenerLimits: Sendable, Hashable {
     /// Open connections of any kind; further ones get a 503 and are closed.
     package var connectionsMax = 100_000
-    /// Open connections of one IPv4 address or one IPv6 /64. Loopback counts as any other.
+    /// Open connections of one IPv4 address or one IPv6 /64. Only trusted proxies are exempt.
     package var connectionsPerAddressMax = 25_000
     /// The whole head of a request must be there after this long.
     package var headTimeout: TimeAmount = .seconds(10)

@@ -6,6 +6,7 @@ struct WebSocketHandshake: Sendable {
     let reply: HTTPHeaders
     /// The token of an `Authorization: Bearer` header, in place of the first `auth` frame.
     let bearer: String?
+    let forwardedFor: [String]
 
     enum Refusal: Error {
         case notAHandshake
@@ -40,7 +41,7 @@ struct WebSocketHandshake: Sendable {
         let reply: HTTPHeaders = [
             "Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Accept": WebSocketAccept.value(for: key),
         ]
-        return .success(WebSocketHandshake(reply: reply, bearer: Self.bearer(headers)))
+        return .success(WebSocketHandshake(reply: reply, bearer: Self.bearer(headers), forwardedFor: headers["X-Forwarded-For"]))
     }
 
     /// 16 bytes in base 64.

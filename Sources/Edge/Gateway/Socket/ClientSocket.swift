@@ -29,6 +29,8 @@ final class ClientSocket: ChannelInboundHandler {
 
     let loop: SocketLoop
     private(set) var id: UInt64 = 0
+    /// The socket's slot in its loop's timer wheel.
+    var turn = 0
     private var decoder: WebSocketDecoder
     private var state: ConnectionState
     private var bearer: String?

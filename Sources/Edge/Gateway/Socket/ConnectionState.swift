@@ -106,6 +106,10 @@ struct ConnectionState {
     /// When the client last asked for anything but an answer to `ping`.
     private(set) var lastActiveAt: Int64
     private var pingedAt: Int64
+    /// When the first ping since the client's last frame was sent.
+    private var unansweredSince: Int64?
+    /// The previous tick, too, found that ping unanswered for half a period.
+    private var wasOverdue = false
     private var blockedSince: Int64?
     private var requestsOpen = 0
     private var resume: [ResumePoint] = []
@@ -179,6 +183,8 @@ extension ConnectionState {
         _ output: WebSocketDecoder.Output, _ allowance: Allowance, at now: SocketTime, into effects: inout [Effect]
     ) {
         self.lastFrameAt = now.uptime
+        self.unansweredSince = nil
+        self.wasOverdue = false
         switch output {
         case .violation(let code): self.close(code, isFinal: true, at: now, into: &effects)
         case .close(let code): self.peerClosed(code, into: &effects)
@@ -260,7 +266,7 @@ extension ConnectionState {
             return
         }
         guard self.requestsOpen < self.settings.requestsMax else {
-            effects.append(.say(ServerFrame.error(ref, Problem(.overloaded, detail: "Too many requests wait."))))
+            effects.append(.say(ServerFrame.error(ref, Problem(.overloaded, detail: "Too many requests are in flight on this socket."))))
             return
         }
         self.requestsOpen += 1
@@ -332,7 +338,7 @@ extension ConnectionState {
             effects.append(.say(ServerFrame.ok(ref)))
         case .success:
             self.phase = .live(kept)
-            let problem = Problem(.forbidden, detail: "The token is another user's.")
+            let problem = Problem(.forbidden, detail: "The token belongs to another user.")
             effects.append(.say(ServerFrame.error(ref, problem)))
         case .failure(let failure):
             self.phase = .live(kept)
@@ -391,11 +397,18 @@ extension ConnectionState {
             return self.close(.slowConsumer, at: now, into: &effects)
         }
         let period = self.settings.heartbeatMilliseconds
-        if now.uptime - self.lastFrameAt >= 2 * period {
+        // A blocked socket cannot be pinged and may not be read, so the limit above decides.
+        guard self.blockedSince == nil else { return }
+        // The client gets a whole period to answer, however late the ping was. Closing takes two ticks: after the process
+        // was suspended, the pong may be waiting unread.
+        let waited = self.unansweredSince.map { now.uptime - $0 } ?? 0
+        if waited >= period, self.wasOverdue, now.uptime - self.lastFrameAt >= 2 * period {
             return self.close(.heartbeatsMissed, at: now, into: &effects)
         }
-        guard now.uptime - self.pingedAt >= period, self.blockedSince == nil else { return }
+        self.wasOverdue = waited >= period / 2
+        guard now.uptime - self.pingedAt >= period else { return }
         self.pingedAt = now.uptime
+        self.unansweredSince = self.unansweredSince ?? now.uptime
         effects.append(.ping)
     }
 }

@@ -58,13 +58,13 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     /// Sockets read into it one after the other.
     var input = ByteBufferAllocator().buffer(capacity: 32 * 1024)
 
-    // Clocks: each socket is looked at once a heartbeat, in the turn of its number, and in every tick while
-    // something of it is due soon.
+    // A timer wheel: each socket is checked once per heartbeat, counted from when it connected, and in every tick while
+    // one of its deadlines is near.
     private var turn = 0
     private let turns: Int
     private let tickMilliseconds: Int64
     private var impatient: [UInt64: ClientSocket] = [:]
-    private var buckets: [[UInt64]]
+    private var buckets: [Set<UInt64>]
     private var whenEmpty: [EventLoopPromise<Void>] = []
 
     static let pagesMax = 64
@@ -223,7 +223,9 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         let id = self.nextID
         self.nextID += 1
         self.sockets[id] = socket
-        self.buckets[Int(id % UInt64(self.turns))].append(id)
+        // The next turn comes round again just after one period, when the first ping is due.
+        socket.turn = (self.turn + 1) % self.turns
+        self.buckets[socket.turn].insert(id)
         self.impatient[id] = socket
         return id
     }
@@ -231,7 +233,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     func remove(_ socket: ClientSocket) {
         guard self.sockets.removeValue(forKey: socket.id) != nil else { return }
         self.impatient[socket.id] = nil
-        self.buckets[Int(socket.id % UInt64(self.turns))].removeAll { $0 == socket.id }
+        self.buckets[socket.turn].remove(socket.id)
         self.exit(socket)
         guard self.sockets.isEmpty else { return }
         for promise in self.whenEmpty { promise.succeed() }
@@ -275,7 +277,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         let accounts = self.services.service.directory.accounts
         let isChanged = accounts.version != self.accountsVersion
         self.accountsVersion = accounts.version
-        for id in isChanged ? Array(self.sockets.keys) : self.buckets[self.turn] {
+        for id in isChanged ? Array(self.sockets.keys) : Array(self.buckets[self.turn]) {
             guard let socket = self.sockets[id], let actor = socket.actor, let account = accounts[actor.user] else {
                 continue
             }

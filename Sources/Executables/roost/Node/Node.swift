@@ -33,7 +33,7 @@ final class Node: Sendable {
     private let transport: PeerTransport
     private let peers: PeerKeeper
     private let service: NodeService
-    private let gateway: GatewayServer
+    let gateway: GatewayServer
     private let passwords: PasswordHasher
     private let descriptors: DescriptorReserve
     private let metricsListener: Task<Void, Never>?
@@ -117,6 +117,7 @@ final class Node: Sendable {
             rateLimits: settings.rateLimits, servesMetrics: settings.metricsListen == nil,
             page: settings.webFolder.map { PageSource.folder($0) } ?? .program, posts: posts, links: links,
             chunks: service)
+        restSettings.trustedProxies = settings.trustedProxies
         restSettings.fileSizeMax = settings.fileSizeMax.bytes
         restSettings.fileQuota = settings.fileQuota?.bytes
         restSettings.workspaceFileQuota = settings.workspaceFileQuota?.bytes
@@ -126,6 +127,7 @@ final class Node: Sendable {
             host: settings.listen.host, port: Int(settings.listen.port),
             tls: settings.tls.map { .init(certificate: $0.certificate, key: $0.key) },
             rateLimits: settings.rateLimits)
+        gatewaySettings.trustedProxies = settings.trustedProxies
         gatewaySettings.prepareListener = { try descriptors.guardListener($0, for: .clients) }
         gatewaySettings.isShort = { descriptors.admission(of: .clients) != .admitted }
         let gateway = GatewayServer(

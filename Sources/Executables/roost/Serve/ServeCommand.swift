@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Logging
+import UnixSignals
 
 struct ServeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -22,7 +23,12 @@ struct ServeCommand: AsyncParsableCommand {
         for warning in settings.warnings {
             logger.warning("Ignoring a setting", metadata: ["reason": "\(warning)"])
         }
+        // Trapped before the certificate is read, so that a SIGHUP during start-up is handled afterwards.
+        let hangups = await UnixSignalsSequence(trapping: .sighup)
         let node = try await Node.start(settings)
+        let reloader = CertificateReloader(files: settings.tls, gateway: node.gateway, logger: logger)
+        let reloads = Task { await reloader.run(on: hangups) }
+        defer { reloads.cancel() }
         try await node.runUntilStopped()
     }
 }

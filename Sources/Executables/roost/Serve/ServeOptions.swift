@@ -75,6 +75,11 @@ struct ServeOptions: ParsableArguments {
     var publicUrl: String?
     @Option(
         help: ArgumentHelp(
+            "Reverse proxies whose X-Forwarded-For and X-Forwarded-Proto headers are trusted (default: none).",
+            valueName: "cidr,…"))
+    var trustedProxies: String?
+    @Option(
+        help: ArgumentHelp(
             "Addresses that outgoing webhooks may reach even if they are private or use plain HTTP.",
             valueName: "ip:port,…"))
     var webhookAllow: String?

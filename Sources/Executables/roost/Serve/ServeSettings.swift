@@ -3,6 +3,7 @@ import ClientProtocol
 import ClusterModel
 import FileInspection
 import Foundation
+import Gateway
 import HookDelivery
 import Logging
 import Placement
@@ -29,6 +30,7 @@ struct ServeSettings: Sendable {
     /// Nil for the page in the program.
     var webFolder: String?
     var publicURL: String?
+    var trustedProxies = TrustedProxies()
     /// For `HookSenderSettings`.
     var webhookAllow: [AllowedAddress] = []
     var webhookPorts: [UInt16]?
@@ -115,6 +117,7 @@ struct ServeSettings: Sendable {
             }
             settings.publicURL = url
         }
+        settings.trustedProxies = try Self.proxies(source[.trustedProxies, options.trustedProxies] ?? "")
         if let text = source[.webhookAllow, options.webhookAllow] {
             settings.webhookAllow = try text.split(separator: ",", omittingEmptySubsequences: false).map { item in
                 let item = item.trimmingCharacters(in: .whitespaces)
@@ -183,6 +186,18 @@ struct ServeSettings: Sendable {
         return try Self.address(text, option)
     }
 
+    /// An empty list is allowed, so that the command line can override a list in the file.
+    private static func proxies(_ text: String) throws -> TrustedProxies {
+        let items = text.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }
+        return TrustedProxies(
+            try items.map { item in
+                guard let network = TrustedProxies.Network(item) else {
+                    throw UsageError("--trusted-proxies: '\(item)' is not an IP address or a range such as 10.0.0.0/8")
+                }
+                return network
+            })
+    }
+
     private static func quota(_ text: String?, _ option: String) throws -> ByteSize? {
         guard let text else { return nil }
         guard let size = ByteSize(text), size.bytes > 0 else {
@@ -228,6 +243,7 @@ struct ServeSettings: Sendable {
             ("log-level", self.logLevel.rawValue), ("log-format", self.logsJSON ? "json" : "text"),
             ("shards", "\(self.shardCount)"), ("dead-after", "\(self.steward.deadAfterMilliseconds / 1_000)"),
             ("public-url", self.publicURL ?? ""), ("web", self.webFolder ?? ""),
+            ("trusted-proxies", self.trustedProxies.networks.map(\.description).joined(separator: ",")),
             ("webhook-allow", self.webhookAllow.map(\.description).joined(separator: ",")),
             ("webhook-ports", self.webhookPorts?.map(\.description).joined(separator: ",") ?? ""),
             ("file-size-max", "\(self.fileSizeMax)"), ("file-quota", self.fileQuota.map { "\($0)" } ?? ""),

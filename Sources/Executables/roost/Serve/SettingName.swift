@@ -17,6 +17,7 @@ enum SettingName: String, CaseIterable {
     case deadAfter = "dead-after"
     case web
     case publicURL = "public-url"
+    case trustedProxies = "trusted-proxies"
     case webhookAllow = "webhook-allow"
     case webhookPorts = "webhook-ports"
     case fileSizeMax = "file-size-max"

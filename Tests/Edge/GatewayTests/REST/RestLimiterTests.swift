@@ -1,10 +1,12 @@
 import ClusterModel
+import Identity
 import Testing
 
 @testable import Gateway
+@testable import UseCases
 
 @Suite struct RestLimiterTests {
-    private let address = ConnectionLedger.Key(nil)
+    private let address = ClientAddress.unknown.limitKey
 
     @Test func `a bucket gives its capacity at once and then its rate`() {
         let policy = RatePolicy(name: "p", capacity: 10, windowMilliseconds: 1_000)

@@ -8,6 +8,7 @@ import NIOCore
 import Testing
 
 @testable import Gateway
+@testable import UseCases
 
 @Suite struct RestSessionTests {
     @Test func `the first account is admin and the next is member`() async throws {

@@ -135,6 +135,36 @@ import Testing
         #expect(self.closeCode(bench.tick(at: 60_000)) == 4_001)
     }
 
+    @Test func `a client has a whole period to answer a late ping`() {
+        var bench = Bench()
+        bench.goLive()
+        #expect(bench.tick(at: 29_990).isEmpty)
+        let effects = bench.tick(at: 60_010)
+        #expect(self.closeCode(effects) == nil)
+        #expect(effects.contains { if case .ping = $0 { true } else { false } })
+        #expect(self.closeCode(bench.tick(at: 90_000)) == nil)
+        #expect(self.closeCode(bench.tick(at: 90_010)) == 4_001)
+    }
+
+    @Test func `a pong that waited while the process was suspended keeps the socket`() {
+        var bench = Bench()
+        bench.goLive()
+        _ = bench.tick(at: 30_000)
+        #expect(self.closeCode(bench.tick(at: 200_000)) == nil)
+        _ = bench.step(.received(.pong, .granted))
+        #expect(self.closeCode(bench.tick(at: 201_000)) == nil)
+    }
+
+    @Test func `a slow reader that was never pinged is not closed with 4001`() {
+        var bench = Bench()
+        bench.goLive()
+        for second in 1...120 as ClosedRange<Int64> {
+            _ = bench.step(.blocked)
+            #expect(self.closeCode(bench.tick(at: second * 1_000)) == nil)
+            _ = bench.step(.unblocked)
+        }
+    }
+
     @Test func `any frame keeps a socket`() {
         var bench = Bench()
         bench.goLive()

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import Identity
 import NIOCore
 import Testing
 
@@ -38,29 +39,29 @@ import Testing
     @Test(arguments: ["::ffff:10.0.0.1", "::FFFF:a00:1"])
     func `an IPv4 client of a listener on all addresses counts as itself`(_ text: String) throws {
         let mapped = try SocketAddress(ipAddress: text, port: 1)
-        #expect(ConnectionLedger.Key(mapped) == ConnectionLedger.Key(try SocketAddress(ipAddress: "10.0.0.1", port: 2)))
+        #expect(ClientAddress(mapped).limitKey == ClientAddress(try SocketAddress(ipAddress: "10.0.0.1", port: 2)).limitKey)
         #expect(
-            ConnectionLedger.Key(mapped)
-                != ConnectionLedger.Key(try SocketAddress(ipAddress: "::ffff:10.0.0.2", port: 1)))
-        #expect(ConnectionLedger.Key(mapped) != ConnectionLedger.Key(try SocketAddress(ipAddress: "::1", port: 1)))
-        #expect(mapped.clientAddress == "10.0.0.1")
-        #expect(try SocketAddress(ipAddress: "2001:db8::1", port: 1).clientAddress == "2001:db8::1")
+            ClientAddress(mapped).limitKey
+                != ClientAddress(try SocketAddress(ipAddress: "::ffff:10.0.0.2", port: 1)).limitKey)
+        #expect(ClientAddress(mapped).limitKey != ClientAddress(try SocketAddress(ipAddress: "::1", port: 1)).limitKey)
+        #expect(ClientAddress(mapped).description == "10.0.0.1")
+        #expect(ClientAddress(try SocketAddress(ipAddress: "2001:db8::1", port: 1)).description == "2001:db8::1")
     }
 
     @Test func `connections are counted by address and in all`() throws {
         let ledger = ConnectionLedger(totalMax: 3, perAddressMax: 2)
-        let first = ConnectionLedger.Key(try SocketAddress(ipAddress: "10.0.0.1", port: 1))
-        let again = ConnectionLedger.Key(try SocketAddress(ipAddress: "10.0.0.1", port: 2))
-        let other = ConnectionLedger.Key(try SocketAddress(ipAddress: "10.0.0.2", port: 1))
+        let first = ClientAddress(try SocketAddress(ipAddress: "10.0.0.1", port: 1)).limitKey
+        let again = ClientAddress(try SocketAddress(ipAddress: "10.0.0.1", port: 2)).limitKey
+        let other = ClientAddress(try SocketAddress(ipAddress: "10.0.0.2", port: 1)).limitKey
         #expect(first == again && first != other)
         #expect(ledger.admit(first) && ledger.admit(again) && !ledger.admit(first))
         #expect(ledger.admit(other) && !ledger.admit(other))
         ledger.release(first)
         #expect(ledger.admit(other))
         #expect(ledger.total == 3)
-        let near = ConnectionLedger.Key(try SocketAddress(ipAddress: "2001:db8::1", port: 1))
-        let same = ConnectionLedger.Key(try SocketAddress(ipAddress: "2001:db8::ffff:2", port: 1))
-        let far = ConnectionLedger.Key(try SocketAddress(ipAddress: "2001:db8:0:1::1", port: 1))
+        let near = ClientAddress(try SocketAddress(ipAddress: "2001:db8::1", port: 1)).limitKey
+        let same = ClientAddress(try SocketAddress(ipAddress: "2001:db8::ffff:2", port: 1)).limitKey
+        let far = ClientAddress(try SocketAddress(ipAddress: "2001:db8:0:1::1", port: 1)).limitKey
         #expect(near == same && near != far)
     }
 

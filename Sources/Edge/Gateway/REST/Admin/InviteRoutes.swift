@@ -53,13 +53,6 @@ extension RestService {
     private func invitationURL(of invite: InviteID, _ call: RestCall) -> String {
         "\(self.publicURL(call))/#/join/\(invite)"
     }
-
-    /// The address that the settings name, or the one that this request came to. Without a slash at its end.
-    func publicURL(_ call: RestCall) -> String {
-        let head = call.request.head
-        let base = self.chat.directory.workspace.publicURL ?? "\(head.scheme ?? "http")://\(head.authority ?? "")"
-        return base.hasSuffix("/") ? String(base.dropLast()) : base
-    }
 }
 
 /// Where an invite stands in the list, whether or not it is there any more.

@@ -5,7 +5,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
-import Identity
+import UseCases
 
 // Another password: by the person who knows the present one, or by an administrator for somebody who forgot it.
 
@@ -25,20 +25,7 @@ extension RestService {
     private func changePassword(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let request = try PasswordRequest(try await call.object())
-        let name = try await self.answer(GetUser(actor.user)).username
-        // Wrong ones count as at signing in: whoever has somebody's session must not find the password by trying.
-        let (user, isRight) = try await self.authenticate(name, request.currentPassword, call)
-        guard let user, isRight else {
-            throw Problem([FieldError(field: "current_password", detail: "is not your password")])
-        }
-        let command = ChangePassword(
-            actor.user, to: try await self.hash(request.newPassword), replacing: user.passwordHash,
-            keeping: actor.session)
-        do {
-            try await self.performRepeatedly(command)
-        } catch let problem as Problem where problem.code == .conflict {
-            throw Problem(.conflict, detail: "The password was changed elsewhere at the same time.")
-        }
+        try await self.signIn.changePassword(request, by: actor, from: call.client)
         return .noContent
     }
 
@@ -48,7 +35,7 @@ extension RestService {
         let request = try PasswordResetRequest(try await call.object())
         let account = try await self.account(try call.pathID())
         guard self.bot(account.id) == nil else { throw Problem(.forbidden, detail: "A bot has no password.") }
-        let hash = try await self.hash(request.newPassword)
+        let hash = try await self.signIn.hash(request.newPassword)
         try await self.performRepeatedly(
             RecordAudit(
                 AuditNote(

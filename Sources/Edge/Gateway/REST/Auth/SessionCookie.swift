@@ -24,14 +24,15 @@ struct SessionCookie: Sendable {
     /// - Parameters:
     ///   - nodes: the public addresses; a page of one of them may go to all others.
     ///   - cluster: tells this cluster's cookie from those of others that share its domain.
-    init?(_ request: Request, _ nodes: NodeOrigins, cluster: String) {
+    ///   - isHTTPS: whether a trusted proxy received the request over TLS.
+    init?(_ request: Request, _ nodes: NodeOrigins, cluster: String, isHTTPS: Bool = false) {
         let origins = request.headers[values: .origin]
         guard let host = request.head.authority, let origin = origins.first, origins.count == 1 else { return nil }
         let isOwn = OriginRule(allowed: []).admits(origins: origins, host: host)
         // A browser has one cookie of a name for all ports of a machine.
         let port = host.split(separator: ":").last.flatMap { UInt16($0) }
         let ownName = port.map { "roost-\($0)" } ?? "roost"
-        self.isSecure = origin.lowercased().hasPrefix("https://")
+        self.isSecure = isHTTPS || origin.lowercased().hasPrefix("https://")
         if nodes.all.count > 1, nodes.admits(origin) {
             guard let scope = CookieScope(nodes.all) else { return nil }
             self.names = ["roost-\(cluster)", ownName]

@@ -1,15 +1,11 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
-import HTTPTypes
-import Hummingbird
 import ObjectProtocol
 
 /// Makes the addresses at which this node takes and gives a file's bytes.
 struct FileAddresses: Sendable {
-    /// `https://chat.example.com`, as the client knows this node.
-    let origin: String
-    private let host: String
+    private let base: BaseURL
     private let keys: FileAccessKeys
     private let now: Timestamp
 
@@ -20,11 +16,8 @@ struct FileAddresses: Sendable {
     private static let uploadSeconds: Int64 = 6 * 3_600
     private static let downloadSeconds: Int64 = 3_600
 
-    init(_ call: RestCall, _ secrets: ClusterSecrets, nodes: NodeOrigins, at now: Timestamp) {
-        let head = call.request.head
-        self.host = head.authority ?? "localhost"
-        self.origin =
-            "\(nodes.scheme(of: self.host, origin: head.headerFields[.origin]) ?? head.scheme ?? "http")://\(self.host)"
+    init(base: BaseURL, _ secrets: ClusterSecrets, at now: Timestamp) {
+        self.base = base
         self.keys = FileAccessKeys(secrets)
         self.now = now
     }
@@ -62,7 +55,7 @@ struct FileAddresses: Sendable {
         writer.field("expires_at", address.expiresAt)
         writer.key("s3")
         writer.beginObject()
-        writer.field("endpoint", self.origin + "/s3")
+        writer.field("endpoint", "\(self.base)/s3")
         writer.field("region", Self.region)
         writer.field("bucket", Self.bucket)
         writer.field("key", file.description)
@@ -83,20 +76,10 @@ struct FileAddresses: Sendable {
     ) -> Address {
         let accessKey = grant.accessKey
         let request = SignedRequest(
-            method: method, path: Self.path(of: grant.file), query: query, headers: [.init("host", self.host)])
+            method: method, path: Self.path(of: grant.file), query: query, headers: [.init("host", self.base.authority)])
         let target = request.presigned(
             accessKey: accessKey, secret: self.keys.secret(of: accessKey), at: start, region: Self.region,
             seconds: (grant.expiresAt.milliseconds - start.milliseconds) / 1_000)
-        return Address(url: self.origin + target, expiresAt: grant.expiresAt)
-    }
-}
-
-extension NodeOrigins {
-    /// How clients reach `host`: TLS may end before the node. The node's public origin tells, or the page that asks.
-    fileprivate func scheme(of host: String, origin: String?) -> String? {
-        let host = host.lowercased()
-        return (self.all + [origin].compactMap(\.self)).lazy.map { $0.lowercased() }
-            .first { $0 == "https://\(host)" || $0 == "http://\(host)" }
-            .map { $0.hasPrefix("https:") ? "https" : "http" }
+        return Address(url: "\(self.base)\(target)", expiresAt: grant.expiresAt)
     }
 }

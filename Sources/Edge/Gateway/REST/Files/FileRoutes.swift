@@ -164,8 +164,7 @@ extension RestService {
     // MARK: Downloading
 
     func addresses(_ call: RestCall) throws -> FileAddresses {
-        FileAddresses(
-            call, try self.secrets(), nodes: NodeOrigins(self.chat.directory.registry), at: self.now())
+        FileAddresses(base: self.baseURL(call.request, call.context), try self.secrets(), at: self.now())
     }
 
     static let unscannedAdvice = "Upload it again, or ask an administrator to have it checked again."

@@ -52,15 +52,7 @@ extension RestService {
         guard let grant = FileGrant(accessKey: signature.accessKey) else { throw ObjectError(.invalidAccessKey) }
         let secret = FileAccessKeys(try self.secrets()).secret(of: signature.accessKey)
         let now = self.now()
-        let signing: ChunkSigning
-        do throws(ObjectError) {
-            signing = try signature.verify(signed, secret: secret, at: now)
-        } catch {
-            // Whoever has the address of a GET may ask for its head: programs look before they load.
-            guard error.code == .signatureMismatch, request.method == .head else { throw error }
-            let get = SignedRequest(method: "GET", path: signed.path, query: signed.query, headers: signed.headers)
-            signing = try signature.verify(get, secret: secret, at: now)
-        }
+        let signing = try signature.verify(signed, behind: self.configuredBaseURL, secret: secret, at: now)
         guard grant.file == file else { throw ObjectError(.accessDenied, "The access key is for another file.") }
         guard grant.expiresAt.milliseconds > now.milliseconds else {
             throw ObjectError(.accessDenied, "The access key has expired.")

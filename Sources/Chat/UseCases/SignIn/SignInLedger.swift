@@ -1,15 +1,15 @@
 import ClusterModel
-import Synchronization
+import Identity
 
 /// Bounds the guessing of passwords: five wrong ones for an account from an address, then nobody signs in to it
 /// from there until the window ends, not even with the right one. And a bound for an address over all accounts.
 ///
-/// A pure value; `SignInLimiter` carries it.
+/// A pure value; `SignInAttempts` owns it.
 struct SignInLedger: Sendable {
     struct Key: Hashable, Sendable {
         /// Folded; nil counts the address as a whole.
         let account: String?
-        let address: ConnectionLedger.Key
+        let address: ClientAddress.LimitKey
     }
 
     private struct Entry {
@@ -38,7 +38,7 @@ struct SignInLedger: Sendable {
     var count: Int { self.entries.count }
 
     /// Before a password is checked; `.proceed` is followed by exactly one `end`.
-    mutating func begin(account: String, address: ConnectionLedger.Key, at now: Timestamp) -> Verdict {
+    mutating func begin(account: String, address: ClientAddress.LimitKey, at now: Timestamp) -> Verdict {
         let pair = Key(account: account, address: address)
         let whole = Key(account: nil, address: address)
         if let entry = self.current(pair, at: now), entry.wrong >= Self.wrongMax || entry.pending >= Self.pendingMax {
@@ -54,7 +54,7 @@ struct SignInLedger: Sendable {
     /// - Parameter isRight: nil when the check itself failed.
     /// - Returns: whether this was the wrong password after which nobody signs in to the account from the address.
     @discardableResult
-    mutating func end(account: String, address: ConnectionLedger.Key, isRight: Bool?, at now: Timestamp) -> Bool {
+    mutating func end(account: String, address: ClientAddress.LimitKey, isRight: Bool?, at now: Timestamp) -> Bool {
         let pair = Key(account: account, address: address)
         switch isRight {
         case true?:
@@ -99,23 +99,6 @@ struct SignInLedger: Sendable {
 
     private static func refuse(_ entry: Entry, at now: Timestamp) -> Verdict {
         let milliseconds = max(entry.windowEnds.milliseconds - now.milliseconds, 0)
-        return .refuse(retryAfterSeconds: Int((milliseconds + 999) / 1_000).clamped(to: 1...3_600))
+        return .refuse(retryAfterSeconds: min(max(Int((milliseconds + 999) / 1_000), 1), 3_600))
     }
-}
-
-/// The ledger behind a lock.
-final class SignInLimiter: Sendable {
-    private let ledger = Mutex(SignInLedger())
-
-    func begin(account: String, address: ConnectionLedger.Key, at now: Timestamp) -> SignInLedger.Verdict {
-        self.ledger.withLock { $0.begin(account: account, address: address, at: now) }
-    }
-
-    func end(account: String, address: ConnectionLedger.Key, isRight: Bool?, at now: Timestamp) -> Bool {
-        self.ledger.withLock { $0.end(account: account, address: address, isRight: isRight, at: now) }
-    }
-}
-
-extension Int {
-    func clamped(to range: ClosedRange<Int>) -> Int { Swift.min(Swift.max(self, range.lowerBound), range.upperBound) }
 }

@@ -1,0 +1,73 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import Identity
+
+extension SignInActions {
+    package func signIn(username: String, password: String, from client: SignInClient) async throws -> SessionGrant {
+        guard let user = try await self.user(named: username, withPassword: password, from: client) else {
+            throw Problem(.invalidCredentials)
+        }
+        return try await self.startSession(for: user, from: client)
+    }
+
+    /// Replaces the actor's password and ends the user's other sessions.
+    package func changePassword(_ request: PasswordRequest, by actor: Actor, from client: SignInClient) async throws {
+        let name = try await self.actions.user(actor.user).username
+        // Failures count as they do at sign-in, so that a stolen session does not help to guess the password.
+        guard let user = try await self.user(named: name, withPassword: request.currentPassword, from: client) else {
+            throw Problem([FieldError(field: "current_password", detail: "is not your password")])
+        }
+        let command = ChangePassword(
+            actor.user, to: try await self.hash(request.newPassword), replacing: user.passwordHash,
+            keeping: actor.session)
+        do {
+            try await self.actions.performRepeatedly(command)
+        } catch let problem as Problem where problem.code == .conflict {
+            throw Problem(.conflict, detail: "Another request changed the password at the same time.")
+        }
+    }
+
+    package func hash(_ password: String) async throws(Problem) -> String {
+        do throws(PasswordError) { return try await self.passwords.hash(password) } catch { throw Problem(error) }
+    }
+
+    /// Returns nil for a wrong password and for an unknown name. Both take equally long and count towards the lockout.
+    private func user(
+        named username: String, withPassword password: String, from client: SignInClient
+    ) async throws -> UserRecord? {
+        try await self.attempts.attempt(on: username, from: client) {
+            let user = try await self.credentials(of: username)
+            do throws(PasswordError) {
+                return try await self.passwords.verify(password, against: user?.passwordHash) ? user : nil
+            } catch {
+                throw Problem(error)
+            }
+        }
+    }
+
+    /// Returns nil for an unknown name, and for an account that is still being created.
+    private func credentials(of username: String) async throws -> UserRecord? {
+        // An invalid name has no owner, so it need not be sent to a shard.
+        guard TextRule.username.complaint(about: username) == nil,
+            case .user(let id) = try await self.actions.answer(GetNameOwner(UniqueName(kind: .user, name: username)))
+        else { return nil }
+        do throws(ServiceError) {
+            return try await self.actions.chat.answer(GetCredentials(id))
+        } catch .refused(.notFound) {
+            return nil
+        }
+    }
+}
+
+extension Problem {
+    fileprivate init(_ error: PasswordError) {
+        switch error {
+        case .overloaded: self.init(.overloaded, retryAfterSeconds: 5)
+        case .tooLong: self.init([FieldError(field: "password", detail: "must have at most 1024 bytes")])
+        case .failed: self.init(.internal)
+        }
+    }
+}

@@ -1,0 +1,115 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import Identity
+import Logging
+
+/// The client that wants to sign in, as limits, the session list and the audit log see it.
+package struct SignInClient: Sendable {
+    package let address: ClientAddress
+    package let userAgent: String
+    /// The logger of the client's request.
+    package let logger: Logger
+
+    package init(address: ClientAddress, userAgent: String, logger: Logger) {
+        self.address = address
+        self.userAgent = userAgent
+        self.logger = logger
+    }
+}
+
+/// A session and its current tokens.
+package struct SessionGrant: Sendable {
+    package let user: UserRecord
+    /// Nil for an account that was just created.
+    package let profile: ProfileExtra?
+    package let accessToken: String
+    package let refreshToken: String
+}
+
+/// Signing in and out, independent of HTTP. One per node.
+///
+/// Signing in has two steps. A method proves who the client is, as `SignInActions+Passwords` does; a secret that can be
+/// guessed is checked through `SignInAttempts`. Then `startSession(for:from:)` decides whether that account may sign in,
+/// and issues the tokens.
+package struct SignInActions: Sendable {
+    let actions: ChatActions
+    let passwords: PasswordHasher
+    let attempts: SignInAttempts
+    private let authenticator: Authenticator
+
+    /// - Parameter limitsAttempts: false turns the lockout off.
+    package init(_ actions: ChatActions, authenticator: Authenticator, passwords: PasswordHasher, limitsAttempts: Bool) {
+        self.actions = actions
+        self.authenticator = authenticator
+        self.passwords = passwords
+        self.attempts = SignInAttempts(actions, isLimited: limitsAttempts)
+    }
+
+    /// Signs in a user whose identity has been proven.
+    func startSession(for user: UserRecord, from client: SignInClient) async throws -> SessionGrant {
+        let accounts = self.actions.chat.directory.accounts
+        guard accounts.bot(user.id) == nil else { throw Problem(.invalidCredentials) }
+        // The user's shard learns of a deactivation shortly after the directory.
+        guard user.deactivatedAt == nil, accounts[user.id]?.deactivatedAt == nil else {
+            throw Problem(.userDeactivated)
+        }
+        let (_, profile) = try await self.actions.answer(GetProfile(user.id))
+        return try await self.grant(try await self.recordSession(of: user.id, from: client), to: user, profile)
+    }
+
+    /// Creates an account and signs it in.
+    package func signUp(_ account: NewAccount, from client: SignInClient) async throws -> SessionGrant {
+        let user = try await self.actions.createAccount(account, client.logger)
+        return try await self.grant(try await self.recordSession(of: user.id, from: client), to: user, nil)
+    }
+
+    /// Exchanges a refresh token for new tokens.
+    ///
+    /// The session's shard decides. It rotates the current generation, gives the previous one the same successor for ten
+    /// seconds, and ends the session for anything older.
+    package func refresh(_ claim: RefreshClaim) async throws -> SessionGrant {
+        do {
+            let session = try await self.actions.perform(
+                RotateSession(claim.user, claim.session, generation: claim.generation))
+            let (user, profile) = try await self.actions.answer(GetProfile(claim.user))
+            guard user.deactivatedAt == nil else { throw Problem(.userDeactivated) }
+            return try await self.grant(session, to: user, profile)
+        } catch let problem as Problem
+            where [.notFound, .sessionEnded, .invalid, .forbidden, .aborted].contains(problem.code)
+        {
+            throw Problem(.invalidRefreshToken)
+        }
+    }
+
+    /// Ends a session. When this returns, every node refuses its tokens.
+    package func signOut(_ session: SessionID, of user: UserID) async throws {
+        do {
+            try await self.actions.performRepeatedly(EndSession(user, session))
+        } catch let problem as Problem where [.notFound, .sessionEnded].contains(problem.code) {
+            // The session has already ended.
+        }
+    }
+
+    private func recordSession(of user: UserID, from client: SignInClient) async throws -> SessionRecord {
+        let detail = SessionDetail(
+            userAgent: client.userAgent.prefix(bytes: FormLimits.userAgentBytesMax), address: client.address.description)
+        return try await self.actions.startSession(of: user, detail)
+    }
+
+    private func grant(
+        _ session: SessionRecord, to user: UserRecord, _ profile: ProfileExtra?
+    ) async throws -> SessionGrant {
+        guard let secrets = self.actions.chat.directory.secrets else { throw Problem(.notReady) }
+        let actor = Actor(user: user.id, role: user.role, session: session.id)
+        do throws(AuthFailure) {
+            return SessionGrant(
+                user: user, profile: profile, accessToken: try await self.authenticator.issueAccessToken(for: actor),
+                refreshToken: RefreshTokens(secrets).token(for: RefreshClaim(session)))
+        } catch {
+            throw error.problem
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import ClusterModel
+import Foundation
+import NIOSSL
+
+/// A certificate chain and its key, loaded and checked.
+struct ServerCertificate: Sendable {
+    /// Says which file cannot be used, and why.
+    struct Failure: Error, CustomStringConvertible {
+        let description: String
+    }
+
+    let context: NIOSSLContext
+    let expiresAt: Timestamp
+
+    /// Reads the files, which blocks.
+    init(_ files: GatewaySettings.TLSFiles) throws(Failure) {
+        let chain = try Self.read(files.certificate, as: "a PEM certificate chain", NIOSSLCertificate.fromPEMBytes)
+        guard let leaf = chain.first else { throw Failure(description: "\(files.certificate) holds no certificate") }
+        let key = try Self.read(files.key, as: "an unencrypted PEM private key") {
+            try NIOSSLPrivateKey(bytes: $0, format: .pem)
+        }
+        var configuration = TLSConfiguration.makeServerConfiguration(
+            certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key))
+        configuration.minimumTLSVersion = .tlsv12
+        configuration.applicationProtocols = ["h2", "http/1.1"]
+        do {
+            self.context = try NIOSSLContext(configuration: configuration)
+        } catch {
+            throw Failure(description: "the key \(files.key) does not match the certificate \(files.certificate) (\(error))")
+        }
+        self.expiresAt = Timestamp(milliseconds: Int64(leaf.notValidAfter) * 1_000)
+    }
+
+    private static func read<Value>(
+        _ path: String, as kind: String, _ parse: ([UInt8]) throws -> Value
+    ) throws(Failure) -> Value {
+        let bytes: [UInt8]
+        do {
+            bytes = Array(try Data(contentsOf: URL(fileURLWithPath: path)))
+        } catch {
+            throw Failure(description: "cannot read \(path): \(error.localizedDescription)")
+        }
+        guard !bytes.isEmpty else { throw Failure(description: "\(path) is empty") }
+        do {
+            return try parse(bytes)
+        } catch {
+            throw Failure(description: "\(path) is not \(kind) (\(error))")
+        }
+    }
+}
