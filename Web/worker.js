@@ -29,7 +29,7 @@ addEventListener("fetch", (event) => {
 })
 
 async function keepAll() {
-  const document = await fetch(home, { cache: "no-cache" })
+  const document = await fetch(home, { cache: "no-cache", redirect: "error" })
   const text = await document.clone().text()
   const named = [...text.matchAll(/"(page\/[^"]+)"/g)].map(([, address]) => new URL(address, home).href)
   const addresses = new Set([...named, ...others.map((address) => new URL(address, files).href)])
@@ -55,7 +55,10 @@ async function openPage(request) {
   const asked = fetch(request)
   const late = new Promise((resolve) => setTimeout(resolve, patience))
   const answer = await Promise.race([asked, late]).catch(() => null)
-  return answer?.ok ? answer : ((await kept(home.href)) ?? asked)
+  return answer?.ok || asksToSignIn(answer) ? answer : ((await kept(home.href)) ?? asked)
 }
+
+/** A proxy in front of the nodes may redirect to its own sign-in page, or ask for credentials. The person must see that. */
+const asksToSignIn = (answer) => answer?.type === "opaqueredirect" || [401, 403, 407].includes(answer?.status)
 
 const file = async (request) => (await kept(request.url)) ?? fetch(request)

@@ -250,6 +250,8 @@ export default {
   sendWithoutFile: "Ohne Datei senden",
   uploadInterrupted: "Das Hochladen wurde unterbrochen.",
   fileTooLarge: "Diese Datei ist zu groß.",
+  tooLargeForProxy:
+    "Das ist größer, als der Proxy des Servers erlaubt. Bitte einen Administrator, das Limit zu erhöhen.",
   noRoomForFile: "Für deine Dateien ist kein Speicherplatz mehr frei.",
   beingChecked: "Wird geprüft …",
   infected: "Enthält einen Virus: gesperrt",

@@ -248,6 +248,7 @@ export default {
   sendWithoutFile: "Send without it",
   uploadInterrupted: "The upload was interrupted.",
   fileTooLarge: "This file is too large.",
+  tooLargeForProxy: "This is larger than the server’s proxy allows. Ask an administrator to raise its limit.",
   noRoomForFile: "There is no room left for your files.",
   beingChecked: "Being checked…",
   infected: "Contains a virus: no download",

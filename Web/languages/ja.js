@@ -244,6 +244,7 @@ export default {
   sendWithoutFile: "ファイルなしで送信",
   uploadInterrupted: "アップロードが中断されました。",
   fileTooLarge: "このファイルは大きすぎます。",
+  tooLargeForProxy: "サーバーのプロキシが許可するサイズを超えています。管理者に上限の引き上げを依頼してください。",
   noRoomForFile: "ファイルの保存容量が足りません。",
   beingChecked: "確認中…",
   infected: "ウイルスを検出したため利用できません",

@@ -35,7 +35,7 @@ export const signIn = async (fields) => keep(await grant("login", fields))
  * The node keeps the end of the refresh token in a cookie that no script can read, where it can: the part that is stored here
  * opens nothing without it. The cookie is for `/auth`, so a page below another path has the whole token.
  */
-const grant = (way, body) => exchange("POST", `/auth/${way}${cookieWish()}`, { body })
+const grant = (way, body, timeout) => exchange("POST", `/auth/${way}${cookieWish()}`, { body, timeout })
 const cookieWish = () => (here().startsWith("/") ? "" : "?cookie=true")
 
 export const forget = () => read() && forgetSession()
@@ -65,11 +65,30 @@ async function exchangeFor(old) {
   const session = read()
   if (!session || session.access_token !== old) return session?.access_token // Another tab was faster.
   try {
-    return keep(await grant("refresh", { refresh_token: session.refresh_token }))
+    return keep(await refresh({ refresh_token: session.refresh_token }))
   } catch (problem) {
-    if (!problem.passes) forget()
+    if (endsSession.has(problem.code)) forget()
     throw problem
   }
+}
+
+/** The errors that reject the token or the account. After any other, the session may still be good. */
+const endsSession = new Set(["invalid_refresh_token", "invalid", "session_ended", "user_deactivated"])
+
+/**
+ * If the response to a refresh is lost, the server accepts the same token again for ten seconds only. So the first two attempts
+ * give up early, and the third starts within seven seconds. It has the usual timeout, for slow networks.
+ */
+async function refresh(body) {
+  for (const pause of [0, 1_000]) {
+    try {
+      return await grant("refresh", body, 3_000)
+    } catch (problem) {
+      if (!problem.passes && problem.code !== "internal") throw problem
+      await new Promise((resolve) => setTimeout(resolve, pause))
+    }
+  }
+  return grant("refresh", body)
 }
 
 // Locks exist over HTTPS only. Without them the server's ten seconds of grace for a used token must do.

@@ -5,7 +5,7 @@ import { phrases } from "../phrases.js"
 import { changed } from "./changes.js"
 import { Problem } from "./http.js"
 import { here, learnNodes, leave, socketAddress } from "./nodes.js"
-import { accessToken, forget, renew } from "./session.js"
+import { accessToken, forget, isSignedIn, renew } from "./session.js"
 import { admit, moved, openSocket, relay, relayClose, resign, shareSocket } from "./tabs.js"
 
 /** What the page shows of the connection. `missed` counts events that happened while there was none. */
@@ -69,8 +69,8 @@ const tooLong = () => new Problem({ code: "too_large", detail: phrases.tooLong }
 
 async function open() {
   clearTimeout(retry)
-  const token = await accessToken().catch((problem) => problem)
-  if (!token || token instanceof Problem) return token?.passes ? again() : stop(phrases.signedOut)
+  const token = await accessToken().catch(() => null)
+  if (!token) return isSignedIn() ? again() : stop(phrases.signedOut)
   const address = here()
   shownToken = token
   const opened = (socket = openSocket(socketAddress()))

@@ -2,16 +2,20 @@
 // place with an XMLHttpRequest.
 
 import { phrases } from "../phrases.js"
-import { Problem } from "./http.js"
+import { fromProxy, Problem } from "./http.js"
 
 const patience = 30_000 // Without any progress. A node that is gone may keep its connection open.
 
-/** Sends what follows `from`. `onprogress` is told how many of all bytes are on their way. */
+// A range per request keeps below the body limits of proxies. Ranges must end at multiples of this size.
+const rangeSize = 8 * 2 ** 20
+
+/** Sends the next range of `bytes`, which starts at `from`, and resolves with its end. `onprogress` gets offsets in `bytes`. */
 export function transfer({ method, url, headers }, bytes, { from, signal, onprogress }) {
+  const to = Math.min(from + rangeSize, bytes.size)
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest()
     const stop = () => request.abort()
-    const fail = () => (end(), reject(interrupted()))
+    const fail = () => (end(), reject(failure(request)))
     let silence = 0
     const wait = () => {
       clearTimeout(silence)
@@ -22,15 +26,20 @@ export function transfer({ method, url, headers }, bytes, { from, signal, onprog
       signal.removeEventListener("abort", stop)
     }
     request.upload.onprogress = ({ loaded }) => (wait(), onprogress(from + loaded))
-    request.onload = () => (request.status < 300 ? (end(), resolve()) : fail())
+    request.onload = () => (request.status < 300 ? (end(), resolve(to)) : fail())
     request.onerror = request.onabort = fail
     signal.addEventListener("abort", stop)
     request.open(method, url)
     for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value)
-    if (from > 0) request.setRequestHeader("content-range", `bytes ${from}-${bytes.size - 1}/${bytes.size}`)
+    if (to - from < bytes.size) request.setRequestHeader("content-range", `bytes ${from}-${to - 1}/${bytes.size}`)
     wait()
-    request.send(from > 0 ? bytes.slice(from) : bytes)
+    request.send(bytes.slice(from, to))
   })
 }
 
-const interrupted = () => new Problem({ code: "unreachable", detail: phrases.uploadInterrupted })
+/** Retrying does not help against a size limit or a full disk. After anything else, the upload asks the node how to go on. */
+function failure(request) {
+  if (request.status === 413) return new Problem(fromProxy(request))
+  if (request.status === 507) return new Problem({ code: "disk_full", detail: phrases.refusals.disk_full })
+  return new Problem({ code: "unreachable", detail: phrases.uploadInterrupted })
+}

@@ -78,9 +78,10 @@ export class Upload {
     if (file.received > this.#received) this.#failures = 0
     this.#received = file.received
     this.#moved(file.received)
-    if (this.isCancelled || file.received === size) return
     const { signal } = this.#ending
-    await transfer(upload, this.bytes, { from: file.received, signal, onprogress: (sent) => this.#moved(sent) })
+    for (let from = file.received; from < size && !this.isCancelled;) {
+      from = await transfer(upload, this.bytes, { from, signal, onprogress: (sent) => this.#moved(sent) })
+    }
   }
 
   #moved(sent) {

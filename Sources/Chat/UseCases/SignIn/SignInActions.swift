@@ -41,7 +41,8 @@ package struct SignInActions: Sendable {
     private let authenticator: Authenticator
 
     /// - Parameter limitsAttempts: false turns the lockout off.
-    package init(_ actions: ChatActions, authenticator: Authenticator, passwords: PasswordHasher, limitsAttempts: Bool) {
+    package init(_ actions: ChatActions, authenticator: Authenticator, passwords: PasswordHasher, limitsAttempts: Bool)
+    {
         self.actions = actions
         self.authenticator = authenticator
         self.passwords = passwords
@@ -95,7 +96,8 @@ package struct SignInActions: Sendable {
 
     private func recordSession(of user: UserID, from client: SignInClient) async throws -> SessionRecord {
         let detail = SessionDetail(
-            userAgent: client.userAgent.prefix(bytes: FormLimits.userAgentBytesMax), address: client.address.description)
+            userAgent: client.userAgent.prefix(bytes: FormLimits.userAgentBytesMax), address: client.address.description
+        )
         return try await self.actions.startSession(of: user, detail)
     }
 

@@ -31,7 +31,9 @@ final class SignInAttempts: Sendable {
                 .rateLimited, detail: "Too many failed sign-in attempts. Try again later.", retryAfterSeconds: seconds)
         }
         func end(isRight: Bool?) -> Bool {
-            self.ledger.withLock { $0.end(account: account, address: address, isRight: isRight, at: self.actions.now()) }
+            self.ledger.withLock {
+                $0.end(account: account, address: address, isRight: isRight, at: self.actions.now())
+            }
         }
         let proof: Proof?
         do {

@@ -18,13 +18,17 @@ struct DirectReply: Sendable {
     static let headersTooLarge = DirectReply(Problem(.headersTooLarge))
     static let addressTooLong = DirectReply(Problem(.addressTooLong))
     static let timeout = DirectReply(Problem(.timeout))
-    static let foreignOrigin = DirectReply(Problem(.forbidden, detail: "This origin may not open a WebSocket. Add it to the setting allowed_origins."))
+    static let foreignOrigin = DirectReply(
+        Problem(.forbidden, detail: "This origin may not open a WebSocket. Add it to the setting allowed_origins."))
     static let draining = DirectReply(Problem(.unavailable, detail: "The node is draining. Connect to another node."))
     static let overloaded = DirectReply(Problem(.overloaded, detail: "Too many connections."))
     static let badHandshake = DirectReply(Problem(.malformed, detail: "The WebSocket handshake is not valid."))
     static let badHost = DirectReply(Problem(.malformed, detail: "A request must have exactly one Host header."))
     static let upgradeRequired = DirectReply(
-        Problem(.malformed, detail: "This URL requires WebSocket version 13. A proxy must forward the Upgrade and Connection headers."), status: .upgradeRequired,
+        Problem(
+            .malformed,
+            detail: "This URL requires WebSocket version 13. A proxy must forward the Upgrade and Connection headers."),
+        status: .upgradeRequired,
         extraHeaders: [("Connection", "upgrade, close"), ("Upgrade", "websocket"), ("Sec-WebSocket-Version", "13")])
 
     /// - Parameter requestID: what the client can name when it asks for help.

@@ -348,7 +348,9 @@ extension EdgeRequestHandler {
 
     /// Where requests came before, the connection's task goes on waiting for another one until the connection ends.
     private func upgrade(_ handshake: WebSocketHandshake, context: ChannelHandlerContext) {
-        guard let loop = self.edge.loops[ObjectIdentifier(context.eventLoop)], self.edge.attribute(handshake, on: context.channel) else {
+        guard let loop = self.edge.loops[ObjectIdentifier(context.eventLoop)],
+            self.edge.attribute(handshake, on: context.channel)
+        else {
             return self.refuse(.overloaded, context: context)
         }
         self.deadline?.cancel()

@@ -26,7 +26,8 @@ struct ServerCertificate: Sendable {
         do {
             self.context = try NIOSSLContext(configuration: configuration)
         } catch {
-            throw Failure(description: "the key \(files.key) does not match the certificate \(files.certificate) (\(error))")
+            throw Failure(
+                description: "the key \(files.key) does not match the certificate \(files.certificate) (\(error))")
         }
         self.expiresAt = Timestamp(milliseconds: Int64(leaf.notValidAfter) * 1_000)
     }

@@ -41,7 +41,8 @@ struct WebSocketHandshake: Sendable {
         let reply: HTTPHeaders = [
             "Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Accept": WebSocketAccept.value(for: key),
         ]
-        return .success(WebSocketHandshake(reply: reply, bearer: Self.bearer(headers), forwardedFor: headers["X-Forwarded-For"]))
+        return .success(
+            WebSocketHandshake(reply: reply, bearer: Self.bearer(headers), forwardedFor: headers["X-Forwarded-For"]))
     }
 
     /// 16 bytes in base 64.

@@ -266,7 +266,10 @@ extension ConnectionState {
             return
         }
         guard self.requestsOpen < self.settings.requestsMax else {
-            effects.append(.say(ServerFrame.error(ref, Problem(.overloaded, detail: "Too many requests are in flight on this socket."))))
+            effects.append(
+                .say(
+                    ServerFrame.error(
+                        ref, Problem(.overloaded, detail: "Too many requests are in flight on this socket."))))
             return
         }
         self.requestsOpen += 1

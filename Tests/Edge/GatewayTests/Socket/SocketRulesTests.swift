@@ -39,7 +39,8 @@ import Testing
     @Test(arguments: ["::ffff:10.0.0.1", "::FFFF:a00:1"])
     func `an IPv4 client of a listener on all addresses counts as itself`(_ text: String) throws {
         let mapped = try SocketAddress(ipAddress: text, port: 1)
-        #expect(ClientAddress(mapped).limitKey == ClientAddress(try SocketAddress(ipAddress: "10.0.0.1", port: 2)).limitKey)
+        #expect(
+            ClientAddress(mapped).limitKey == ClientAddress(try SocketAddress(ipAddress: "10.0.0.1", port: 2)).limitKey)
         #expect(
             ClientAddress(mapped).limitKey
                 != ClientAddress(try SocketAddress(ipAddress: "::ffff:10.0.0.2", port: 1)).limitKey)

@@ -62,14 +62,17 @@ import Testing
 
     @Test(arguments: [
         ("0.0.0.0/0", "203.0.113.7", true), ("0.0.0.0/0", "2001:db8::1", false), ("::/0", "2001:db8::1", true),
-        ("::/0", "203.0.113.7", false), ("172.16.0.0/12", "172.31.255.255", true), ("172.16.0.0/12", "172.32.0.0", false),
+        ("::/0", "203.0.113.7", false), ("172.16.0.0/12", "172.31.255.255", true),
+        ("172.16.0.0/12", "172.32.0.0", false),
         ("127.0.0.1", "::ffff:127.0.0.1", true), ("::ffff:10.0.0.0/104", "10.9.9.9", true), ("::1", "::2", false),
     ])
     func `a network contains its addresses`(network: String, address: String, isContained: Bool) throws {
         #expect(try Self.proxies(network).contains(try #require(ClientAddress(address))) == isContained)
     }
 
-    @Test(arguments: ["", "/", "/8", "10.0.0.0/", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/8/8", "::/129", "proxy.example"])
+    @Test(arguments: [
+        "", "/", "/8", "10.0.0.0/", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/8/8", "::/129", "proxy.example",
+    ])
     func `a malformed network is refused`(text: String) {
         #expect(TrustedProxies.Network(text) == nil)
     }

@@ -76,7 +76,8 @@ struct FileAddresses: Sendable {
     ) -> Address {
         let accessKey = grant.accessKey
         let request = SignedRequest(
-            method: method, path: Self.path(of: grant.file), query: query, headers: [.init("host", self.base.authority)])
+            method: method, path: Self.path(of: grant.file), query: query, headers: [.init("host", self.base.authority)]
+        )
         let target = request.presigned(
             accessKey: accessKey, secret: self.keys.secret(of: accessKey), at: start, region: Self.region,
             seconds: (grant.expiresAt.milliseconds - start.milliseconds) / 1_000)

@@ -144,7 +144,8 @@ extension RestService {
         }
         return ObjectAnswer.xml(
             MultipartUpload.completed(
-                bucket: FileAddresses.bucket, key: key, location: "\(self.baseURL(call.request, call.context))\(FileAddresses.path(of: file.id))",
+                bucket: FileAddresses.bucket, key: key,
+                location: "\(self.baseURL(call.request, call.context))\(FileAddresses.path(of: file.id))",
                 tag: MultipartUpload.tag(of: chosen)))
     }
 
