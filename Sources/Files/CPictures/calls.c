@@ -2,6 +2,7 @@
 #include "CPictures.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -21,7 +22,8 @@
 #define IF(test, value, yes, no) BPF_JUMP(BPF_JMP | BPF_K | (test), value, yes, no)
 #define END(action) BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_##action)
 #define ALLOW(call) IF(BPF_JEQ, __NR_##call, 0, 1), END(ALLOW)
-#define REFUSE(call) IF(BPF_JEQ, __NR_##call, 0, 1), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)
+#define DENY BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)
+#define REFUSE(call) IF(BPF_JEQ, __NR_##call, 0, 1), DENY
 
 /* For all threads, so that none can be made to work for another. */
 static void filter(struct sock_filter *rules, size_t count) {
@@ -48,18 +50,51 @@ void roost_forbid_calls(void) {
 #endif
 }
 
-void roost_forbid_connections(void) {
 #ifdef OWN_ARCHITECTURE
+/* Allows a call if one of its arguments passes a test. Every path ends the filter. */
+#define ALLOW_IF(call, argument, test, value) \
+    IF(BPF_JEQ, __NR_##call, 0, 4), FIELD(args[argument]), IF(test, value, 0, 1), END(ALLOW), DENY
+#define ALLOW_READING(call, flags) \
+    IF(BPF_JEQ, __NR_##call, 0, 4), FIELD(args[flags]), IF(BPF_JSET, O_ACCMODE | O_CREAT | O_TRUNC, 1, 0), END(ALLOW), DENY
+#endif
+
+void roost_allow_only_reading(void) {
+#ifdef OWN_ARCHITECTURE
+    /* An allow list: Landlock does not cover chmod, times or attributes, and older kernels' not truncation either. */
     struct sock_filter rules[] = {
         FIELD(arch), IF(BPF_JEQ, OWN_ARCHITECTURE, 1, 0), END(KILL_PROCESS),
         FIELD(nr),
+        ALLOW_READING(openat, 2),
 #ifdef __x86_64__
-        /* The same calls by other numbers. */
-        IF(BPF_JGE, 0x40000000, 0, 1), END(KILL_PROCESS),
+        ALLOW_READING(open, 1),
+        ALLOW(access), ALLOW(arch_prctl), ALLOW(lstat), ALLOW(readlink), ALLOW(stat), ALLOW(time),
 #endif
-        REFUSE(socket), REFUSE(io_uring_setup), REFUSE(ptrace), REFUSE(process_vm_readv), REFUSE(process_vm_writev),
-        REFUSE(kill), END(ALLOW),
+#ifdef __NR_faccessat2
+        ALLOW(faccessat2),
+#endif
+        ALLOW(read), ALLOW(readv), ALLOW(pread64), ALLOW(write), ALLOW(writev), ALLOW(lseek), ALLOW(close),
+        ALLOW(fstat), ALLOW(newfstatat), ALLOW(statx), ALLOW(statfs), ALLOW(fstatfs), ALLOW(faccessat),
+        ALLOW(readlinkat), ALLOW(getdents64), ALLOW(getcwd), ALLOW(fadvise64),
+        /* A descriptor's own flags, but no locks and no signals. */
+        IF(BPF_JEQ, __NR_fcntl, 0, 4), FIELD(args[1]), IF(BPF_JGT, F_SETFL, 1, 0), END(ALLOW), DENY,
+        /* Only this process's limits. */
+        ALLOW_IF(prlimit64, 0, BPF_JEQ, 0),
+        ALLOW(brk), ALLOW(mmap), ALLOW(mprotect), ALLOW(munmap), ALLOW(mremap), ALLOW(madvise),
+        ALLOW(execve), ALLOW(set_tid_address), ALLOW(set_robust_list), ALLOW(rseq), ALLOW(futex), ALLOW(getrandom),
+        ALLOW(rt_sigaction), ALLOW(rt_sigprocmask), ALLOW(rt_sigreturn), ALLOW(sched_yield), ALLOW(sched_getaffinity),
+        ALLOW(getpid), ALLOW(gettid), ALLOW(getuid), ALLOW(geteuid), ALLOW(getgid), ALLOW(getegid),
+        ALLOW(uname), ALLOW(sysinfo), ALLOW(clock_gettime), ALLOW(gettimeofday), ALLOW(exit), ALLOW(exit_group),
+        DENY,
     };
     filter(rules, sizeof(rules) / sizeof(rules[0]));
+#endif
+}
+
+bool roost_has_seccomp(void) {
+#ifdef OWN_ARCHITECTURE
+    unsigned action = SECCOMP_RET_KILL_PROCESS;
+    return syscall(__NR_seccomp, SECCOMP_GET_ACTION_AVAIL, 0, &action) == 0;
+#else
+    return false;
 #endif
 }

@@ -30,3 +30,7 @@ void roost_forbid_folders(void) {
     syscall(__NR_landlock_restrict_self, rules, 0);
     close(rules);
 }
+
+bool roost_has_landlock(void) {
+    return syscall(__NR_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION) > 0;
+}

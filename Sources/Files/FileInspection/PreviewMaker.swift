@@ -14,6 +14,8 @@ struct PreviewMaker: Sendable {
         PreviewProcess.Plan(arguments: $0.arguments)
     }
 
+    var sandbox = PreviewSandbox()
+
     /// The process has all of it in memory. Larger pictures are shown as they are.
     static let fileBytesMax: UInt64 = 64 << 20
     static let pixelsMax: UInt64 = 100_000_000
@@ -38,6 +40,7 @@ struct PreviewMaker: Sendable {
     func preview(of file: FileRecord, _ bytes: FileBytes) async throws(ServiceError) -> Preview? {
         guard let source = Self.source(of: file.contentType), bytes.size <= Self.fileBytesMax else { return nil }
         if let size = file.picture, UInt64(size.width) * UInt64(size.height) > Self.pixelsMax { return nil }
+        self.sandbox.reportGaps(for: source)
         await Self.turns.take()
         let outcome: PreviewProcess.Outcome
         do throws(ServiceError) {

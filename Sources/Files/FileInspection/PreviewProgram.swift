@@ -58,7 +58,7 @@ package enum PreviewProgram {
         // Libraries, and the fonts that the page names.
         roost_limit_process(self.memoryMax, self.secondsMax, 64)
         roost_forbid_folders()
-        roost_forbid_connections()
+        roost_allow_only_reading()
         let words = ["pdftoppm", "-q", "-jpeg", "-singlefile", "-f", "1", "-l", "1", "-scale-to", "\(self.side)", "-"]
         var arguments = words.map { strdup($0) }
         arguments.append(nil)

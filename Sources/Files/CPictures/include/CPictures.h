@@ -1,6 +1,7 @@
 #ifndef ROOST_PICTURES_H
 #define ROOST_PICTURES_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -41,11 +42,17 @@ void roost_limit_process(size_t memory_max, unsigned seconds_max, unsigned files
 /// nothing where the system has no such filter.
 void roost_forbid_calls(void);
 
-/// For a program that must open files: no connections, and no hand on other processes.
-void roost_forbid_connections(void);
+/// For a program that must open files: it can read them, but cannot change them, use the network or reach other processes.
+void roost_allow_only_reading(void);
 
 /// From now on only the system's programs, libraries and fonts can be read, and nothing can be written. Does nothing where
 /// the system has no Landlock. After `roost_limit_process`.
 void roost_forbid_folders(void);
+
+/// Whether the kernel can enforce `roost_forbid_calls` and `roost_allow_only_reading`.
+bool roost_has_seccomp(void);
+
+/// Whether the kernel can enforce `roost_forbid_folders`.
+bool roost_has_landlock(void);
 
 #endif
