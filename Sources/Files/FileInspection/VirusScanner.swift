@@ -9,7 +9,7 @@ struct VirusScanner: Sendable {
     enum Outcome: Hashable, Sendable {
         case clean
         case infected(signature: String)
-        /// More than clamd's `StreamMaxLength`.
+        /// Over one of clamd's limits, so not scanned completely.
         case tooLarge
     }
 
@@ -46,14 +46,17 @@ struct VirusScanner: Sendable {
     private func ask(about file: FileBytes) async throws(InspectionFailure) -> Outcome {
         do {
             let connection = try await self.connect()
-            let answer = try await connection.executeThenClose { inbound, outbound in
+            return try await connection.executeThenClose { inbound, outbound in
                 // It may refuse in the middle and close: its words count, not that the rest could not be sent.
                 let failure = try await Self.send(file, to: outbound)
                 let answer = try await Self.answer(from: inbound, after: failure)
                 if answer.isEmpty, let failure { throw failure }
-                return answer
+                let outcome = try Self.outcome(answer)
+                if outcome == .clean, failure != nil {
+                    throw InspectionFailure.scanner("The scanner answered OK before it had received the whole file.")
+                }
+                return outcome
             }
-            return try Self.outcome(answer)
         } catch let failure as InspectionFailure {
             throw failure
         } catch {
@@ -123,13 +126,19 @@ struct VirusScanner: Sendable {
 
     /// `stream: OK`, `stream: NAME FOUND`, or words that end in `ERROR`.
     static func outcome(_ answer: String) throws(InspectionFailure) -> Outcome {
-        let text = answer.prefix { $0 != "\0" && $0 != "\n" }
+        let text = answer.prefix { $0 != "\0" && !$0.isNewline }
+        guard !text.isEmpty else { throw .scanner("The scanner closed the connection without an answer.") }
+        guard text.endIndex < answer.endIndex else {
+            throw .scanner("The scanner's answer is incomplete: \(text.prefix(200))")
+        }
         if text == "stream: OK" { return .clean }
+        // With `AlertExceedsMax`, clamd reports a limit that it has reached as if it were a signature.
+        if text.hasPrefix("stream: Heuristics.Limits.Exceeded"), text.hasSuffix(" FOUND") { return .tooLarge }
         if text.hasPrefix("stream: "), text.hasSuffix(" FOUND") {
             return .infected(signature: String(text.dropFirst(8).dropLast(6)))
         }
-        if text.contains("size limit exceeded") { return .tooLarge }
-        throw .scanner(text.isEmpty ? "It closed the connection without an answer." : "It answered: \(text)")
+        if text.hasPrefix("INSTREAM size limit exceeded") { return .tooLarge }
+        throw .scanner("The scanner answered: \(text.prefix(200))")
     }
 }
 
@@ -138,7 +147,7 @@ private final class SilenceHandler: ChannelInboundHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         guard event is IdleStateHandler.IdleStateEvent else { return context.fireUserInboundEventTriggered(event) }
-        context.fireErrorCaught(InspectionFailure.scanner("It has been silent for too long."))
+        context.fireErrorCaught(InspectionFailure.scanner("The scanner timed out."))
         context.close(promise: nil)
     }
 }

@@ -57,17 +57,30 @@ struct VirusScannerTests {
     @Test func `a scanner that fails at one file only is at work`() async throws {
         let behaviour = MockScanner.Behaviour.fails("Broken archive ERROR", at: "odd")
         #expect(try await self.scan("harmless", by: behaviour) == .clean)
-        await #expect(throws: InspectionFailure.refused("It answered: Broken archive ERROR")) {
+        await #expect(throws: InspectionFailure.refused("The scanner answered: Broken archive ERROR")) {
             _ = try await self.scan("an odd file", by: behaviour)
         }
     }
 
+    @Test(arguments: ["MaxFileSize", "MaxScanSize", "MaxRecursion"])
+    func `a limit alert means too large, not infected`(_ limit: String) async throws {
+        let answer = "stream: Heuristics.Limits.Exceeded.\(limit) FOUND"
+        #expect(try await self.scan("x", by: .answers(answer)) == .tooLarge)
+    }
+
+    @Test(arguments: [
+        "", "stream: OK", "OK\0", "HTTP/1.1 200 OK\r\n\r\nstream: OK\0", "HTTP/1.1 413 size limit exceeded\r\n",
+    ])
+    func `a truncated answer or a proxy's answer is no verdict`(_ answer: String) {
+        #expect(throws: InspectionFailure.self) { try VirusScanner.outcome(answer) }
+    }
+
     @Test func `whatever else happens is a failure with a reason`() async throws {
-        await #expect(throws: InspectionFailure.scanner("It answered: Can't allocate memory ERROR")) {
+        await #expect(throws: InspectionFailure.scanner("The scanner answered: Can't allocate memory ERROR")) {
             _ = try await self.scan("x", by: .answers("Can't allocate memory ERROR"))
         }
         await #expect(throws: InspectionFailure.self) { _ = try await self.scan("x", by: .hangsUp) }
-        await #expect(throws: InspectionFailure.scanner("It has been silent for too long.")) {
+        await #expect(throws: InspectionFailure.scanner("The scanner timed out.")) {
             _ = try await self.scan("x", by: .isSilent)
         }
         await #expect(throws: InspectionFailure.self) { _ = try await self.scan("x", at: .path("/nowhere")) }
