@@ -41,10 +41,11 @@ package struct RequestSignature: Sendable {
 
     /// - Throws: what is wrong with a request that says nothing usable of a signature.
     package init(of request: SignedRequest) throws(ObjectError) {
-        if let header = request.header("authorization") {
-            try self.init(header: header, of: request)
-        } else if request.parameter("X-Amz-Algorithm") != nil {
+        // The query comes first: clients keep their `Bearer` header when they follow a redirect to a signed URL.
+        if request.parameter("X-Amz-Algorithm") != nil {
             try self.init(queryOf: request)
+        } else if let header = request.header("authorization") {
+            try self.init(header: header, of: request)
         } else {
             throw ObjectError(.accessDenied, "The request is not signed.")
         }
@@ -62,7 +63,7 @@ package struct RequestSignature: Sendable {
             fields[halves[0].filter { $0 != " " }] = String(halves[1])
         }
         guard let time = request.header("x-amz-date") else {
-            throw ObjectError(.malformedAuthorization, "The field X-Amz-Date is missing.")
+            throw ObjectError(.malformedAuthorization, "The X-Amz-Date header is missing.")
         }
         // Clients that sign nothing of the body may leave it out.
         let payload = request.header("x-amz-content-sha256") ?? "UNSIGNED-PAYLOAD"
@@ -104,7 +105,7 @@ package struct RequestSignature: Sendable {
         }
         let names = signedHeaders.split(separator: ";").map(String.init)
         guard names.contains("host") else {
-            throw ObjectError(.malformedAuthorization, "The field Host must be signed.")
+            throw ObjectError(.malformedAuthorization, "The Host header must be signed.")
         }
         self.accessKey = parts[0]
         self.payload = kind
@@ -123,8 +124,8 @@ package struct RequestSignature: Sendable {
     ) throws(ObjectError) -> ChunkSigning {
         let age = now.milliseconds - (self.scope.timestamp?.milliseconds ?? 0)
         if let lifetime {
-            guard age >= -Self.clockSkewMax else { throw ObjectError(.accessDenied, "The address is not valid yet.") }
-            guard age < lifetime * 1_000 else { throw ObjectError(.accessDenied, "The address has expired.") }
+            guard age >= -Self.clockSkewMax else { throw ObjectError(.accessDenied, "The URL is not valid yet.") }
+            guard age < lifetime * 1_000 else { throw ObjectError(.accessDenied, "The URL has expired.") }
         } else if abs(age) > Self.clockSkewMax {
             throw ObjectError(.clockSkewed, "The clocks differ by more than 15 minutes.")
         }

@@ -72,7 +72,7 @@ import Testing
         let asked = try #require(SignedRequest(method: "GET", target: target, headers: request.headers))
         let signature = try RequestSignature(of: asked)
         _ = try signature.verify(asked, secret: Self.secret, at: Self.time.advanced(byMilliseconds: 86_399_999))
-        #expect(throws: ObjectError(.accessDenied, "The address has expired.")) {
+        #expect(throws: ObjectError(.accessDenied, "The URL has expired.")) {
             _ = try signature.verify(asked, secret: Self.secret, at: Self.time.advanced(byMilliseconds: 86_400_000))
         }
     }

@@ -46,7 +46,7 @@ enum ObjectAnswer {
         let refusal = ObjectError(error)
         if refusal.code == .internalError {
             context.logger.error(
-                "a transfer failed", metadata: ["error.type": "\(type(of: error))", "error": "\(error)"])
+                "File transfer failed", metadata: ["error.type": "\(type(of: error))", "error": "\(error)"])
         }
         var response = Self.xml(
             refusal.document(resource: request.uri.path, requestID: context.requestID),
@@ -102,21 +102,22 @@ extension RestService {
         var headers = FileHeaders.fields(contentType: file.contentType, name: file.name, asAttachment: isSaved)
         headers[.eTag] = tag
         headers[.acceptRanges] = "bytes"
-        headers[.lastModified] = HTTPDate.shared.text(second: Int(file.createdAt.milliseconds / 1_000))
+        let modified = Int(file.createdAt.milliseconds / 1_000)
+        headers[.lastModified] = HTTPDate.shared.text(second: modified)
         // The bytes of a file never change. Its address does, after an hour.
         headers[.cacheControl] = "private, max-age=7200, immutable"
-        if let wanted = fields[.ifMatch], !EntityTags.match(tag, in: [wanted]) {
-            throw ObjectError(.preconditionFailed)
-        }
-        if EntityTags.match(tag, in: fields[values: .ifNoneMatch]) {
-            return Response(status: .notModified, headers: headers)
-        }
-        let isSame = fields[.ifRange].map { $0 == tag } ?? true
+        let conditions = FileConditions(fields: fields, tag: tag, modified: modified)
+        guard conditions.isMet else { throw ObjectError(.preconditionFailed) }
+        if conditions.isCached { return Response(status: .notModified, headers: headers) }
         var range = 0..<size
         var status = HTTPResponse.Status.ok
-        switch ByteRange.choice(isSame ? fields[.range] : nil, of: size) {
+        switch ByteRange.choice(conditions.allowsRange ? fields[.range] : nil, of: size) {
         case .whole: break
-        case .unsatisfiable: throw ObjectError(.invalidRange, "The file has \(size) bytes.")
+        case .unsatisfiable:
+            let error = ObjectError(.invalidRange, "The file has \(size) bytes.")
+            var response = ObjectAnswer.refusal(error, call.request, call.context)
+            response.headers[.contentRange] = "bytes */\(size)"
+            return response
         case .part(let part):
             range = part
             status = .partialContent
