@@ -18,7 +18,9 @@ package final class ChunkBucket: Sendable {
         /// What went wrong last with each kind of work, until it succeeds again.
         var failures: [Work: BucketFailure] = [:]
         var restsUntil = ContinuousClock.now
-        var isTried = false
+        var isProbing = false
+
+        var outage: BucketFailure? { self.failures.values.first(where: \.isOfService) }
     }
 
     /// Whether the files of the cluster are on their way from here to the disks. Nothing is written here then.
@@ -42,7 +44,7 @@ package final class ChunkBucket: Sendable {
     var name: String { "\(self.client.address.endpoint) \(self.client.address)" }
 
     package var failure: BucketFailure? {
-        self.state.withLock { state in state.failures.values.first { $0.isOfService } ?? state.failures.values.first }
+        self.state.withLock { state in state.outage ?? state.failures.values.first }
     }
 
     // MARK: Chunks
@@ -53,17 +55,22 @@ package final class ChunkBucket: Sendable {
         }
     }
 
-    /// The bytes as they came; nil when there is no such object.
+    /// - Returns: nil if the object is missing or its bytes do not match `digest`.
     func get(_ digest: Digest, of shard: ShardID) async throws(BucketFailure) -> [UInt8]? {
-        try await self.run(.read, FileChunk.bytesMax) { () throws(BucketFailure) in
-            try await self.client.get(self.key(digest, of: shard), bytesMax: FileChunk.bytesMax)
+        let object = try await self.run(.read, FileChunk.bytesMax) { () throws(BucketFailure) in
+            try await self.client.get(self.key(digest, of: shard), sha256: "\(digest)", bytesMax: FileChunk.bytesMax)
+        }
+        switch object {
+        case .found(let bytes): return bytes
+        case .missing: return nil
+        case .corrupt:
+            self.logger.warning("Corrupt chunk in the S3 bucket", metadata: ["shard": "\(shard)", "chunk": "\(digest)"])
+            return nil
         }
     }
 
     func has(_ chunk: FileChunk, of shard: ShardID) async throws(BucketFailure) -> Bool {
-        try await self.run(.read) { () throws(BucketFailure) in
-            try await self.client.size(of: self.key(chunk.digest, of: shard)) == Int(chunk.size)
-        }
+        try await self.object(chunk.digest, of: shard)?.size == Int(chunk.size)
     }
 
     func remove(_ digest: Digest, of shard: ShardID) async throws(BucketFailure) {
@@ -83,9 +90,12 @@ package final class ChunkBucket: Sendable {
 
     /// When a chunk was written last, as the listing has it; nil when it is gone.
     func writtenAt(_ digest: Digest, of shard: ShardID) async throws(BucketFailure) -> Timestamp? {
-        let key = self.key(digest, of: shard)
-        return try await self.run(.list) { () throws(BucketFailure) in
-            try await self.client.list(key, limit: 1).objects.first?.modifiedAt
+        try await self.object(digest, of: shard)?.modifiedAt
+    }
+
+    private func object(_ digest: Digest, of shard: ShardID) async throws(BucketFailure) -> ListedObject? {
+        try await self.run(.list) { () throws(BucketFailure) in
+            try await self.client.object(at: self.key(digest, of: shard))
         }
     }
 
@@ -114,44 +124,48 @@ package final class ChunkBucket: Sendable {
     private func run<Value: Sendable>(
         _ work: Work, _ bytes: Int = 16 << 10, _ body: () async throws(BucketFailure) -> Value
     ) async throws(BucketFailure) -> Value {
-        if let failure = self.begin() { throw failure }
+        let isProbe = try self.admit()
+        defer { if isProbe { self.state.withLock { $0.isProbing = false } } }
         _ = await self.gate.enter(bytes)
         defer { self.gate.leave(bytes) }
+        // The store may have gone down while this call was queued.
+        if !isProbe, let failure = self.state.withLock({ $0.outage }) { throw failure }
         do throws(BucketFailure) {
-            let value = try await body()
+            // Hashing a chunk must not hold up the caller's event loop.
+            let value = try await withTaskExecutorPreference(globalConcurrentExecutor, operation: body)
             self.succeeded(work)
             return value
         } catch {
-            // A node that stops cuts its own requests off.
+            // A cancelled request says nothing about the store.
             if !Task.isCancelled { self.failed(work, error) }
             throw error
         }
     }
 
-    /// - Returns: why nobody needs to ask now.
-    private func begin() -> BucketFailure? {
-        self.state.withLock { state in
-            guard let failure = state.failures.values.first(where: \.isOfService) else { return nil }
-            guard !state.isTried, .now >= state.restsUntil else { return failure }
-            state.isTried = true
-            return nil
+    /// During an outage one call at a time probes the store, and the others fail at once.
+    ///
+    /// - Returns: whether this call is the probe.
+    private func admit() throws(BucketFailure) -> Bool {
+        try self.state.withLock { state throws(BucketFailure) in
+            guard let failure = state.outage else { return false }
+            guard !state.isProbing, .now >= state.restsUntil else { throw failure }
+            state.isProbing = true
+            return true
         }
     }
 
     private func succeeded(_ work: Work) {
         let isWell = self.state.withLock { state in
-            state.isTried = false
             guard !state.failures.isEmpty else { return false }
             state.failures[work] = nil
             state.failures = state.failures.filter { !$0.value.isOfService }
             return state.failures.isEmpty
         }
-        if isWell { self.logger.notice("The bucket of files does its work again") }
+        if isWell { self.logger.notice("S3 bucket available again") }
     }
 
     private func failed(_ work: Work, _ failure: BucketFailure) {
         let isNew = self.state.withLock { state in
-            state.isTried = false
             state.restsUntil = .now + Self.rest
             let isNew = !state.failures.values.contains { $0.code == failure.code }
             state.failures[work] = failure
@@ -159,7 +173,7 @@ package final class ChunkBucket: Sendable {
         }
         guard isNew else { return }
         self.logger.error(
-            "The bucket of files does not do its work",
+            "S3 bucket unavailable",
             metadata: ["bucket": "\(self.client.address)", "work": "\(work)", "error": "\(failure)"])
     }
 }

@@ -80,7 +80,7 @@ extension FileKeeper {
             try await self.removeUnnamed(in: shard, named)
         } catch {
             self.logger.warning(
-                "Chunks of removed files can not be removed", metadata: ["shard": "\(shard)", "error": "\(error)"])
+                "Cannot remove the chunks of deleted files", metadata: ["shard": "\(shard)", "error": "\(error)"])
             return false
         }
         return hadAll
@@ -90,7 +90,7 @@ extension FileKeeper {
         let last = self.state.withLock { $0.missing.updateValue(missing, forKey: shard) } ?? 0
         guard missing > 0, missing != last else { return }
         self.logger.warning(
-            "Chunks of files are missing, and no node has them now",
+            "File chunks are missing and no reachable node has a copy",
             metadata: ["shard": "\(shard)", "files.missing": "\(missing)"])
     }
 
@@ -125,7 +125,7 @@ extension FileKeeper {
         do throws(ChunkError) {
             return try await self.chunks.has(chunks.map { ($0.digest, Int($0.size)) }, of: shard)
         } catch {
-            self.logger.warning("Chunks can not be looked at", metadata: ["shard": "\(shard)", "error": "\(error)"])
+            self.logger.warning("Cannot check file chunks on disk", metadata: ["shard": "\(shard)", "error": "\(error)"])
             return nil
         }
     }

@@ -43,7 +43,7 @@ extension FileKeeper {
             return !wasDone && state.statistics.moved > 0
         }
         if isKnown, hasNews, remainders.values.allSatisfy({ $0.chunks == 0 }) {
-            self.logger.notice("All files that this node was to bring out of the bucket are on the disks")
+            self.logger.notice("Finished moving this node's share of the files from the S3 bucket to the disks")
         }
     }
 
@@ -58,8 +58,24 @@ extension FileKeeper {
         var left = known
         if left == 0 { left = try await self.count(shard, in: bucket) }
         if left > 0 { left = try await self.remove(shard, keepers, bucket, left) }
+        if left == 0 {
+            // An empty listing may come from the wrong store, and the operator deletes the bucket when the count is 0.
+            guard let lacking = try await self.countLacking(in: shard, keepers) else { return nil }
+            left = lacking
+        }
         let pause = left == 0 ? self.settings.compareInterval : self.settings.emptyInterval
         return Remainder(chunks: left, next: .now + pause)
+    }
+
+    /// How many chunks of the shard's files are not yet on the disk of every keeper; nil if that is unknown.
+    private func countLacking(in shard: ShardID, _ keepers: [NodeID]) async throws(CancellationError) -> Int? {
+        var lacking = 0
+        let named = try await self.named(in: shard, .linearizable) { chunks throws(CancellationError) in
+            guard let areHere = await self.has(chunks, of: shard) else { return false }
+            lacking += zip(areHere, await self.areKept(chunks, of: shard, by: keepers)).count { !($0 && $1) }
+            return true
+        }
+        return named == nil ? nil : lacking
     }
 
     private func count(_ shard: ShardID, in bucket: ChunkBucket) async throws -> Int {

@@ -11,7 +11,7 @@ extension FileKeeper {
         do throws(ChunkError) {
             shards = try await self.chunks.shards()
         } catch {
-            self.logger.warning("Chunks can not be handed over", metadata: ["error": "\(error)"])
+            self.logger.warning("Cannot hand over file chunks", metadata: ["error": "\(error)"])
             return
         }
         for shard in shards {
@@ -22,7 +22,7 @@ extension FileKeeper {
             } catch let error as ChunkError {
                 // The other shards need not wait for this one.
                 self.logger.warning(
-                    "The chunks of a shard can not be handed over",
+                    "Cannot hand over a shard's file chunks",
                     metadata: ["shard": "\(shard)", "error": "\(error)"])
             } catch {
                 throw CancellationError()
@@ -47,7 +47,7 @@ extension FileKeeper {
             }
         }
         if try await self.chunks.removeFolder(of: shard) {
-            self.logger.info("The files of a shard are on other nodes", metadata: ["shard": "\(shard)"])
+            self.logger.info("Handed over a shard's files to its new replicas", metadata: ["shard": "\(shard)"])
         }
     }
 

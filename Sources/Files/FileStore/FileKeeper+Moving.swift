@@ -17,7 +17,7 @@ extension FileKeeper {
         do throws(ChunkError) {
             shards = try await self.chunks.shards()
         } catch {
-            self.logger.warning("Chunks can not be moved to the bucket", metadata: ["error": "\(error)"])
+            self.logger.warning("Cannot move file chunks to the S3 bucket", metadata: ["error": "\(error)"])
             return
         }
         await withTaskGroup(of: Void.self) { tasks in
@@ -40,11 +40,11 @@ extension FileKeeper {
                 }
             }
             if try await self.chunks.removeFolder(of: shard) {
-                self.logger.info("The files of a shard are in the bucket", metadata: ["shard": "\(shard)"])
+                self.logger.info("Moved a shard's files to the S3 bucket", metadata: ["shard": "\(shard)"])
             }
         } catch let error as ChunkError {
             self.logger.warning(
-                "The chunks of a shard can not be moved to the bucket",
+                "Cannot move a shard's file chunks to the S3 bucket",
                 metadata: ["shard": "\(shard)", "error": "\(error)"])
         } catch {
             // The bucket has logged what is wrong with it; a cancelled task ends.
@@ -60,8 +60,8 @@ extension FileKeeper {
         if try await bucket.get(held.digest, of: shard) != bytes {
             try await bucket.put(bytes, held.digest, of: shard)
             guard try await bucket.get(held.digest, of: shard) == bytes else {
-                self.logger.error("The bucket gives other bytes than it was given", metadata: ["shard": "\(shard)"])
-                throw BucketFailure.refused("it gives other bytes than it was given")
+                self.logger.error("The S3 bucket did not return an uploaded chunk; keeping the local copy", metadata: ["shard": "\(shard)"])
+                throw BucketFailure.refused("an uploaded chunk cannot be read back")
             }
         }
         try await self.chunks.remove([held.digest], of: shard)

@@ -22,7 +22,7 @@ extension FileKeeper {
         do throws(ChunkError) {
             held = try await self.chunks.chunks(of: shard, part: part)
         } catch {
-            self.logger.warning("Chunks can not be listed", metadata: ["shard": "\(shard)", "error": "\(error)"])
+            self.logger.warning("Cannot list file chunks", metadata: ["shard": "\(shard)", "error": "\(error)"])
             return
         }
         for chunk in held {

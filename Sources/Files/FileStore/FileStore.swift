@@ -110,19 +110,14 @@ package final class FileStore: ChunkStore {
         do throws(ChunkError) {
             return try await self.chunks.get(chunk.digest, of: shard)
         } catch {
-            self.logger.warning("A chunk can not be read", metadata: ["shard": "\(shard)", "error": "\(error)"])
+            self.logger.warning("Cannot read a file chunk", metadata: ["shard": "\(shard)", "error": "\(error)"])
             return nil
         }
     }
 
     /// From the bucket; nil when it has no sound copy or does not answer, which it logs.
     func readBucket(_ chunk: FileChunk, of shard: ShardID) async -> [UInt8]? {
-        guard let bytes = try? await self.bucket?.get(chunk.digest, of: shard) else { return nil }
-        if let digest = try? await self.chunks.digest(of: bytes), digest == chunk.digest { return bytes }
-        self.logger.warning(
-            "A chunk in the bucket is not what its name says",
-            metadata: ["shard": "\(shard)", "chunk": "\(chunk.digest)"])
-        return nil
+        try? await self.bucket?.get(chunk.digest, of: shard)
     }
 
     func keep(_ bytes: [UInt8], _ digest: Digest, of shard: ShardID, on node: NodeID) async -> Ballot.Vote {
@@ -140,7 +135,7 @@ package final class FileStore: ChunkStore {
             _ = try await self.chunks.put(bytes, digest, of: shard)
             return .kept
         } catch {
-            self.logger.warning("A chunk can not be written", metadata: ["shard": "\(shard)", "error": "\(error)"])
+            self.logger.warning("Cannot write a file chunk", metadata: ["shard": "\(shard)", "error": "\(error)"])
             return error == .diskFull ? .full : .failed
         }
     }

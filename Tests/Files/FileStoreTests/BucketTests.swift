@@ -128,6 +128,34 @@ import Testing
         await cluster.end()
     }
 
+    @Test func `an empty listing does not end a move to the disks`() async throws {
+        let cluster = try FileCluster(1, bucket: { _ in try self.service.bucket(isLeft: true) })
+        let bytes = FileCluster.bytes(1)
+        let chunk = FileChunk(digest: Digest(of: bytes), size: UInt32(bytes.count))
+        try await self.service.bucket().put(bytes, chunk.digest, of: self.shard)
+        cluster.catalogue.name([chunk])
+        self.service.state.withLock {
+            $0.fault = ObjectReply(status: 200, body: Array("<ListBucketResult></ListBucketResult>".utf8))
+        }
+        try await cluster.nodes[0].keeper.emptyAll()
+        #expect(cluster.nodes[0].keeper.statistics.toMove == 1)
+        await cluster.end()
+    }
+
+    @Test func `a cancelled probe does not keep the bucket down`() async throws {
+        let bucket = try self.service.bucket()
+        self.service.state.withLock { $0.fault = ObjectReply(status: 503) }
+        await bucket.check()
+        try await Task.sleep(for: .milliseconds(1_100))
+        await Task {
+            withUnsafeCurrentTask { $0?.cancel() }
+            await bucket.check()
+        }.value
+        self.service.state.withLock { $0.fault = nil }
+        await bucket.check()
+        #expect(bucket.failure == nil)
+    }
+
     @Test func `a service that is down is named, and delays nobody`() async throws {
         let cluster = try FileCluster(1, bucket: { _ in try self.service.bucket() })
         let store = cluster.nodes[0].store

@@ -1,5 +1,6 @@
 import ClientProtocol
 import ClusterModel
+import Crypto
 import Foundation
 import Synchronization
 
@@ -47,7 +48,7 @@ final class MemoryService: ObjectTransport {
             case "GET" where parts.count == 2: return Self.list(state, String(parts[1]))
             case "PUT":
                 state.objects[key] = (state.garbles ? request.body.reversed() : request.body, FileCluster.now)
-                return ObjectReply(status: 200)
+                return ObjectReply(status: 200, headers: ["etag": "\"\(Hex.text(Insecure.MD5.hash(data: request.body)))\""])
             case "DELETE":
                 state.objects[key] = nil
                 return ObjectReply(status: 204)
@@ -55,9 +56,7 @@ final class MemoryService: ObjectTransport {
                 guard let object = state.objects[key] else {
                     return ObjectReply(status: 404, body: Array("<Error><Code>NoSuchKey</Code></Error>".utf8))
                 }
-                return ObjectReply(
-                    status: 200, headers: ["content-length": "\(object.bytes.count)"],
-                    body: request.method == "GET" ? object.bytes : [])
+                return ObjectReply(status: 200, body: object.bytes)
             }
         }
     }

@@ -28,9 +28,10 @@ package struct BucketAddress: Sendable, Hashable, CustomStringConvertible {
         self.bucket = String(parts[0])
         self.prefix = folders.map { $0 + "/" }.joined()
         guard self.prefix.utf8.count <= Self.prefixBytesMax else { return nil }
-        self.endpoint = endpoint ?? "https://s3.\(region).amazonaws.com"
+        self.endpoint = endpoint ?? "https://s3.\(region).amazonaws.com\(region.hasPrefix("cn-") ? ".cn" : "")"
         self.region = region
-        self.isPathStyle = isPathStyle ?? (endpoint != nil)
+        // Amazon's wildcard certificate covers one label, so it does not match a bucket name with dots.
+        self.isPathStyle = isPathStyle ?? (endpoint != nil || self.bucket.contains("."))
     }
 
     /// What no HTTP client or service rewrites on the way.

@@ -1,9 +1,10 @@
 import ClusterModel
+import Crypto
 
 package struct BucketClientSettings: Sendable {
-    /// Of one attempt.
-    package var attemptTimeout: Duration = .seconds(4)
-    /// Of all attempts of one call.
+    /// How long a request may go without progress.
+    package var silenceTimeout: Duration = .seconds(4)
+    /// No attempt of a call begins later than this after the first.
     package var callTimeout: Duration = .seconds(8)
     /// Before the second attempt; it doubles with each.
     package var firstPause: Duration = .milliseconds(100)
@@ -11,7 +12,18 @@ package struct BucketClientSettings: Sendable {
     package init() {}
 }
 
-/// The few operations of S3 that chunks need. What may succeed in a moment is tried again, with growing pauses.
+/// The result of reading an object whose hash is known.
+package enum StoredObject: Sendable, Hashable {
+    case found([UInt8])
+    case missing
+    /// The store holds other bytes under this key.
+    case corrupt
+}
+
+/// The S3 operations that chunks need. Temporary failures are retried with backoff.
+///
+/// A proxy in front of the store can answer with any status, so a status alone proves nothing. A result counts only if
+/// the response holds something that just the store can know: a hash, the bytes themselves, or an S3 document.
 package struct BucketClient: Sendable {
     package let address: BucketAddress
     private let credentials: BucketCredentials
@@ -21,7 +33,7 @@ package struct BucketClient: Sendable {
 
     /// SHA-256 of nothing.
     private static let emptyHash = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
-    /// Of a listing and of a document that says what is wrong. A thousand keys take some 400 KiB.
+    /// Of a listing or an error document. A thousand keys take some 400 KiB.
     private static let documentBytesMax = 4 << 20
 
     package init(
@@ -35,63 +47,108 @@ package struct BucketClient: Sendable {
         self.now = now
     }
 
-    /// - Parameter sha256: of the bytes, in hexadecimal. It is signed, so that the service refuses bytes that changed on the way.
+    /// Returns when the store has shown that it holds the object.
+    ///
+    /// - Parameter sha256: of the bytes, in hexadecimal. It is signed, so the store refuses bytes that changed in transit.
     package func put(_ bytes: [UInt8], sha256: String, at key: String) async throws(BucketFailure) {
-        _ = try await self.ask("PUT", key, body: bytes, sha256: sha256)
+        let md5 = Array(Insecure.MD5.hash(data: bytes))
+        // Buckets with Object Lock refuse a PUT without a checksum, and every store knows this one.
+        let checksum = SignedRequest.Item(ChecksumKind.md5.field, PaddedBase64.text(md5))
+        try await self.retrying { () throws(BucketFailure) in
+            let reply = try await self.send("PUT", key, headers: [checksum], body: bytes, sha256: sha256)
+            guard reply.isSuccess else { throw self.failure(reply) }
+            if reply.confirmsUpload(md5: Hex.text(md5)) { return }
+            switch try await self.read(key, sha256: sha256, bytesMax: bytes.count) {
+            case .found: return
+            case .missing: throw .notFromStore("PUT returned \(reply.status), but the object does not exist")
+            case .corrupt: throw .refused("the stored object differs from the uploaded bytes")
+            }
+        }
     }
 
-    /// - Returns: nil for an object that is not there.
-    package func get(_ key: String, bytesMax: Int) async throws(BucketFailure) -> [UInt8]? {
-        try await self.ask("GET", key, bytesMax: max(bytesMax, 64 << 10))?.body
+    /// - Parameter sha256: of the expected bytes, in hexadecimal.
+    package func get(_ key: String, sha256: String, bytesMax: Int) async throws(BucketFailure) -> StoredObject {
+        try await self.retrying { () throws(BucketFailure) in
+            try await self.read(key, sha256: sha256, bytesMax: bytesMax)
+        }
     }
 
-    /// - Returns: nil for an object that is not there.
-    package func size(of key: String) async throws(BucketFailure) -> Int? {
-        try await self.ask("HEAD", key)?.headers["content-length"].flatMap { Int($0) }
+    /// An object's size and age; nil if it does not exist. This lists one key, because a response to HEAD has no body
+    /// that would tell the store from a proxy.
+    package func object(at key: String) async throws(BucketFailure) -> ListedObject? {
+        try await self.retrying { () throws(BucketFailure) in try await self.find(key) }
     }
 
-    /// One that is not there is removed, too.
-    package func remove(_ key: String) async throws(BucketFailure) { _ = try await self.ask("DELETE", key) }
+    /// Succeeds also if the object does not exist.
+    package func remove(_ key: String) async throws(BucketFailure) {
+        try await self.retrying { () throws(BucketFailure) in
+            let reply = try await self.send("DELETE", key)
+            if reply.status == 204 || reply.isNoSuchKey { return }
+            guard reply.isSuccess || reply.isBareNotFound else { throw self.failure(reply) }
+            guard try await self.find(key) == nil else {
+                throw .notFromStore("DELETE returned \(reply.status), but the object still exists")
+            }
+        }
+    }
 
     /// - Parameters:
-    ///   - prefix: of the keys, the address's own before it.
-    ///   - token: of the page before.
+    ///   - prefix: of the keys, after the address's own prefix.
+    ///   - token: from the previous page.
     package func list(
         _ prefix: String, after token: String? = nil, limit: Int = 1_000
     ) async throws(BucketFailure) -> BucketListing {
+        try await self.retrying { () throws(BucketFailure) in try await self.page(prefix, after: token, limit: limit) }
+    }
+
+    // MARK: Single attempts
+
+    private func read(_ key: String, sha256: String, bytesMax: Int) async throws(BucketFailure) -> StoredObject {
+        let reply = try await self.send("GET", key, bytesMax: max(bytesMax, 64 << 10))
+        if reply.isSuccess, Hex.text(SHA256.hash(data: reply.body)) == sha256 { return .found(reply.body) }
+        if reply.isNoSuchKey { return .missing }
+        guard reply.isSuccess || reply.isBareNotFound else { throw self.failure(reply) }
+        // Either the object is bad or a proxy has answered. The listing tells which.
+        guard let listed = try await self.find(key) else { return .missing }
+        guard reply.isSuccess, listed.size == reply.body.count else {
+            throw .notFromStore("GET returned \(reply.status) without the object's bytes")
+        }
+        return .corrupt
+    }
+
+    private func find(_ key: String) async throws(BucketFailure) -> ListedObject? {
+        try await self.page(key, after: nil, limit: 1).objects.first { $0.key == self.address.prefix + key }
+    }
+
+    private func page(_ prefix: String, after token: String?, limit: Int) async throws(BucketFailure) -> BucketListing {
+        let prefix = self.address.prefix + prefix
         var query = [
             SignedRequest.Item("list-type", "2"), SignedRequest.Item("max-keys", "\(limit)"),
-            SignedRequest.Item("prefix", self.address.prefix + prefix),
+            SignedRequest.Item("prefix", prefix),
         ]
         if let token { query.append(SignedRequest.Item("continuation-token", token)) }
-        let reply = try await self.ask("GET", nil, query: query)
-        guard let listing = reply.flatMap({ BucketListing(String(decoding: $0.body, as: UTF8.self)) }) else {
-            throw .refused("its answer is no listing of a bucket")
+        let reply = try await self.send("GET", nil, query: query)
+        guard reply.isSuccess else { throw self.failure(reply) }
+        guard let listing = BucketListing(String(decoding: reply.body, as: UTF8.self)) else {
+            throw .notFromStore("a listing request returned \(reply.status) without a complete listing")
+        }
+        // A cache that ignores the query returns another prefix, or the same page forever.
+        guard listing.objects.allSatisfy({ $0.key.hasPrefix(prefix) }), token == nil || listing.next != token else {
+            throw .notFromStore("a listing request returned the result of another request")
         }
         return listing
     }
 
     // MARK: Requests
 
-    /// - Parameter key: behind the address's prefix; nil for the bucket.
-    /// - Returns: nil for an object that is not there.
-    private func ask(
-        _ method: String, _ key: String?, query: [SignedRequest.Item] = [], body: [UInt8] = [],
-        sha256: String = Self.emptyHash, bytesMax: Int = Self.documentBytesMax
-    ) async throws(BucketFailure) -> ObjectReply? {
-        let path = self.address.path(of: key.map { self.address.prefix + $0 } ?? "")
+    private func retrying<Value>(
+        _ attempt: () async throws(BucketFailure) -> Value
+    ) async throws(BucketFailure) -> Value {
         let end = ContinuousClock.now + self.settings.callTimeout
         var pause = self.settings.firstPause
         while true {
             let failure: BucketFailure
             do throws(BucketFailure) {
-                let reply = try await self.transport.send(
-                    self.signed(method, path, query, body, sha256), bytesMax: bytesMax,
-                    timeout: min(self.settings.attemptTimeout, end - .now))
-                if 200..<300 ~= reply.status { return reply }
-                failure = BucketFailure(reply, bucket: self.address.bucket)
-                // An answer to HEAD has no document that tells the key from the bucket.
-                if reply.status == 404, key != nil, !failure.isBucketMissing { return nil }
+                return try await attempt()
             } catch {
                 failure = error
             }
@@ -103,31 +160,31 @@ package struct BucketClient: Sendable {
         }
     }
 
-    private func signed(
-        _ method: String, _ path: String, _ query: [SignedRequest.Item], _ body: [UInt8], _ sha256: String
-    ) -> ObjectRequest {
+    private func failure(_ reply: ObjectReply) -> BucketFailure { BucketFailure(reply, bucket: self.address.bucket) }
+
+    /// - Parameter key: after the address's prefix; nil for the bucket itself.
+    private func send(
+        _ method: String, _ key: String?, query: [SignedRequest.Item] = [], headers: [SignedRequest.Item] = [],
+        body: [UInt8] = [], sha256: String = Self.emptyHash, bytesMax: Int = Self.documentBytesMax
+    ) async throws(BucketFailure) -> ObjectReply {
+        let path = self.address.path(of: key.map { self.address.prefix + $0 } ?? "")
         let time = self.now()
         let region = self.address.region
-        var headers = [
+        var headers = headers
+        headers += [
             SignedRequest.Item("host", self.address.host), SignedRequest.Item("x-amz-content-sha256", sha256),
             SignedRequest.Item("x-amz-date", SigningScope(time, region: region).time),
         ]
         if let token = self.credentials.sessionToken {
             headers.append(SignedRequest.Item("x-amz-security-token", token))
         }
-        let request = SignedRequest(method: method, path: path, query: query, headers: headers)
+        let signed = SignedRequest(method: method, path: path, query: query, headers: headers)
             .signed(accessKey: self.credentials.accessKey, secret: self.credentials.secret, at: time, region: region)
         let parameters = query.map { "\(PercentCode.encode($0.name))=\(PercentCode.encode($0.value))" }
         let target = PercentCode.encode(path, slash: false) + (query.isEmpty ? "" : "?")
-        return ObjectRequest(
+        let request = ObjectRequest(
             method: method, url: self.address.origin + target + parameters.joined(separator: "&"),
-            headers: request.headers, body: body)
-    }
-}
-
-extension BucketFailure {
-    fileprivate var isBucketMissing: Bool {
-        guard case .noSuchBucket = self else { return false }
-        return true
+            headers: signed.headers, body: body)
+        return try await self.transport.send(request, bytesMax: bytesMax, timeout: self.settings.silenceTimeout)
     }
 }

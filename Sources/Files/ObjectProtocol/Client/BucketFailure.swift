@@ -17,9 +17,9 @@ package enum BucketFailure: Error, Sendable, Hashable, CustomStringConvertible {
 
     /// - Parameter reply: an answer that is not 2xx.
     init(_ reply: ObjectReply, bucket: String) {
-        let text = String(decoding: reply.body.prefix(4_096), as: UTF8.self)
-        let code = text.text(of: "Code") ?? ""
-        let message = [code, text.text(of: "Message") ?? ""].filter { !$0.isEmpty }.joined(separator: ": ")
+        let code = reply.errorField("Code") ?? ""
+        let region = reply.headers["x-amz-bucket-region"] ?? reply.errorField("Region")
+        let message = [code, reply.errorField("Message") ?? ""].filter { !$0.isEmpty }.joined(separator: ": ")
         let reason = "\(reply.status)\(message.isEmpty ? "" : " \(message.prefix(300))")"
         switch (reply.status, code) {
         case (_, "NoSuchBucket"): self = .noSuchBucket(bucket)
@@ -27,13 +27,20 @@ package enum BucketFailure: Error, Sendable, Hashable, CustomStringConvertible {
             (401, _):
             self = .wrongCredentials(reason)
         case (_, "RequestTimeTooSkewed"): self = .clockSkewed
+        case (404, ""): self = .notFromStore("404 without an S3 error document")
+        case (300..<400, "") where region == nil: self = .notFromStore("\(reply.status) redirect")
         case (300..<400, _), (_, "AuthorizationHeaderMalformed"), (_, "IllegalLocationConstraintException"):
-            self = .wrongRegion(reply.headers["x-amz-bucket-region"] ?? text.text(of: "Region"))
+            self = .wrongRegion(region)
         case (507, _), (_, "QuotaExceeded"), (_, "XMinioStorageFull"): self = .storageFull(reason)
         case (500..., _), (429, _), (408, _), (_, "SlowDown"), (_, "RequestTimeout"): self = .busy(reason)
         case (403, _): self = .accessDenied(reason)
         default: self = .refused(reason)
         }
+    }
+
+    /// A response that no S3 store gives. A proxy sends these while the store behind it restarts, so they are retried.
+    static func notFromStore(_ response: String) -> BucketFailure {
+        .unreachable("\(response); check --s3-endpoint and any proxy in front of the store")
     }
 
     /// Whether the same request may succeed in a moment.
@@ -61,16 +68,17 @@ package enum BucketFailure: Error, Sendable, Hashable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .unreachable(let reason): "the service can not be reached: \(reason)"
-        case .busy(let reason): "the service can not serve now: \(reason)"
-        case .noSuchBucket(let name): "there is no bucket \(name)"
-        case .wrongCredentials(let reason): "the credentials are wrong: \(reason)"
-        case .accessDenied(let reason): "the credentials do not allow it: \(reason)"
+        case .unreachable(let reason): "cannot reach the store: \(reason)"
+        case .busy(let reason): "the store is temporarily unavailable: \(reason)"
+        case .noSuchBucket(let name): "bucket \(name) does not exist; create it first"
+        case .wrongCredentials(let reason):
+            "the credentials are wrong or have expired: \(reason); restart the node with valid ones"
+        case .accessDenied(let reason): "access denied: \(reason); check the permissions of the credentials"
         case .wrongRegion(let region):
-            "the bucket is in another region\(region.map { ": \($0)" } ?? ""); see --s3-region"
-        case .clockSkewed: "the clocks of this machine and of the service differ"
-        case .storageFull(let reason): "the service has no space left: \(reason)"
-        case .refused(let reason): "the service refuses the request: \(reason)"
+            "the bucket is in another region\(region.map { ": \($0)" } ?? ""); set --s3-region"
+        case .clockSkewed: "the clocks of this machine and the store differ too much"
+        case .storageFull(let reason): "the store is full: \(reason)"
+        case .refused(let reason): "the store refused the request: \(reason)"
         }
     }
 }

@@ -21,7 +21,9 @@ package struct ObjectReply: Sendable {
 
 /// Carries requests to an object store; one attempt each, and no redirects.
 package protocol ObjectTransport: Sendable {
-    /// - Parameter bytesMax: a longer answer is a failure.
+    /// - Parameters:
+    ///   - bytesMax: a longer response is a failure.
+    ///   - timeout: how long the request may go without progress, until the end of the response's body.
     func send(
         _ request: ObjectRequest, bytesMax: Int, timeout: Duration
     ) async throws(BucketFailure) -> ObjectReply
