@@ -148,7 +148,7 @@ let package = Package(
         module("Chat", "Fanout", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", nioCore, deque]),
         module(
             "Chat", "UseCases",
-            ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", log]),
+            ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "FileInspection", crypto, log]),
         module("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         module(
             "Chat", "Routing",

@@ -35,7 +35,7 @@ import Testing
         }
         #expect(try await complete([(2, tags.1)]).text.contains("<Code>InvalidPart</Code>"))
         let short = try await complete([(2, tags.0)])
-        #expect(short.status == 400 && short.text.contains("announced as 1300000, and 700000 bytes have come"))
+        #expect(short.status == 400 && short.text.contains("declared as 1300000, but 700000 bytes were received"))
         let whole = try await complete([(2, tags.0), (7, tags.1)])
         #expect(whole.status == 200 && whole.text.contains("-2&quot;</ETag>"), "\(whole.text)")
         // The client may not have heard of it.

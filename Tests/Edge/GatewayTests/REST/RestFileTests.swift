@@ -81,7 +81,7 @@ import Testing
             #expect(reply.headers[.connection] == "close")
         }
         let early = try await world.complete(upload.id)
-        #expect(early.status == 422 && early.text.contains("announced as 10, and 0 bytes have come"))
+        #expect(early.status == 422 && early.text.contains("declared as 10, but 0 bytes were received"))
 
         let hash = String(repeating: "ab", count: 32)
         let hashed = try await world.create(size: 5, #","sha256":"\#(hash)""#)
@@ -98,7 +98,7 @@ import Testing
         #expect(
             try await world.ask(.put, upload, [("partNumber", "2"), ("uploadId", upload.id)], [4, 5]).status == 200)
         let reply = try await world.complete(upload.id)
-        #expect(reply.status == 422 && reply.text.contains("sha256: was announced as abab"), "\(reply.text)")
+        #expect(reply.status == 422 && reply.text.contains("sha256: was declared as abab"), "\(reply.text)")
     }
 
     @Test func `an upload that was cut off goes on where it was`() async throws {

@@ -27,14 +27,14 @@ extension RestService {
             let size = length?.asInteger ?? length?.asString.flatMap({ Int64($0) }), size >= 0
         else { throw SlackRefusal("invalid_arguments", "'filename' and 'length', the number of bytes, are needed.") }
         let own = try await self.actions.openDirect(with: [], by: request.actor).channel.id
-        let asked = try FileRequest(
+        let asked = try NewFile(
             JSONObject([
                 .init(name: "name", value: .string(name)), .init(name: "size", value: .integer(size)),
                 .init(name: "channel_id", value: .string(own.description)),
             ]))
         let file: FileRecord
         do {
-            file = try await self.begin(asked, by: request.actor, self.newFileID)
+            file = try await self.files.begin(asked, by: request.actor, id: self.newFileID)
         } catch let problem as Problem where problem.code == .tooLarge {
             throw SlackRefusal("file_upload_size_restricted", problem.text)
         }
@@ -115,7 +115,7 @@ extension RestService {
             id: self.newFileID(in: self.chat.shard(of: channel)), home: .channel(channel), uploader: actor.user,
             createdAt: self.now(), name: file.name, contentType: file.contentType, size: file.size)
         let made = try await self.joining(channel, by: actor) {
-            try await self.create(record, by: actor)
+            try await self.files.create(record, by: actor)
         }
         try await withThrowingTaskGroup(of: Void.self) { group in
             for (place, piece) in pieces.enumerated() {
@@ -124,12 +124,12 @@ extension RestService {
             }
             try await group.waitForAll()
         }
-        return try await self.complete(made, pieces, by: actor)
+        return try await self.files.complete(made, pieces, by: actor)
     }
 
     private func copy(_ piece: FilePiece, from shard: ShardID, to file: FileID, by actor: Actor) async throws {
         if shard != file.shard {
-            let store = try self.chunks()
+            let store = try self.files.chunks()
             try await store.read(piece.chunks, of: shard) { _, bytes in
                 _ = try await store.put(bytes, of: file.shard)
             }

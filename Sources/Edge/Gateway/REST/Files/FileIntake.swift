@@ -5,6 +5,7 @@ import Crypto
 import Hummingbird
 import NIOCore
 import ObjectProtocol
+import UseCases
 
 /// Takes a file's bytes from a request's body: cuts them into chunks, has those kept, and tells of every piece that is
 /// whole. Holds a few chunks at a time, however long the body is.
@@ -160,7 +161,7 @@ extension FileIntake {
         mutating func count(_ bytes: [UInt8]) throws {
             self.received += UInt64(bytes.count)
             guard self.received <= self.size else {
-                throw ObjectError(.entityTooLarge, "More than the \(self.size) bytes that were announced came.")
+                throw ObjectError(.entityTooLarge, "The upload exceeds the declared size of \(self.size) bytes.")
             }
             self.sha256?.update(data: bytes)
             self.checksum?.update(bytes)

@@ -3,6 +3,7 @@ import ChatService
 import ClusterModel
 import Hummingbird
 import NIOCore
+import UseCases
 
 /// Gives a range of a file's bytes, chunk by chunk.
 struct FileOutput: Sendable {

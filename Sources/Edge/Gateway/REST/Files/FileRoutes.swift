@@ -7,10 +7,18 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import ObjectProtocol
+import UseCases
 
 // Files: what there is of them, and where their bytes are to be sent and had. The bytes themselves: ObjectRoutes.swift.
 
 extension RestService {
+    var files: FileActions {
+        let limits = FileActions.Limits(
+            fileSize: self.settings.fileSizeMax, userQuota: self.settings.fileQuota,
+            workspaceQuota: self.settings.workspaceFileQuota)
+        return FileActions(self.actions, store: self.settings.chunks, limits: limits)
+    }
+
     var fileRoutes: [RestRoute] {
         [
             RestRoute(.post, "/v1/files", .bearer, doc: .createFile) { try await self.createFile($0) },
@@ -22,7 +30,7 @@ extension RestService {
             },
             RestRoute(.post, "/v1/files/:id/complete", .bearer, doc: .completeFile) { call in
                 let (file, pieces) = try await self.ownFile(call)
-                let record = try await self.completed(file, pieces, by: try call.actor)
+                let record = try await self.files.complete(file, arrived: pieces, by: try call.actor)
                 return .json { $0.file(record, received: record.size) }
             },
             RestRoute(.get, "/v1/files/:id", .bearer, doc: .getFile) { call in
@@ -75,35 +83,10 @@ extension RestService {
     // MARK: Uploading
 
     private func createFile(_ call: RestCall) async throws -> RestAnswer {
-        let file = try await self.begin(try FileRequest(try await call.object()), by: try call.actor) { shard in
+        let file = try await self.files.begin(try NewFile(try await call.object()), by: try call.actor) { shard in
             try await self.newFileID(in: shard, call)
         }
         return try self.answer(.created, with: file, received: 0, call)
-    }
-
-    /// Makes the record of a file whose bytes are to come.
-    func begin(
-        _ request: FileRequest, by actor: Actor, _ id: (ShardID) async throws -> FileID
-    ) async throws -> FileRecord {
-        _ = try self.chunks()
-        let sizeMax = min(request.place.sizeMax ?? .max, self.settings.fileSizeMax)
-        guard request.size <= sizeMax else {
-            throw Problem(.tooLarge, detail: "The file has \(request.size) bytes; \(sizeMax) are allowed.")
-        }
-        let (home, shard) = self.home(of: request.place, actor.user)
-        let record = FileRecord(
-            id: try await id(shard), home: home, uploader: actor.user, createdAt: self.now(),
-            name: request.name, contentType: request.contentType, size: request.size, sha256: request.sha256)
-        return try await self.create(record, by: actor)
-    }
-
-    private func home(of place: FileRequest.Place, _ user: UserID) -> (FileHome, ShardID) {
-        switch place {
-        case .channel(let channel): (.channel(channel), self.chat.shard(of: channel))
-        // People and channels have one map of shards.
-        case .avatar: (.person(user), self.chat.shard(of: ChannelID(high: user.high, low: user.low)))
-        case .emoji: (.workspace, .directory)
-        }
     }
 
     /// Lists of files are in the order of their ids, so an id begins with its time. Under an idempotency key that is the
@@ -148,17 +131,6 @@ extension RestService {
             addresses.write(upload: file.id, for: actor, to: &writer)
             writer.endObject()
         }
-    }
-
-    /// A repetition gets the file as it is.
-    private func completed(_ file: FileRecord, _ pieces: [FilePiece], by actor: Actor) async throws -> FileRecord {
-        guard file.state == .pending else { return file }
-        let arrived = ArrivedPieces(size: file.size, pieces: pieces)
-        guard let whole = arrived.whole else {
-            let detail = "was announced as \(file.size), and \(arrived.received) bytes have come"
-            throw Problem([FieldError(field: "size", detail: detail)])
-        }
-        return try await self.complete(file, whole, by: actor)
     }
 
     // MARK: Downloading

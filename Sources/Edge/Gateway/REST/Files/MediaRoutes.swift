@@ -5,6 +5,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import UseCases
 
 // Pictures that everybody sees: those of people, and custom emoji.
 
@@ -36,7 +37,7 @@ extension RestService {
             return answer
         }
         guard let place = try await self.pictureTransfers.wait(for: file.uploader) else { throw Problem(.overloaded) }
-        let output = try await FileOutput(chunks, 0..<size, of: file.id.shard, from: try self.chunks())
+        let output = try await FileOutput(chunks, 0..<size, of: file.id.shard, from: try self.files.chunks())
         answer.stream = output.body(
             place, TransferWatch(call.context.channel, patience: self.settings.transferPatience))
         return answer

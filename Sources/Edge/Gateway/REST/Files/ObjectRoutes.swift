@@ -8,6 +8,7 @@ import Hummingbird
 import Logging
 import NIOCore
 import ObjectProtocol
+import UseCases
 
 // The bytes of files in S3's protocol, for browsers with a signed address and for whatever speaks S3. It is Amazon's
 // contract and not ours: docs/api/files.md tells which parts there are.
@@ -129,7 +130,7 @@ extension RestService {
                 body: ResponseBody(contentLength: range.count) { try await $0.finish(nil) })
         }
         guard let place = try await self.transfers.wait(for: call.actor.user) else { throw ObjectError(.slowDown) }
-        let output = try await FileOutput(chunks, range, of: file.id.shard, from: try self.chunks())
+        let output = try await FileOutput(chunks, range, of: file.id.shard, from: try self.files.chunks())
         let watch = TransferWatch(call.context.channel, patience: self.settings.transferPatience)
         return Response(status: status, headers: headers, body: output.body(place, watch))
     }

@@ -6,6 +6,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import ObjectProtocol
+import UseCases
 
 // PutObject and multipart uploads. An upload has no state but the file's pieces, so its id is the file's.
 
@@ -53,7 +54,7 @@ extension RestService {
         }
         let received = ArrivedPieces(size: file.size, pieces: pieces).received
         guard range.lowerBound % Self.step == 0, range.lowerBound <= received else {
-            throw ObjectError(.invalidRange, "The upload goes on at byte \(received).")
+            throw ObjectError(.invalidRange, "The upload must resume at byte \(received).")
         }
         guard range.upperBound % Self.step == 0 || range.upperBound == size else {
             throw ObjectError(
@@ -73,7 +74,7 @@ extension RestService {
         let checksum = ChecksumKind.allCases.first { call.signed.header($0.field) != nil || $0.field == announced }
         let signedHash: String? = if case .hash(let hash) = call.payload { hash } else { nil }
         let intake = FileIntake(
-            store: try self.chunks(), shard: call.file.shard, cut: cut, size: size,
+            store: try self.files.chunks(), shard: call.file.shard, cut: cut, size: size,
             hashes: sha256 != nil || signedHash != nil, checksum: checksum,
             chunksUnderWayMax: self.transfers.areFew ? 6 : 4,
             watch: TransferWatch(call.context.channel, patience: self.settings.transferPatience))
@@ -140,7 +141,7 @@ extension RestService {
                 else { throw ObjectError(.invalidPart, "Part \(part.number) was not uploaded with this ETag.") }
                 return piece
             }
-            _ = try await self.complete(file, chosen, by: call.actor)
+            _ = try await self.files.complete(file, chosen, by: call.actor)
         }
         return ObjectAnswer.xml(
             MultipartUpload.completed(

@@ -6,7 +6,7 @@ extension ChunkStore {
     /// Gives the bytes of `chunks` in their order: while one is used, the next three come.
     ///
     /// - Parameter first: of the first chunk, where they are at hand.
-    func read(
+    package func read(
         _ chunks: [FileChunk], of shard: ShardID, first: [UInt8]? = nil,
         _ use: (_ place: Int, _ bytes: [UInt8]) async throws -> Void
     ) async throws {

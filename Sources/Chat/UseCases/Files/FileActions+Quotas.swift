@@ -1,0 +1,74 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+
+// Every shard counts its own files, so a sum is a few milliseconds old: uploads that begin in several shards at the same time
+// may exceed a quota together.
+
+extension FileActions {
+    /// Makes the record of a file if there is room for its bytes.
+    package func create(_ record: FileRecord, by actor: Actor) async throws -> FileRecord {
+        let problem = try await self.problem(with: record)
+        do {
+            // Refuses what is new, and answers a repetition, which needs no room.
+            let quota = problem == nil ? self.limits.userQuota : 0
+            return try await self.actions.performRepeatedly(CreateFile(record, quota: quota, by: actor))
+        } catch let refusal as Problem where refusal.code == .quota {
+            if let problem { throw problem }
+            // Another upload may have taken the room meanwhile.
+            if let problem = try await self.problem(with: record) { throw problem }
+            throw Problem(
+                .quota,
+                detail:
+                    "You have \(ShardMachine.pendingFilesMax) incomplete uploads. Complete or delete some first.")
+        }
+    }
+
+    /// What stands in the way of a new file; nil where there is room.
+    private func problem(with file: FileRecord) async throws -> Problem? {
+        if let quota = self.limits.userQuota {
+            let used = try await self.fileBytes(of: file.uploader)
+            if !Self.hasRoom(for: file.size, used, quota) {
+                return Self.problem(
+                    "Your files take \(used) of the \(quota) bytes allowed per user", file.size,
+                    "Delete files that you no longer need, or ask an administrator for a larger quota.")
+            }
+        }
+        if let quota = self.limits.workspaceQuota {
+            let used = try await self.fileBytes(of: nil)
+            if !Self.hasRoom(for: file.size, used, quota) {
+                return Self.problem(
+                    "All files of this workspace take \(used) of the \(quota) bytes allowed", file.size,
+                    "Delete files that nobody needs, or ask an administrator for a larger quota.")
+            }
+        }
+        return nil
+    }
+
+    private static func hasRoom(for size: UInt64, _ used: UInt64, _ quota: UInt64) -> Bool {
+        size == 0 || (used <= quota && size <= quota - used)
+    }
+
+    private static func problem(_ state: String, _ size: UInt64, _ advice: String) -> Problem {
+        Problem(.quota, detail: "\(state), and the new file has \(size). \(advice)")
+    }
+
+    /// Shards that are asked at the same time.
+    private static let askedAtOnce = 64
+
+    /// - Parameter user: nil for everybody.
+    package func fileBytes(of user: UserID?) async throws -> UInt64 {
+        try await withThrowingTaskGroup(of: UInt64.self) { group in
+            var sum: UInt64 = 0
+            for (place, shard) in ([.directory] + self.actions.chat.channelShards).enumerated() {
+                if place >= Self.askedAtOnce, let bytes = try await group.next() { sum += bytes }
+                // Any replica will do: a shard without a leader must not keep others' files out.
+                group.addTask { try await self.actions.answer(GetFileUsage(of: user, shard), .local) }
+            }
+            for try await bytes in group { sum += bytes }
+            return sum
+        }
+    }
+}

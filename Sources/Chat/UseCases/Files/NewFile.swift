@@ -1,0 +1,63 @@
+import ChatModel
+import ClientProtocol
+import ClusterModel
+
+/// What an uploader declares about a file before sending its bytes.
+package struct NewFile: Sendable {
+    package enum Place: Sendable, Hashable {
+        case channel(ChannelID)
+        case avatar
+        case emoji
+
+        /// Images that every client loads are kept small.
+        var sizeMax: UInt64? {
+            switch self {
+            case .channel: nil
+            case .avatar: 10 << 20
+            case .emoji: 512 << 10
+            }
+        }
+    }
+
+    let name: String
+    let size: UInt64
+    let contentType: String
+    let sha256: Digest?
+    let place: Place
+
+    /// - Parameter name: directories before the name, which some clients send, are dropped.
+    package init(name: String, size: UInt64, contentType: String, sha256: Digest?, place: Place) throws(Problem) {
+        let errors = Self.errors(name: name, contentType: contentType)
+        guard errors.isEmpty else { throw Problem(errors) }
+        self.name = Self.lastComponent(of: name)
+        self.size = size
+        self.contentType = contentType
+        self.sha256 = sha256
+        self.place = place
+    }
+
+    private static func errors(name: String, contentType: String) -> [FieldError] {
+        [("name", Self.error(inName: name)), ("content_type", Self.error(inContentType: contentType))]
+            .compactMap { field, detail in detail.map { FieldError(field: field, detail: $0) } }
+    }
+
+    package static func error(inName path: String) -> String? {
+        let name = Self.lastComponent(of: path)
+        guard (1...FileRecord.nameBytesMax).contains(name.utf8.count) else {
+            return "must have 1 to \(FileRecord.nameBytesMax) bytes"
+        }
+        // Bidirectional controls can make a program look like an image.
+        if let error = TextRule.topic.complaint(about: name) { return error }
+        return name == "." || name == ".." ? "must not be '.' or '..'" : nil
+    }
+
+    package static func error(inContentType type: String) -> String? {
+        let isValid =
+            (1...FileRecord.typeBytesMax).contains(type.utf8.count) && type.utf8.allSatisfy { (0x20...0x7E).contains($0) }
+        return isValid ? nil : "must be a media type of at most \(FileRecord.typeBytesMax) ASCII characters"
+    }
+
+    private static func lastComponent(of path: String) -> String {
+        String(path.split(omittingEmptySubsequences: false) { $0 == "/" || $0 == "\\" }.last ?? "")
+    }
+}
