@@ -140,6 +140,7 @@ let package = Package(
                 "ClusterModel", "ChatModel", "Raft", "Placement", "ChatMachine", "WriteAheadLog", "Projections",
                 "ClusterActors", "PeerTransport", "Membership", "Failpoints", nioCore, nioPosix, log, deque,
             ]),
+        module("Chat", "Persistence", ["ClusterModel", "ChatModel", "ClusterActors", "FileChunks", "Replication", log]),
         module("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "CSearchWords"]),
         module(
             "Chat", "Identity",
@@ -154,7 +155,7 @@ let package = Package(
             "Chat", "Routing",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Presence", "Placement",
-                "ClusterActors", "PeerTransport", "Raft", "Replication", "Membership", "SWIM", "Failpoints", log,
+                "ClusterActors", "PeerTransport", "Raft", "Replication", "Persistence", "Membership", "SWIM", "Failpoints", log,
                 nioCore, deque,
             ]),
 
@@ -162,7 +163,7 @@ let package = Package(
         module(
             "Files", "FileStore",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClusterActors", "FileChunks",
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClusterActors", "FileChunks", "Persistence",
                 "ObjectProtocol", nioCore, crypto, log, deque,
             ]),
         .target(name: "CPictures", path: "Sources/Files/CPictures", linkerSettings: [.linkedLibrary("z")]),
@@ -202,7 +203,7 @@ let package = Package(
                 "CAllocator",
                 "ClusterModel", "ChatModel", "Founding", "Placement", "PeerTransport", "ClusterActors", "Membership",
                 "Replication", "Routing", "Fanout", "ClientProtocol", "ChatService", "Identity", "Gateway", "Raft",
-                "HookDelivery", "FileChunks", "FileStore", "ObjectProtocol", "FileInspection", "SWIM", "WriteAheadLog",
+                "HookDelivery", "FileChunks", "Persistence", "FileStore", "ObjectProtocol", "FileInspection", "SWIM", "WriteAheadLog",
                 "ChatMachine",
                 "Failpoints", "Descriptors",
                 "Telemetry", hummingbird,
@@ -255,7 +256,7 @@ let package = Package(
         tests("Chat", "ClientProtocol", ["ClusterModel", "ChatModel"]),
         tests(
             "Files", "FileStore",
-            ["ChatService", "FileChunks", "ClusterActors", "ObjectProtocol", nioCore, nioPosix, log]),
+            ["ChatService", "FileChunks", "Persistence", "ClusterActors", "ObjectProtocol", nioCore, nioPosix, crypto, log]),
         tests(
             "Files", "FileInspection",
             ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),

@@ -8,6 +8,7 @@ import Distributed
 import Logging
 import Membership
 import PeerTransport
+import Persistence
 import Presence
 import Replication
 import SWIM
@@ -144,12 +145,11 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
     }
 
     package func hasFilesLeft(_ node: NodeID, completion: @escaping @Sendable (Bool?) -> Void) {
-        let address = ActorAddress(node: node, kind: .files)
-        self.system.ask(.filesLeft, at: address, FilesLeftQuestion(), timeout: .seconds(1)) { result in
-            switch result {
-            case .success(let bytes): completion((try? FilesLeftAnswer(encoded: bytes))?.hasFiles)
-            // A version without files has none.
-            case .failure(let error): completion(error as? CallError == .unknownTarget ? false : nil)
+        self.ask(PersistenceActor.self, at: ActorAddress(node: node, kind: .persistence), completion) {
+            do {
+                return try await $0.chunksLeft().hasChunks
+            } catch CallError.unknownTarget {
+                return false  // A version without files has none.
             }
         }
     }

@@ -9,7 +9,6 @@ package struct ActorKind: Hashable, Sendable, RawRepresentable {
     package static let anonymous = ActorKind(rawValue: 0)
     package static let connection = ActorKind(rawValue: 1)
     package static let routing = ActorKind(rawValue: 2)
-    /// The instance is the shard.
     package static let persistence = ActorKind(rawValue: 3)
     package static let webhook = ActorKind(rawValue: 4)
     package static let push = ActorKind(rawValue: 5)
@@ -18,8 +17,7 @@ package struct ActorKind: Hashable, Sendable, RawRepresentable {
     package static let membership = ActorKind(rawValue: 8)
     package static let host = ActorKind(rawValue: 9)
     package static let presence = ActorKind(rawValue: 10)
-    /// The bytes of files. The instance is the shard.
-    package static let files = ActorKind(rawValue: 11)
+    // 11 was the kind of the calls for file chunks, which `persistence` serves.
 }
 
 /// Where an actor lives, known without asking anybody: node, kind, instance. Used as the `id` of distributed actors.

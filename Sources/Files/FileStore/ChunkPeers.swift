@@ -1,9 +1,10 @@
 import ChatModel
 import ClusterActors
 import ClusterModel
+import Persistence
 import Synchronization
 
-/// Other nodes' chunks: calls whose bytes under way are bounded for each node.
+/// Calls the `PersistenceActor` of other nodes for chunks, and bounds the bytes in flight to each node.
 final class ChunkPeers: Sendable {
     private struct Peer {
         // Half of the connection's outbox, which snapshots use too.
@@ -37,7 +38,7 @@ final class ChunkPeers: Sendable {
         for _ in 0..<self.settings.attemptsMax {
             guard !self.isResting(node) else { return .failed }
             do {
-                let kept: Digest = try await self.call(.filesKeep, ChunkParcel(shard: shard, bytes: bytes), node)
+                let kept = try await self.call(node) { try await $0.keepChunk(ChunkParcel(shard: shard, bytes: bytes)) }
                 return kept == digest ? .kept : .failed
             } catch CallError.overloaded {
                 // Snapshots fill the connection: certainly not carried out, and soon there is room.
@@ -54,8 +55,7 @@ final class ChunkPeers: Sendable {
         _ = await gate.enter(FileChunk.bytesMax)
         defer { gate.leave(FileChunk.bytesMax) }
         do {
-            let found: ChunkBytes = try await self.call(
-                .filesFetch, ChunkName(shard: shard, digest: chunk.digest), node)
+            let found = try await self.call(node) { try await $0.fetchChunk(ChunkName(shard: shard, digest: chunk.digest)) }
             return found.bytes.map { .bytes($0) } ?? .missing
         } catch {
             return .silent
@@ -65,7 +65,7 @@ final class ChunkPeers: Sendable {
     /// Which of the chunks the node has; nil when it does not say.
     func have(_ chunks: [FileChunk], of shard: ShardID, at node: NodeID) async -> [Bool]? {
         do {
-            let answers: ChunkAnswers = try await self.call(.filesHave, ChunkList(shard: shard, chunks: chunks), node)
+            let answers = try await self.call(node) { try await $0.hasChunks(ChunkList(shard: shard, chunks: chunks)) }
             return answers.has.count == chunks.count ? answers.has : nil
         } catch {
             return nil
@@ -85,12 +85,12 @@ final class ChunkPeers: Sendable {
         }
     }
 
-    private func call<Answer: Wire>(
-        _ target: CallTarget, _ argument: some Wire, _ node: NodeID
+    private func call<Answer>(
+        _ node: NodeID, _ method: (PersistenceActor) async throws -> Answer
     ) async throws -> Answer {
         do {
-            return try await self.system.call(
-                target, at: ActorAddress(node: node, kind: .files), argument, timeout: self.settings.callTimeout)
+            let actor = try PersistenceActor.of(node, in: self.system)
+            return try await CallOptions.$timeout.withValue(self.settings.callTimeout) { try await method(actor) }
         } catch CallError.deadlineExceeded {
             self.peers.withLock { $0[node]?.restsUntil = .now + self.settings.rest }
             throw CallError.deadlineExceeded

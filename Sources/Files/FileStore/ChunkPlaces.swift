@@ -1,5 +1,6 @@
 import ClusterActors
 import ClusterModel
+import Persistence
 import Synchronization
 
 /// Where the other nodes write chunks, as they last said. While a cluster moves its files, some write to disks and some to
@@ -38,8 +39,8 @@ final class ChunkPlaces: Sendable {
     @discardableResult func ask(_ node: NodeID) async -> FilePlace? {
         let answer: FilePlace?
         do {
-            answer = try await self.system.call(
-                .filesPlace, at: ActorAddress(node: node, kind: .files), FilePlaceQuestion(), timeout: .seconds(2))
+            let actor = try PersistenceActor.of(node, in: self.system)
+            answer = try await CallOptions.$timeout.withValue(.seconds(2)) { try await actor.chunkPlace() }
         } catch CallError.unknownTarget {
             answer = .disk  // An older version knows no other place.
         } catch {

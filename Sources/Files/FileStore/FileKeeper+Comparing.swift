@@ -3,6 +3,7 @@ import ChatService
 import ClusterModel
 import FileChunks
 import Logging
+import Persistence
 import Synchronization
 
 /// The chunks that the files of one shard name, by the first eight bytes of their hashes: 16 bytes of memory each. One that

@@ -4,6 +4,7 @@ import ClusterModel
 import FileChunks
 import Logging
 import ObjectProtocol
+import Persistence
 import Synchronization
 
 /// What a bucket that the cluster leaves still has of a shard.

@@ -2,6 +2,7 @@ import ChatModel
 import ClusterModel
 import FileChunks
 import Logging
+import Persistence
 import Synchronization
 
 extension FileKeeper {

@@ -3,6 +3,7 @@ import ChatService
 import ClusterModel
 import FileChunks
 import ObjectProtocol
+import Persistence
 import Synchronization
 
 extension FileKeeper {

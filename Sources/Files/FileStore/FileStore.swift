@@ -5,6 +5,7 @@ import ClusterModel
 import FileChunks
 import Logging
 import ObjectProtocol
+import Persistence
 
 package struct FileStoreSettings: Sendable {
     /// Of chunks that `put` has taken and that some replica has not answered for, once for each other node: a connection holds
@@ -39,14 +40,12 @@ package final class FileStore: ChunkStore {
     /// Where this node writes chunks; nil for its disk.
     var target: ChunkBucket? { self.bucket.flatMap { $0.isLeft ? nil : $0 } }
 
-    /// Also answers the other nodes' calls for chunks from here on.
     package init(
         chunks: FileChunks, bucket: ChunkBucket? = nil, catalogue: any FileCatalogue, system: ClusterActorSystem,
         settings: FileStoreSettings = FileStoreSettings(), logger: Logger
     ) {
-        let place = bucket.flatMap { $0.isLeft ? nil : FilePlace(bucket: $0.name) } ?? .disk
         self.bucket = bucket
-        self.places = ChunkPlaces(system: system, own: place)
+        self.places = ChunkPlaces(system: system, own: bucket?.place ?? .disk)
         self.chunks = chunks
         self.catalogue = catalogue
         self.peers = ChunkPeers(system: system, settings: settings)
@@ -54,7 +53,6 @@ package final class FileStore: ChunkStore {
         self.logger = logger
         self.uploadBytesMax = settings.uploadBytesMax
         self.uploads = ByteGate(bytes: settings.uploadBytesMax, waitingBytesMax: settings.waitingBytesMax)
-        self.answerCalls(of: system, place)
     }
 
     // MARK: ChunkStore

@@ -154,11 +154,6 @@ package final class FileChunks: Sendable {
         try await self.finish(self.readers) { () throws(ChunkError) in try self.folder.shards() }.get()
     }
 
-    /// Whether any shard has a folder.
-    package func hasAny(_ complete: @escaping @Sendable (Result<Bool, ChunkError>) -> Void) {
-        self.run(self.readers, complete) { () throws(ChunkError) in try !self.folder.shards().isEmpty }
-    }
-
     /// The bytes with which the hashes of a shard's chunks begin, in order.
     package func parts(of shard: ShardID) async throws(ChunkError) -> [UInt8] {
         try await self.finish(self.readers) { () throws(ChunkError) in try self.folder.parts(of: shard) }.get()

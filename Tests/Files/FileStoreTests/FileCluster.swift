@@ -5,6 +5,7 @@ import ClusterModel
 import FileChunks
 import Foundation
 import Logging
+import Persistence
 import Synchronization
 
 @testable import FileStore
@@ -90,8 +91,10 @@ final class FileCluster: Sendable {
             let chunks = try FileChunks(
                 directory: directory, chunkBytesMax: FileChunk.bytesMax, reservedBytes: 0, logger: logger,
                 fault: { catalogue.state.withLock { $0.full.contains(id) } ? .diskFull : nil })
+            let bucket = try bucket(number)
+            PersistenceActor.host(on: system, disk: chunks, bucket: bucket, logger: logger) { _ in }
             let store = FileStore(
-                chunks: chunks, bucket: try bucket(number), catalogue: NodeCatalogue(node: id, shared: catalogue),
+                chunks: chunks, bucket: bucket, catalogue: NodeCatalogue(node: id, shared: catalogue),
                 system: system,
                 settings: settings, logger: logger)
             let keeper = FileKeeper(store: store) {

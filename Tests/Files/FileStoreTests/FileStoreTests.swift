@@ -5,6 +5,7 @@ import ClusterModel
 import FileChunks
 import Foundation
 import Synchronization
+import Persistence
 import Testing
 
 @testable import FileStore

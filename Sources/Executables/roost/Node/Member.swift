@@ -92,11 +92,6 @@ final class Member: Sendable {
             host.received(heartbeat)
             gossip.heard(node)
         }
-        system.registerDirect(.raftBulk) { _, reader, node in
-            var reader = reader
-            guard let message = try? HostMessage(from: &reader), reader.isAtEnd else { return }
-            host.received(message, from: node)
-        }
         system.registerDirect(.gossip) { _, reader, node in
             var reader = reader
             if let message = try? SWIMMessage(from: &reader), reader.isAtEnd { gossip.received(message, from: node) }

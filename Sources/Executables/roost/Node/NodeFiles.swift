@@ -5,6 +5,7 @@ import FileChunks
 import FileStore
 import Logging
 import ObjectProtocol
+import Persistence
 import Replication
 import Routing
 import Synchronization
@@ -18,7 +19,7 @@ final class NodeFiles: Sendable {
     let bucket: ChunkBucket?
     private let work = Mutex<Task<Void, Never>?>(nil)
 
-    /// Opens the disk. Before the first peer connects, since it answers calls.
+    /// Opens the disk and starts the node's `PersistenceActor`, so it must run before the first peer connects.
     init(
         dataDirectory: String, bucket: BucketSettings?, cluster: ClusterID, router: Router, host: ReplicationHost,
         system: ClusterActorSystem
@@ -41,6 +42,9 @@ final class NodeFiles: Sendable {
             chunks: self.chunks, bucket: self.bucket, catalogue: FilePlaces(router: router, host: host), system: system,
             logger: logger)
         self.keeper = FileKeeper(store: self.store, now: { .wallClock })
+        PersistenceActor.host(on: system, disk: self.chunks, bucket: self.bucket, logger: logger) { message in
+            host.received(message, from: message.from.node)
+        }
     }
 
     private static func fault() -> ChunkError? {
