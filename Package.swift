@@ -140,7 +140,8 @@ let package = Package(
                 "ClusterModel", "ChatModel", "Raft", "Placement", "ChatMachine", "WriteAheadLog", "Projections",
                 "ClusterActors", "PeerTransport", "Membership", "Failpoints", nioCore, nioPosix, log, deque,
             ]),
-        module("Chat", "Persistence", ["ClusterModel", "ChatModel", "ClusterActors", "FileChunks", "Replication", log]),
+        module(
+            "Chat", "Persistence", ["ClusterModel", "ChatModel", "ClusterActors", "FileChunks", "Replication", log]),
         module("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "CSearchWords"]),
         module(
             "Chat", "Identity",
@@ -149,13 +150,17 @@ let package = Package(
         module("Chat", "Fanout", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", nioCore, deque]),
         module(
             "Chat", "UseCases",
-            ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "FileInspection", crypto, log]),
+            [
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity",
+                "FileInspection", crypto, log,
+            ]),
         module("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         module(
             "Chat", "Routing",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Presence", "Placement",
-                "ClusterActors", "PeerTransport", "Raft", "Replication", "Persistence", "Membership", "SWIM", "Failpoints", log,
+                "ClusterActors", "PeerTransport", "Raft", "Replication", "Persistence", "Membership", "SWIM",
+                "Failpoints", log,
                 nioCore, deque,
             ]),
 
@@ -203,7 +208,8 @@ let package = Package(
                 "CAllocator",
                 "ClusterModel", "ChatModel", "Founding", "Placement", "PeerTransport", "ClusterActors", "Membership",
                 "Replication", "Routing", "Fanout", "ClientProtocol", "ChatService", "Identity", "Gateway", "Raft",
-                "HookDelivery", "FileChunks", "Persistence", "FileStore", "ObjectProtocol", "FileInspection", "SWIM", "WriteAheadLog",
+                "HookDelivery", "FileChunks", "Persistence", "FileStore", "ObjectProtocol", "FileInspection", "SWIM",
+                "WriteAheadLog",
                 "ChatMachine",
                 "Failpoints", "Descriptors",
                 "Telemetry", hummingbird,
@@ -256,7 +262,10 @@ let package = Package(
         tests("Chat", "ClientProtocol", ["ClusterModel", "ChatModel"]),
         tests(
             "Files", "FileStore",
-            ["ChatService", "FileChunks", "Persistence", "ClusterActors", "ObjectProtocol", nioCore, nioPosix, crypto, log]),
+            [
+                "ChatService", "FileChunks", "Persistence", "ClusterActors", "ObjectProtocol", nioCore, nioPosix,
+                crypto, log,
+            ]),
         tests(
             "Files", "FileInspection",
             ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),

@@ -71,7 +71,8 @@ package distributed actor PersistenceActor {
     /// - Throws: `ChunkFault`, as all calls for chunks do.
     package distributed func keepChunk(_ parcel: ChunkParcel) async throws -> Digest {
         guard let target = self.target else {
-            return try await self.onDisk { disk throws(ChunkError) in try await disk.put(parcel.bytes, of: parcel.shard) }
+            return try await self.onDisk { disk throws(ChunkError) in try await disk.put(parcel.bytes, of: parcel.shard)
+            }
         }
         let digest = try await self.onDisk { disk throws(ChunkError) in try await disk.digest(of: parcel.bytes) }
         try await target.write(parcel.bytes, digest, of: parcel.shard)

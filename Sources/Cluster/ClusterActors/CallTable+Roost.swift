@@ -17,7 +17,8 @@ extension CallTarget {
         number: 2, kind: .persistence, name: "replication.raft.append", delivery: .direct, connection: .append)
     /// Pieces of snapshots and their answers.
     package static let raftBulk = CallTarget(
-        number: 3, kind: .persistence, name: "Persistence.PersistenceActor.transfer(_:)", delivery: .oneWay, connection: .bulk)
+        number: 3, kind: .persistence, name: "Persistence.PersistenceActor.transfer(_:)", delivery: .oneWay,
+        connection: .bulk)
 
     /// A read that the shard's leader, or any replica where the caller says so, is to serve.
     package static let persistenceRead = CallTarget(
@@ -97,19 +98,24 @@ extension CallTarget {
 
     /// A chunk that the receiver is to have on its disk before it answers.
     package static let filesKeep = CallTarget(
-        number: 405, kind: .persistence, name: "Persistence.PersistenceActor.keepChunk(_:)", delivery: .concurrentCall, connection: .bulk)
+        number: 405, kind: .persistence, name: "Persistence.PersistenceActor.keepChunk(_:)", delivery: .concurrentCall,
+        connection: .bulk)
     /// The bytes of a chunk that the receiver has.
     package static let filesFetch = CallTarget(
-        number: 406, kind: .persistence, name: "Persistence.PersistenceActor.fetchChunk(_:)", delivery: .concurrentCall, connection: .bulk)
+        number: 406, kind: .persistence, name: "Persistence.PersistenceActor.fetchChunk(_:)", delivery: .concurrentCall,
+        connection: .bulk)
     /// Which of some chunks the receiver has.
     package static let filesHave = CallTarget(
-        number: 407, kind: .persistence, name: "Persistence.PersistenceActor.hasChunks(_:)", delivery: .concurrentCall, connection: .bulk)
+        number: 407, kind: .persistence, name: "Persistence.PersistenceActor.hasChunks(_:)", delivery: .concurrentCall,
+        connection: .bulk)
     /// Whether the receiver, which drains, still has chunks.
     package static let filesLeft = CallTarget(
-        number: 408, kind: .persistence, name: "Persistence.PersistenceActor.chunksLeft()", delivery: .concurrentCall, connection: .bulk)
+        number: 408, kind: .persistence, name: "Persistence.PersistenceActor.chunksLeft()", delivery: .concurrentCall,
+        connection: .bulk)
     /// Where the receiver writes chunks: to its disk or to a bucket.
     package static let filesPlace = CallTarget(
-        number: 409, kind: .persistence, name: "Persistence.PersistenceActor.chunkPlace()", delivery: .concurrentCall, connection: .bulk)
+        number: 409, kind: .persistence, name: "Persistence.PersistenceActor.chunkPlace()", delivery: .concurrentCall,
+        connection: .bulk)
 }
 
 extension CallTable {

@@ -64,7 +64,8 @@ package final class ChunkBucket: Sendable {
         case .found(let bytes): return bytes
         case .missing: return nil
         case .corrupt:
-            self.logger.warning("Corrupt chunk in the S3 bucket", metadata: ["shard": "\(shard)", "chunk": "\(digest)"])
+            self.logger.warning(
+                "Corrupt chunk in the S3 bucket", metadata: ["shard": "\(shard)", "chunk": "\(digest)"])
             return nil
         }
     }

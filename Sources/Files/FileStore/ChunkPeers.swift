@@ -55,7 +55,9 @@ final class ChunkPeers: Sendable {
         _ = await gate.enter(FileChunk.bytesMax)
         defer { gate.leave(FileChunk.bytesMax) }
         do {
-            let found = try await self.call(node) { try await $0.fetchChunk(ChunkName(shard: shard, digest: chunk.digest)) }
+            let found = try await self.call(node) {
+                try await $0.fetchChunk(ChunkName(shard: shard, digest: chunk.digest))
+            }
             return found.bytes.map { .bytes($0) } ?? .missing
         } catch {
             return .silent

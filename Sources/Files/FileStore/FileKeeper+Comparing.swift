@@ -126,7 +126,8 @@ extension FileKeeper {
         do throws(ChunkError) {
             return try await self.chunks.has(chunks.map { ($0.digest, Int($0.size)) }, of: shard)
         } catch {
-            self.logger.warning("Cannot check file chunks on disk", metadata: ["shard": "\(shard)", "error": "\(error)"])
+            self.logger.warning(
+                "Cannot check file chunks on disk", metadata: ["shard": "\(shard)", "error": "\(error)"])
             return nil
         }
     }

@@ -60,7 +60,9 @@ extension FileKeeper {
         if try await bucket.get(held.digest, of: shard) != bytes {
             try await bucket.put(bytes, held.digest, of: shard)
             guard try await bucket.get(held.digest, of: shard) == bytes else {
-                self.logger.error("The S3 bucket did not return an uploaded chunk; keeping the local copy", metadata: ["shard": "\(shard)"])
+                self.logger.error(
+                    "The S3 bucket did not return an uploaded chunk; keeping the local copy",
+                    metadata: ["shard": "\(shard)"])
                 throw BucketFailure.refused("an uploaded chunk cannot be read back")
             }
         }

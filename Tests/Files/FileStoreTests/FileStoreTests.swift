@@ -4,8 +4,8 @@ import ClusterActors
 import ClusterModel
 import FileChunks
 import Foundation
-import Synchronization
 import Persistence
+import Synchronization
 import Testing
 
 @testable import FileStore

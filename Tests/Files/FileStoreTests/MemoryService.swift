@@ -48,7 +48,8 @@ final class MemoryService: ObjectTransport {
             case "GET" where parts.count == 2: return Self.list(state, String(parts[1]))
             case "PUT":
                 state.objects[key] = (state.garbles ? request.body.reversed() : request.body, FileCluster.now)
-                return ObjectReply(status: 200, headers: ["etag": "\"\(Hex.text(Insecure.MD5.hash(data: request.body)))\""])
+                return ObjectReply(
+                    status: 200, headers: ["etag": "\"\(Hex.text(Insecure.MD5.hash(data: request.body)))\""])
             case "DELETE":
                 state.objects[key] = nil
                 return ObjectReply(status: 204)

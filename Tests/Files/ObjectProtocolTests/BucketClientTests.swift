@@ -34,7 +34,9 @@ private final class Script: ObjectTransport {
         ObjectReply(status: status, headers: headers, body: Array(body.utf8))
     }
 
-    private func client(_ script: Script, _ text: String = "s3://files/a/b", isPathStyle: Bool = true, retries: Bool = true) throws
+    private func client(
+        _ script: Script, _ text: String = "s3://files/a/b", isPathStyle: Bool = true, retries: Bool = true
+    ) throws
         -> BucketClient
     {
         let address = try #require(

@@ -101,7 +101,8 @@ package struct FileActions: Sendable {
     }
 
     private static func sizeMismatch(_ file: FileRecord, received: UInt64) -> Problem {
-        Problem([FieldError(field: "size", detail: "was declared as \(file.size), but \(received) bytes were received")])
+        Problem([FieldError(field: "size", detail: "was declared as \(file.size), but \(received) bytes were received")]
+        )
     }
 
     /// Reads all bytes again, because they may have been uploaded through several nodes.

@@ -53,7 +53,8 @@ package struct NewFile: Sendable {
 
     package static func error(inContentType type: String) -> String? {
         let isValid =
-            (1...FileRecord.typeBytesMax).contains(type.utf8.count) && type.utf8.allSatisfy { (0x20...0x7E).contains($0) }
+            (1...FileRecord.typeBytesMax).contains(type.utf8.count)
+            && type.utf8.allSatisfy { (0x20...0x7E).contains($0) }
         return isValid ? nil : "must be a media type of at most \(FileRecord.typeBytesMax) ASCII characters"
     }
 
