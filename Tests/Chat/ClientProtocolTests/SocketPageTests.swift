@@ -35,7 +35,7 @@ import Testing
             }
         }
         // `auth` has a chapter, all others a line in the table of requests.
-        let table = try #require(self.page.split(separator: "| request |").last?.split(separator: "\n\n").first)
+        let table = try #require(self.page.split(separator: "| Request |").last?.split(separator: "\n\n").first)
         let requests = table.split(separator: "\n").filter { $0.hasPrefix("| `") }
         let written = requests.flatMap { line in
             line.split(separator: "|")[0].matches(of: /(?:`|, )([a-z]+(?:\.[a-z]+)?)/).map { String($0.output.1) }
