@@ -7,10 +7,14 @@ enum FileHeaders {
     /// Types that are shown where they stand. All others are bytes to be saved.
     private static let shown: Set = ["image/png", "image/jpeg", "image/gif", "image/webp", "application/pdf"]
     private static let kinds = ["audio/", "video/"]
+    /// In a tab, Chromium's player loads the file again, which an opaque origin may not do. Scripts stay forbidden.
+    private static let mediaPolicy = "sandbox allow-same-origin; default-src 'none'; media-src 'self'"
 
     static func isShown(_ contentType: String) -> Bool {
-        Self.shown.contains(contentType) || Self.kinds.contains { contentType.hasPrefix($0) }
+        Self.shown.contains(contentType) || Self.isMedia(contentType)
     }
+
+    private static func isMedia(_ contentType: String) -> Bool { Self.kinds.contains { contentType.hasPrefix($0) } }
 
     static func isPicture(_ contentType: String) -> Bool {
         contentType.hasPrefix("image/") && Self.isShown(contentType)
@@ -21,7 +25,7 @@ enum FileHeaders {
         let isShown = Self.isShown(contentType)
         var fields: HTTPFields = [
             .contentType: isShown ? contentType : "application/octet-stream",
-            .contentSecurityPolicy: "sandbox; default-src 'none'",
+            .contentSecurityPolicy: Self.isMedia(contentType) ? Self.mediaPolicy : "sandbox; default-src 'none'",
             // The address is what protects the bytes; pages of other nodes show them too.
             .crossOriginResourcePolicy: "cross-origin",
         ]
