@@ -25,6 +25,8 @@ const language = preferred.find((code) => code in languages) ?? fallback
 /** For `Intl`: the browser says more than the language, such as `de-AT`. */
 export const locale = navigator.languages.find((tag) => codeOf(tag) === language) ?? language
 
+export const isEnglish = language === fallback
+
 const own = language === fallback ? null : await import(`../languages/${language}.js`).catch(() => null)
 export const phrases = { ...english, ...own?.default }
 

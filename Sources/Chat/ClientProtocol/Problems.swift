@@ -221,6 +221,11 @@ package struct Problem: Error, Sendable, Hashable {
         self.init(.forbidden, detail: detail)
     }
 
+/// The same words for what does not exist and for what the caller may not see.
+    package static func notFoundDetail(_ subject: String) -> String {
+        "The \(subject) does not exist, or you do not have access to it."
+    }
+
     /// What a socket's `error` frame carries as `detail`.
     package var text: String { self.detail ?? self.code.title }
 

@@ -22,6 +22,8 @@ extension Problem {
         switch error {
         case .refused(.invalid):
             self.init([FieldError(field: "thread_id", detail: "must be a top-level message, not a reply")])
+        case .refused(.notFound): self.init(.notFound, detail: Self.notFoundDetail("channel or thread"))
+        case .refused(.forbidden): self.init(.forbidden, detail: "You must be a member of the channel to post in it.")
         case .refused(.unusableFile):
             self.init([
                 FieldError(

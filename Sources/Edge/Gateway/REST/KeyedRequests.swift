@@ -39,7 +39,7 @@ extension RestService {
         do {
             answer = try await route.handler(call)
         } catch let problem as Problem where problem.isWorthKeeping && !isRepetition {
-            answer = .problem(problem, requestID: call.context.requestID)
+            answer = .problem(ProblemDetails.explain(problem, in: route.operation), requestID: call.context.requestID)
         }
         await self.keep(answer, under: key, call)
         return answer

@@ -6,6 +6,7 @@ import NIOCore
 /// Reads bodies from strangers: bounded in bytes and in time, JSON objects only.
 enum RestBody {
     static let bytesMax = 1 << 20
+    static let tooLarge = Problem(.tooLarge, detail: "The request body must be at most \(Self.bytesMax) bytes.")
     static let timeout = Duration.seconds(30)
 
     /// The JSON object of a body that must be there.
@@ -32,7 +33,9 @@ enum RestBody {
         let type = request.headers[.contentType].map(Self.mediaType)
         guard type == "application/x-www-form-urlencoded" else { return try await Self.object(request) }
         let body = try await Self.collect(request)
-        guard let form = QueryParameters(parsing: String(buffer: body)) else { throw Problem(.malformed) }
+        guard let form = QueryParameters(parsing: String(buffer: body)) else {
+ throw Problem(.malformed, detail: "The form body cannot be decoded.")
+ }
         return JSONObject(form.items.map { .init(name: $0.name, value: .string($0.value)) })
     }
 
@@ -79,8 +82,7 @@ enum RestBody {
                 .unsupportedMediaType, detail: "Content-Encoding is not supported. Send the body uncompressed.")
         }
         if let declared = request.headers[.contentLength] {
-            guard let length = Int(declared) else { throw Problem(.tooLarge) }
-            guard length <= Self.bytesMax else { throw Problem(.tooLarge) }
+            guard let length = Int(declared), length <= Self.bytesMax else { throw Self.tooLarge }
             if length == 0 { return ByteBuffer() }
         }
         let body = request.body

@@ -6,6 +6,7 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import Telemetry
+import UseCases
 
 /// One line of the table of routes.
 struct RestRoute: Sendable {
@@ -119,9 +120,19 @@ extension RestService {
     fileprivate func respond(to request: Request, _ context: RestContext, by route: RestRoute) async throws -> Response
     {
         let actor = try await self.actor(of: request, context, for: route)
-        guard route.access.allows(actor?.role) else { throw Problem(.forbidden) }
+        guard route.access.allows(actor?.role) else {
+            let roles = route.access == .admin ? "administrators" : "moderators and administrators"
+            throw Problem(.forbidden, detail: "Only \(roles) can do this.")
+        }
         let call = try RestCall(request: request, context: context, actor: actor)
-        var answer = try await self.carryOut(call, by: route)
+        var answer: RestAnswer
+        do {
+            answer = try await self.carryOut(call, by: route)
+        } catch let problem as Problem {
+            throw ProblemDetails.explain(problem, in: route.operation)
+        } catch let error as ServiceError {
+            throw ProblemDetails.explain(Problem(error), in: route.operation)
+        }
         // Whoever asks for what may be past learns that it is: a client can show it so.
         if request.method == .get, call.consistency == .local { answer.headers[.consistency] = "local" }
         return answer.response

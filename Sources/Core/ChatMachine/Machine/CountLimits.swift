@@ -1,0 +1,18 @@
+/// The limits behind `Refusal.quota`, so that error messages can state them.
+package enum CountLimits {
+    package static let invites = ShardMachine.invitesMax
+    package static let customEmoji = ShardMachine.emojiNamesMax
+    package static let botsPerUser = ShardMachine.botsMax
+    package static let draftsPerUser = UserExtras.draftsMax
+    package static let scheduledPerUser = UserExtras.scheduledMax
+    package static let remindersPerUser = UserExtras.remindersMax
+    package static let editsPerMessage = ShardMachine.editsMax
+    package static let pinsPerChannel = ShardMachine.pinsMax
+    package static let pinChangesPerMessage = ShardMachine.pinEventsMax
+    package static let emojiPerMessage = ShardMachine.emojiMax
+    package static let reactionsPerMessage = ShardMachine.reactionsMax
+    package static let followersPerThread = ShardMachine.followersMax
+    package static let incomingHooksPerChannel = ShardMachine.hooksMax
+    package static let outgoingHooksPerUser = ShardMachine.outgoingHooksEachMax
+    package static let outgoingHooks = ShardMachine.outgoingHooksMax
+}
