@@ -221,7 +221,7 @@ package struct Problem: Error, Sendable, Hashable {
         self.init(.forbidden, detail: detail)
     }
 
-/// The same words for what does not exist and for what the caller may not see.
+    /// The same words for what does not exist and for what the caller may not see.
     package static func notFoundDetail(_ subject: String) -> String {
         "The \(subject) does not exist, or you do not have access to it."
     }

@@ -5,13 +5,14 @@ import Foundation
 /// `roost-load check DIR`: judges a run's history.
 struct CheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "check", abstract: "Judge a run's history.",
+        commandName: "check", abstract: "Check a run's history for consistency violations.",
         discussion: """
-            Writes verdict.json and verdict.txt into the run's folder and prints the text. Exit status: 0 nothing \
-            found, 1 a violation, 2 the folder can not be read. Whether the run counts, `counts` says.
+            Writes verdict.json and verdict.txt to the run's directory and prints the text. Exit status: 0 no \
+            violations, 1 a violation, 2 the directory cannot be read. The `counts` field says whether the run is \
+            valid.
             """)
 
-    @Argument(help: "The run's folder.")
+    @Argument(help: "The run's directory.")
     var folder: String
 
     func run() throws {
@@ -35,7 +36,7 @@ struct PictureCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "picture", abstract: "Draw a run's operations, latencies, faults and gaps as timeline.svg.")
 
-    @Argument(help: "The run's folder.")
+    @Argument(help: "The run's directory.")
     var folder: String
 
     func run() throws {

@@ -3,36 +3,43 @@ import Foundation
 
 /// What both ways of measuring are told, and how both measure: so that their figures mean the same.
 struct LoadOptions: ParsableArguments {
-    @Option(help: "Nodes' client ports, host:port, comma-separated; loopback only.")
+    @Option(help: "Comma-separated client addresses of the nodes, as host:port. Loopback only.")
     var servers = "127.0.0.1:8080,127.0.0.1:8081,127.0.0.1:8082"
-    @Option(help: "Sockets, spread over the nodes; below the edge: lanes, each an author with channels of its own.")
+    @Option(
+        help:
+            "The number of sockets, spread over the nodes. For 'log': the number of authors, each with its own channels."
+    )
     var sockets = 16
-    @Option(help: "Sends in flight on each, at most.")
+    @Option(help: "The maximum number of messages in flight per socket.")
     var window = 64
-    @Option(help: "Channels in all; with fewer than sockets they are shared.")
+    @Option(help: "The total number of channels. Sockets share channels if there are fewer channels than sockets.")
     var channels = 1_000
-    @Option(help: "Bytes of a text.")
+    @Option(help: "The message size in bytes.")
     var size = 256
-    @Option(help: "Sends a second in all, evenly spaced; 0: the next one when an answer arrives.")
+    @Option(
+        help: """
+            The total number of messages per second, evenly spaced. 0 sends the next message as soon as a response \
+            arrives.
+            """)
     var rate = 0.0
-    @Option(help: "Seconds before the measurement.")
+    @Option(help: "The warm-up time in seconds.")
     var warmup = 2.0
-    @Option(help: "Seconds measured.")
+    @Option(help: "The measurement time in seconds.")
     var duration = 8.0
-    @Option(help: "Process ids of the servers, comma-separated, to take their CPU time and memory from /proc.")
+    @Option(help: "Comma-separated process ids of the servers, for reading their CPU time and memory from /proc.")
     var pids = ""
 
     func validate() throws {
         guard (1...10_000).contains(self.sockets), (1...4_096).contains(self.window),
             (1...100_000).contains(self.channels), (32...16_384).contains(self.size), self.rate >= 0,
             self.duration > 0, self.warmup >= 0
-        else { throw ValidationError("a figure is out of its range") }
+        else { throw ValidationError("an option is out of range") }
     }
 
     static func endpoints(_ text: String) throws -> [Endpoint] {
         try text.split(separator: ",").map { item in
             guard let endpoint = Endpoint(String(item)) else {
-                throw ValidationError("'\(item)' is no loopback address of the form host:port")
+                throw ValidationError("'\(item)' is not a loopback address of the form host:port")
             }
             return endpoint
         }

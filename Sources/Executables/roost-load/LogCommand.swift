@@ -5,23 +5,23 @@ import Placement
 /// `roost-load log`: the sends of `measure` below the edge, see ``LogLoad``; the same figures come out.
 struct LogCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "log", abstract: "Measure sends through the log of a running cluster, in the peers' protocol.")
+        commandName: "log", abstract: "Measure the write throughput of a running cluster's log over the peer protocol.")
 
     @OptionGroup var options: LoadOptions
-    @Option(help: "Peer ports of the same nodes.")
+    @Option(help: "The peer addresses of the same nodes.")
     var peers: String
-    @Option(help: "The cluster key: whoever speaks to peer ports has it.")
+    @Option(help: "The cluster key file, required for the peer protocol.")
     var clusterKeyFile: String
-    @Option(help: "Shards that the cluster was founded with.")
+    @Option(help: "The cluster's number of shards.")
     var shards = ShardMap.defaultShardCount
-    @Option(help: "Send so many messages and end, instead of measuring for a time.")
+    @Option(help: "Send this many messages and exit, instead of running for a fixed time.")
     var count: Int?
-    @Option(help: "Different words that texts are made of; 0: one long word.")
+    @Option(help: "The number of distinct words in the messages. 0 uses one long word.")
     var words = 0
 
     func validate() throws {
         guard (1...1_000_000_000).contains(self.count ?? 1), (0...1_000_000).contains(self.words) else {
-            throw ValidationError("a figure is out of its range")
+            throw ValidationError("an option is out of range")
         }
     }
 

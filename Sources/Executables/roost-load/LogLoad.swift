@@ -117,7 +117,7 @@ final class LogLoad: @unchecked Sendable {
         let actor = Actor(user: plan.user, role: .member, session: SessionID(high: 0, low: 0))
         return Lane(
             channels: try plan.channels.map { text in
-                guard let channel = ChannelID(text) else { throw Failure(description: "no channel id: \(text)") }
+                guard let channel = ChannelID(text) else { throw Failure(description: "not a channel id: \(text)") }
                 return (channel, map.shard(of: .channel(channel)))
             }, template: PostTemplate(actor: actor, keyPrefix: keyPrefix, textSize: textSize))
     }
@@ -128,7 +128,7 @@ final class LogLoad: @unchecked Sendable {
             let address = PeerAddress(host: peer.host, port: UInt16(peer.port))
             guard case .success(let hello) = await transport.probe(address),
                 case .member(let cluster, let node, _) = hello.standing
-            else { throw Failure(description: "no member of a cluster with this key answers at \(address)") }
+            else { throw Failure(description: "no node with this cluster key responds at \(address)") }
             transport.become(.member(cluster, self.node, BootCounter(1)))
             transport.connect(to: node, at: address)
             self.nodes.append(node)
@@ -216,7 +216,7 @@ final class LogLoad: @unchecked Sendable {
         // Not at once: what takes their places would be refused as well.
         self.loop.assumeIsolated().scheduleTask(in: .milliseconds(20)) {
             let now = NIODeadline.now()
-            for request in requests { self.finish(request, refusal: "the transport says \(verdict)", at: now) }
+            for request in requests { self.finish(request, refusal: "the transport returned \(verdict)", at: now) }
             self.flush()
         }
     }

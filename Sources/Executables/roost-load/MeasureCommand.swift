@@ -10,7 +10,7 @@ import NIOPosix
 /// on a cluster whose registration is open, and prints one JSON object.
 struct MeasureCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "measure", abstract: "Measure sends through a running cluster.")
+        commandName: "measure", abstract: "Measure the message throughput and latency of a running cluster.")
 
     @OptionGroup var options: LoadOptions
 

@@ -39,7 +39,9 @@ struct Preparation: Sendable {
             let grant: Grant = try await self.post(
                 "/auth/register", index, token: nil,
                 ["username": "load-\(self.run)-\(index)", "password": "only for measuring \(self.run)"])
-            guard let user = UserID(grant.user.id) else { throw Failure(description: "no user id: \(grant.user.id)") }
+            guard let user = UserID(grant.user.id) else {
+                throw Failure(description: "not a user id: \(grant.user.id)")
+            }
             return (token: grant.accessToken, user: user)
         }
         let made = try await self.concurrently(channels) { index in

@@ -4,7 +4,7 @@ import ArgumentParser
 @main
 struct RoostLoad: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "roost-load", abstract: "Load for a running cluster, and judgement of what its clients saw.",
+        commandName: "roost-load", abstract: "Generate load for a running cluster and check what its clients observed.",
         subcommands: [
             MeasureCommand.self, LogCommand.self, HistoryCommand.self, CheckCommand.self, PictureCommand.self,
         ],
@@ -37,7 +37,7 @@ struct Endpoint: Sendable, Hashable {
             let parts = item.split(separator: "=", maxSplits: 1)
             let name = parts.count == 2 ? String(parts[0]) : "n\(index + 1)"
             guard let address = parts.last, let endpoint = Endpoint(address, name: name) else {
-                throw ValidationError("'\(item)' is no loopback or private address of the form host:port")
+                throw ValidationError("'\(item)' is not a loopback or private address of the form host:port")
             }
             return endpoint
         }

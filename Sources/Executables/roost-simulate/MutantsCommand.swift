@@ -5,21 +5,22 @@ import Simulation
 struct MutantsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "mutants",
-        abstract: "Plant each known bug and count the seeds until it is seen; exits with 1 when one survives.")
+        abstract: "Inject each known bug and count the seeds needed to detect it. Exits with 1 if a mutant survives.")
 
-    @Option(help: "One mutant, as in M7.")
+    @Option(help: "Run only this mutant, such as M7.")
     var only: String?
 
-    @Option(help: "Seeds that a mutant may survive at most.")
+    @Option(help: "The maximum number of seeds to try per mutant.")
     var seedsMax: UInt64 = 500
 
-    @Option(help: "Mutants that are tried at the same time.")
+    @Option(help: "The number of mutants to run in parallel.")
     var jobs = 1
 
     func validate() throws {
-        guard (1...64).contains(self.jobs) else { throw ValidationError("--jobs is in 1...64") }
+        guard (1...64).contains(self.jobs) else { throw ValidationError("--jobs must be from 1 to 64") }
         if let only, !Mutant.all.contains(where: { $0.id == only }) {
-            throw ValidationError("no mutant \(only); there are \(Mutant.all.map(\.id).joined(separator: ", "))")
+            throw ValidationError(
+                "unknown mutant \(only); valid mutants are \(Mutant.all.map(\.id).joined(separator: ", "))")
         }
     }
 
@@ -46,7 +47,7 @@ struct MutantsCommand: AsyncParsableCommand {
         if !needed.isEmpty { printLine("median \(needed[needed.count / 2]), most \(needed[needed.count - 1])") }
         for verdict in all.filter({ !$0.isKilled }) {
             if let sound = verdict.soundFailure {
-                printLine("\(verdict.mutant.id): seed \(sound.seed) is broken without it: \(sound.violation)")
+                printLine("\(verdict.mutant.id): seed \(sound.seed) fails even without the mutant: \(sound.violation)")
             } else {
                 printLine("\(verdict.mutant.id) survives \(seedsMax) seeds")
             }

@@ -7,10 +7,10 @@ import Simulation
 struct RoostSimulate: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "roost-simulate",
-        abstract: "Runs the cluster's protocols in simulated time, under faults that follow from a seed.",
+        abstract: "Run the cluster's protocols in simulated time, with faults derived from a seed.",
         discussion: """
-            Exit codes: 0 when everything held; 1 when an invariant was broken or a mutant survived, with the command \
-            that replays it; 2 when two runs of one seed differ; 64 for wrong arguments.
+            Exit codes: 0 if all invariants held; 1 if an invariant was violated or a mutant survived (the replay \
+            command is printed); 2 if two runs of one seed differ; 64 for invalid arguments.
             """,
         subcommands: [RunCommand.self, MutantsCommand.self], defaultSubcommand: RunCommand.self)
 }
@@ -34,7 +34,7 @@ enum Subjects {
         if name == "all" { return { Self.mix[Int($0 % UInt64(Self.mix.count))] } }
         guard let subject = Self.all.first(where: { $0.name == name }) else {
             throw ValidationError(
-                "no subject \(name); there are all, \(Self.all.map { $0.name }.joined(separator: ", "))")
+                "unknown subject \(name); valid subjects are all, \(Self.all.map { $0.name }.joined(separator: ", "))")
         }
         return { _ in subject }
     }

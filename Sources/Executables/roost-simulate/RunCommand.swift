@@ -7,36 +7,36 @@ struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run", abstract: "Replay one seed event by event, or run a range of seeds (the default).")
 
-    @Option(help: "What to run: raft, log, swim, node, delivery, effects, or all for a mix.")
+    @Option(help: "The subject to simulate: raft, log, swim, node, delivery, effects, or all for a mix.")
     var subject = RaftSimulation.name
 
-    @Option(help: "One seed, told event by event.")
+    @Option(help: "Replay one seed and print every event.")
     var seed: UInt64?
 
-    @Option(help: "A range of seeds, as in 1..500. With --minutes only its beginning counts.")
+    @Option(help: "A range of seeds, such as 1..500. With --minutes, only the start of the range is used.")
     var seeds: String?
 
-    @Option(help: "Go on from the first seed for so long, with a line each minute.")
+    @Option(help: "Run consecutive seeds for this many minutes, printing progress every minute.")
     var minutes: Int?
 
-    @Option(help: "Seeds that run at the same time. What a seed does is the same for any number.")
+    @Option(help: "The number of seeds to run in parallel. This does not affect the results.")
     var jobs = 1
 
     @Flag(help: "Run every seed twice and compare.")
     var twice = false
 
-    @Flag(help: "Run the seeds in two processes, whose dictionaries are ordered differently, and compare.")
+    @Flag(help: "Run the seeds in two processes with different dictionary orders and compare the results.")
     var verifyHashSeeds = false
 
-    @Flag(help: "With --seed: only the outcome.")
+    @Flag(help: "With --seed: print only the outcome.")
     var quiet = false
 
     @Flag(help: .hidden)
     var traces = false
 
     func validate() throws {
-        guard (1...64).contains(self.jobs) else { throw ValidationError("--jobs is in 1...64") }
-        guard (self.minutes ?? 1) > 0 else { throw ValidationError("--minutes is positive") }
+        guard (1...64).contains(self.jobs) else { throw ValidationError("--jobs must be from 1 to 64") }
+        guard (self.minutes ?? 1) > 0 else { throw ValidationError("--minutes must be positive") }
     }
 
     func run() async throws {
@@ -82,7 +82,7 @@ struct RunCommand: AsyncParsableCommand {
     static func range(_ text: String) throws -> ClosedRange<UInt64> {
         let ends = text.split(separator: ".", omittingEmptySubsequences: true).compactMap { UInt64($0) }
         guard ends.count == 2, ends[0] <= ends[1], text.contains("..") else {
-            throw ValidationError("--seeds wants a range such as 1..500")
+            throw ValidationError("--seeds must be a range such as 1..500")
         }
         return ends[0]...ends[1]
     }

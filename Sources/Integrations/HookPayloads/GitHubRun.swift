@@ -55,7 +55,7 @@ struct GitHubRun {
         case "timed_out": ("❌", "timed out")
         case "cancelled": ("⚪", "was cancelled")
         case "skipped": ("⚪", "was skipped")
-        case "action_required": ("⚠️", "needs an action")
+        case "action_required": ("⚠️", "requires action")
         default: ("ℹ️", "ended as \(HookText.plainTitle(conclusion.replacing("_", with: " ")))")
         }
     }

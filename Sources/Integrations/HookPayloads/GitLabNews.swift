@@ -99,7 +99,8 @@ enum GitLabNews {
             return "\(GitLabPayload.who(payload)) is now in \(place)\(role)"
         case "user_remove_from_group", "user_remove_from_team": return "\(GitLabPayload.who(payload)) left \(place)"
         case "user_access_request_to_group": return "\(GitLabPayload.who(payload)) asks to join \(place)"
-        case "user_access_request_denied_for_group": return "\(GitLabPayload.who(payload)) may not join \(place)"
+        case "user_access_request_denied_for_group":
+            return "\(GitLabPayload.who(payload)) was denied access to \(place)"
         case "project_create", "subgroup_create", "group_create":
             return "\(HookText.plainTitle(path)) was created on GitLab"
         case "project_destroy", "subgroup_destroy", "group_destroy":

@@ -71,7 +71,7 @@ enum GitLabPayload {
         case "update": "updated"
         case "merge": "merged"
         case "approved", "approval": "approved"
-        case "unapproved", "unapproval": "took back the approval of"
+        case "unapproved", "unapproval": "revoked their approval of"
         case "create": "created"
         case "delete": "deleted"
         case let action?: HookText.plainTitle(action.replacing("_", with: " "))

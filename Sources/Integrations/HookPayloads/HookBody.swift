@@ -15,10 +15,10 @@ enum HookBody {
         guard let first = rest.first else { throw .invalidPayload("The body is empty.") }
         if first == UInt8(ascii: "{") || first == UInt8(ascii: "[") { return try Self.object(Array(rest)) }
         if contentType.lowercased().hasPrefix("multipart/") {
-            throw .invalidPayload("Multipart bodies are not taken; send JSON, or a form with the field 'payload'.")
+            throw .invalidPayload("Multipart bodies are not supported. Send JSON, or a form with a 'payload' field.")
         }
         guard let value = Self.formField(rest) else {
-            throw .invalidPayload("The body is neither a JSON object nor a form with the field 'payload'.")
+            throw .invalidPayload("The body must be a JSON object or a form with a 'payload' field.")
         }
         // A percent sign or a plus in a text that was never encoded is what it is.
         if value.first == UInt8(ascii: "{"), let object = try? Self.object(Array(value)) { return object }
@@ -41,7 +41,7 @@ enum HookBody {
         do throws(JSONError) {
             value = try JSONValue(parsing: bytes, limits: Self.limits)
         } catch {
-            throw .invalidPayload("The JSON can not be read: \(error.reason.words), at byte \(error.offset).")
+            throw .invalidPayload("Invalid JSON at byte \(error.offset): \(error.reason.words).")
         }
         guard let object = value.printable.asObject else { throw .invalidPayload("The payload must be a JSON object.") }
         return object
@@ -91,19 +91,19 @@ extension JSONError.Reason {
     /// For the person who wrote the script.
     fileprivate var words: String {
         switch self {
-        case .unexpectedEnd: "it ends too early"
-        case .unexpectedByte: "a character that can not stand there"
-        case .byteOrderMark: "a byte-order mark"
-        case .controlCharacter: "a line break or another control character in a string"
-        case .invalidEscape: "an unknown escape behind a backslash"
-        case .loneSurrogate: "half of a surrogate pair"
-        case .invalidUTF8: "the text is not in UTF-8"
-        case .invalidNumber: "something that is no number"
-        case .numberOutOfRange: "a number that is too large"
-        case .tooDeep: "too many levels"
+        case .unexpectedEnd: "unexpected end of input"
+        case .unexpectedByte: "unexpected character"
+        case .byteOrderMark: "unexpected byte order mark"
+        case .controlCharacter: "a string contains a line break or another control character"
+        case .invalidEscape: "invalid escape sequence"
+        case .loneSurrogate: "incomplete surrogate pair"
+        case .invalidUTF8: "invalid UTF-8"
+        case .invalidNumber: "invalid number"
+        case .numberOutOfRange: "number out of range"
+        case .tooDeep: "nested too deeply"
         case .tooManyValues: "too many values"
-        case .duplicateName: "a name that the object has already"
-        case .trailingBytes: "more text behind the end"
+        case .duplicateName: "duplicate key"
+        case .trailingBytes: "unexpected text after the end"
         }
     }
 }

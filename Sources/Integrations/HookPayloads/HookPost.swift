@@ -56,7 +56,7 @@ package enum HookRefusal: Error, Hashable, Sendable {
         switch self {
         case .invalidPayload(let cause): cause
         case .noText: "The payload has no text, attachment or block that can be shown."
-        case .tooManyAttachments: "A message takes at most \(SlackPayload.attachmentsMax) attachments."
+        case .tooManyAttachments: "A message can have at most \(SlackPayload.attachmentsMax) attachments."
         }
     }
 }
@@ -104,7 +104,7 @@ package struct HookRequest: Sendable {
             return GitHubPayload.text(payload, event: self.event).map(HookPost.init)
         case .alertmanager, .grafana:
             guard let text = AlertPayload.text(payload) else {
-                throw .invalidPayload("The payload has neither 'alerts' nor 'title', 'message' or 'state'.")
+                throw .invalidPayload("The payload must have 'alerts', 'title', 'message' or 'state'.")
             }
             return HookPost(text)
         }

@@ -20,7 +20,7 @@ enum SlackPayload {
         if parts == [""] { parts = [Self.translated(text, payload["mrkdwn"], &call)] }
         for attachment in attachments {
             guard let attachment = attachment.asObject else {
-                throw .invalidPayload("'attachments' must hold objects.")
+                throw .invalidPayload("'attachments' must contain only objects.")
             }
             parts.append(SlackAttachment(attachment).text(&call))
         }

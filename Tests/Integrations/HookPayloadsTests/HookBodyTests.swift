@@ -56,7 +56,7 @@ func hookText(
 
     @Test func `other encodings are refused by name`() {
         let body = Array(#"{"text":"na"#.utf8) + [0xEF] + Array(#"ve"}"#.utf8)
-        #expect(throws: HookRefusal.invalidPayload("The JSON can not be read: the text is not in UTF-8, at byte 14.")) {
+        #expect(throws: HookRefusal.invalidPayload("Invalid JSON at byte 14: invalid UTF-8.")) {
             try HookRequest(.slack, body: body).post()
         }
     }

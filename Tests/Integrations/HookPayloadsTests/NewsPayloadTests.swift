@@ -11,7 +11,7 @@ import Testing
         ("pull_request", #""action":"labeled","label":{"name":"bug"},\#(Self.request)"#, "labeled [#7 Row](…) (bug)"),
         (
             "pull_request", #""action":"review_requested","requested_team":{"name":"crew"},\#(Self.request)"#,
-            "asked for a review of [#7 Row](…) (crew)"
+            "requested a review of [#7 Row](…) (crew)"
         ),
         ("pull_request", #""action":"synchronize",\#(Self.request)"#, "pushed to [#7 Row](…)"),
         (

@@ -32,7 +32,7 @@ import Testing
         ),
         (
             "pull_request", #""action":"ready_for_review","pull_request":{\#(Self.request)}"#,
-            "**lin** finished the draft of [#7 Fix <stdin> & `-v`](https://git.example/7)"
+            "**lin** marked ready for review [#7 Fix <stdin> & `-v`](https://git.example/7)"
         ),
         (
             "issues", #""action":"opened","issue":{"number":8,"title":"@everyone *look*","body":null}"#,

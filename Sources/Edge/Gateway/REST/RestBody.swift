@@ -34,8 +34,8 @@ enum RestBody {
         guard type == "application/x-www-form-urlencoded" else { return try await Self.object(request) }
         let body = try await Self.collect(request)
         guard let form = QueryParameters(parsing: String(buffer: body)) else {
- throw Problem(.malformed, detail: "The form body cannot be decoded.")
- }
+            throw Problem(.malformed, detail: "The form body cannot be decoded.")
+        }
         return JSONObject(form.items.map { .init(name: $0.name, value: .string($0.value)) })
     }
 

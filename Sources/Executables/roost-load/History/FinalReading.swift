@@ -14,7 +14,7 @@ extension HistoryReaders {
             for _ in 0..<4 {
                 guard let judge = await self.judge(channel, until: deadline) else {
                     let record = HistoryRecord.logMissing(
-                        channel: channel, node: "any node", reason: "no full log within the limit")
+                        channel: channel, node: "any node", reason: "could not read the full log within the time limit")
                     self.write(record, of: 0)
                     return
                 }
@@ -64,7 +64,7 @@ extension HistoryReaders {
                     .get()
                 let page = frame.withUnsafeReadableBytes { FrameScan($0).events() }
                 guard let page else {
-                    try await self.onLoop { $0.stop(because: "an answer to fetch was not understood") }
+                    try await self.onLoop { $0.stop(because: "unexpected response to fetch") }
                     return nil
                 }
                 if page.isEmpty { return entries }
@@ -85,7 +85,7 @@ extension HistoryReaders {
         var results: [Result<[LogEntry], RestCalls.Failure>] = []
         for endpoint in self.endpoints {
             var entries: [LogEntry] = []
-            var failure = RestCalls.Failure(description: "no time")
+            var failure = RestCalls.Failure(description: "timed out")
             var isAtEnd = false
             while ContinuousClock.now < deadline, entries.last?.seq ?? 0 < last || !isAtEnd {
                 do {

@@ -13,7 +13,7 @@ extension HistoryClient {
             return self.told(scan, by: socket)
         }
         // A frame that is passed over would be a hole in the history.
-        if !isUnderstood { self.run.stop(because: "a frame was not understood: \(String(buffer: frame).prefix(300))") }
+        if !isUnderstood { self.run.stop(because: "unexpected frame: \(String(buffer: frame).prefix(300))") }
     }
 
     private func answered(_ scan: FrameScan, _ frame: ByteBuffer) -> Bool {

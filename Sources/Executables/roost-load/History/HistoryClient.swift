@@ -172,7 +172,7 @@ final class HistoryClient {
         default:
             self.file.append(.refused(at: now, channel: send.channel, send.key, code: code, isDenied: false))
             self.run.counters.refused += 1
-            say("client \(self.number): a send was refused with \(code) and given up")
+            say("client \(self.number): dropped a message that was refused with \(code)")
         }
     }
 
@@ -201,7 +201,7 @@ final class HistoryClient {
                 self.lost(nil, "no connection to \(self.nodeName)")
             }
         case .signingIn(let socket, let deadline):
-            if now > deadline { self.lost(socket, "no answer to the sign-in at \(self.nodeName)") }
+            if now > deadline { self.lost(socket, "no response to the sign-in at \(self.nodeName)") }
         case .live(let socket): self.tickLive(now, socket)
         }
         self.file.flush()
@@ -215,7 +215,7 @@ final class HistoryClient {
             }
         }
         if isOverdue || now - self.heardAt > Self.silenceLimit {
-            self.lost(socket, isOverdue ? "no answer in time" : "silence")
+            self.lost(socket, isOverdue ? "response timed out" : "silence")
             return
         }
         if now - max(self.heardAt, self.pingedAt) > Self.pingAfter {
@@ -308,7 +308,7 @@ final class HistoryClient {
 
     private func leaveNode() {
         self.refusalsInARow = 0
-        if case .live(let socket) = self.link { self.lost(socket, "the node only refuses") }
+        if case .live(let socket) = self.link { self.lost(socket, "the node refuses every request") }
     }
 
     /// The connection is gone, or given up: everything in flight is unknown, and the next node is asked.

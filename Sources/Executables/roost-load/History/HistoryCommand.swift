@@ -16,35 +16,37 @@ import Synchronization
 /// whole.
 struct HistoryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "history", abstract: "Send, receive and read through a cluster, and write down all of it.",
-        discussion: "The cluster must let anybody register, without rate limits.")
+        commandName: "history",
+        abstract: "Send, receive and read messages through a cluster, and record every operation.",
+        discussion: "The cluster must have open registration and no rate limits.")
 
-    @Option(help: "Nodes, [name=]host:port, comma-separated; loopback or private addresses.")
+    @Option(help: "Comma-separated nodes as [name=]host:port. Loopback or private addresses only.")
     var servers = "127.0.0.1:8080,127.0.0.1:8081,127.0.0.1:8082"
-    @Option(help: "Clients, each with an account and a socket, spread over the nodes.")
+    @Option(help: "The number of clients, spread over the nodes. Each has an account and a socket.")
     var clients = 24
-    @Option(help: "Channels in all.")
+    @Option(help: "The total number of channels.")
     var channels = 48
     @Option(
-        name: .customLong("private"), help: "How many of them are private, with a guest who is put out and comes back.")
+        name: .customLong("private"),
+        help: "The number of private channels. Each has a guest who is removed and added again.")
     var privateChannels = 6
-    @Option(help: "Members of a channel: a message is delivered to so many.")
+    @Option(help: "The number of members per channel.")
     var members = 3
-    @Option(help: "Messages a second in all.")
+    @Option(help: "The total number of messages per second.")
     var rate = 500.0
-    @Option(help: "Bytes of a text.")
+    @Option(help: "The message size in bytes.")
     var size = 64
-    @Option(help: "Messages without a verdict a client has at most.")
+    @Option(help: "The maximum number of unacknowledged messages per client.")
     var window = 64
-    @Option(help: "Reads a second in all.")
+    @Option(help: "The total number of reads per second.")
     var reads = 20.0
-    @Option(help: "Seconds of sending.")
+    @Option(help: "How long to send, in seconds.")
     var seconds = 30.0
-    @Option(help: "Seconds afterwards for open verdicts, for deliveries, and for the final logs; each.")
+    @Option(help: "Seconds to wait afterwards for each of: pending results, deliveries and the final logs.")
     var settle = 30.0
-    @Option(help: "Where the run is written; must have no history yet. Default: chaos/<UTC time>-<name>.")
+    @Option(help: "The output directory. It must not contain a history. Default: chaos/<UTC time>-<name>.")
     var out: String?
-    @Option(help: "What the run is called.")
+    @Option(help: "The name of the run.")
     var name = "history"
 
     func validate() throws {
@@ -52,7 +54,7 @@ struct HistoryCommand: AsyncParsableCommand {
             (0...self.channels).contains(self.privateChannels), (1...200).contains(self.members), self.rate > 0,
             (16...8_192).contains(self.size), (1...200).contains(self.window), self.reads >= 0, self.seconds > 0,
             self.settle > 0
-        else { throw ValidationError("a figure is out of its range") }
+        else { throw ValidationError("an option is out of range") }
     }
 
     func run() async throws {
@@ -65,11 +67,11 @@ struct HistoryCommand: AsyncParsableCommand {
         let setting = HistorySetting(rest: rest, endpoints: endpoints)
         let (accounts, isAdmin) = try await setting.accounts(self.clients)
         let watch = isAdmin ? accounts.first.map { ClusterWatch(rest: rest, token: $0.token) } : nil
-        if watch == nil { say("the first account is no admin's: leaders are not watched") }
+        if watch == nil { say("the first account is not an administrator: leader changes are not recorded") }
         let shards = await watch?.shardCount(at: endpoints) ?? ShardMap.defaultShardCount
         let (channels, changes) = try await setting.channels(
             self.channels, privateCount: self.privateChannels, width: self.members, accounts: accounts, shards: shards)
-        say("\(accounts.count) accounts and \(channels.count) channels are made")
+        say("created \(accounts.count) accounts and \(channels.count) channels")
 
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let loop = group.next()
@@ -106,7 +108,7 @@ struct HistoryCommand: AsyncParsableCommand {
         say("history in \(folder.root.path)")
         try await rest.client.shutdown()
         if let failure {
-            say("the history is not whole: \(failure)")
+            say("the history is incomplete: \(failure)")
             throw ExitCode(1)
         }
     }
@@ -221,7 +223,7 @@ struct HistoryCommand: AsyncParsableCommand {
             try await Task.sleep(for: .milliseconds(100))
             left = try await readers.onLoop { $0.unsettled }
         }
-        say(left == 0 ? "every send has its verdict" : "\(left) sends have no verdict and are given up")
+        say(left == 0 ? "every message has a result" : "giving up on \(left) messages without a result")
         try await readers.endStreams(within: .seconds(self.settle))
         let acked = try await readers.onLoop { $0.counters.acked }
         try await readers.readFinalLogs(within: .seconds(self.settle + Double(acked) / Self.finalReadsPerSecond))

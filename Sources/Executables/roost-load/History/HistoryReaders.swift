@@ -88,8 +88,8 @@ struct HistoryReaders: Sendable {
         guard let messages else {
             let text = String(buffer: answer.body).prefix(200)
             let run = self.run
-            self.loop.execute { run.value.stop(because: "a page of history was not understood: \(text)") }
-            throw RestCalls.Failure(description: "a page was not understood")
+            self.loop.execute { run.value.stop(because: "unexpected history page: \(text)") }
+            throw RestCalls.Failure(description: "unexpected history page")
         }
         return messages.map { LogEntry(seq: $0.seq, .message($0.key, $0.digest)) }
     }
@@ -180,7 +180,7 @@ struct HistoryReaders: Sendable {
         let now = MonotonicClock.now()
         if answer.isOK {
             guard let message = answer.body.withUnsafeReadableBytes({ FrameScan($0).message(from: 0) }) else {
-                return .unknown(at: now, channel: channel, key, reason: "an answer that was not understood")
+                return .unknown(at: now, channel: channel, key, reason: "unexpected response")
             }
             return .ack(at: now, channel: channel, key, seq: message.seq, shown: message.digest)
         }

@@ -87,7 +87,7 @@ struct HistorySetting: Sendable {
             changes.append(Self.addition(of: member, since: begin))
         }
         guard let id = ChannelID(made.id) else {
-            throw RestCalls.Failure(description: "'\(made.id)' is no channel's id")
+            throw RestCalls.Failure(description: "'\(made.id)' is not a channel id")
         }
         let shard = ShardMap(shardCount: shards).shard(ofKey: id.high, id.low)
         return (
