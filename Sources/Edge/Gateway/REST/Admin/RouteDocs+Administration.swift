@@ -44,7 +44,7 @@ extension RouteDoc {
 
     static let resetPassword = RouteDoc(
         "resetPassword", .administration,
-        "Reset a user's password and end all their sessions.", [.user],
+        "Reset another user's password and end all their sessions.", [.user],
         body: .json([.init("new_password", TextRule.password.schema)]), answers: [.noContent])
 
     static let getWorkspaceSettings = RouteDoc(

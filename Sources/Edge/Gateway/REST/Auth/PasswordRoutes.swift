@@ -34,6 +34,12 @@ extension RestService {
         let actor = try call.actor
         let request = try PasswordResetRequest(try await call.object())
         let account = try await self.account(try call.pathID())
+        // Otherwise a stolen token would be enough to take the account over.
+        guard account.id != actor.user else {
+            throw Problem(
+                .forbidden,
+                detail: "You cannot reset your own password. Use PUT /v1/users/me/password with the current one.")
+        }
         guard self.bot(account.id) == nil else { throw Problem(.forbidden, detail: "A bot has no password.") }
         let hash = try await self.signIn.hash(request.newPassword)
         try await self.performRepeatedly(
@@ -41,9 +47,7 @@ extension RestService {
                 AuditNote(
                     actor: actor.user, action: "user.reset_password", target: account.id.description, details: [],
                     at: self.now())))
-        try await self.performRepeatedly(
-            ChangePassword(
-                account.id, to: hash, replacing: nil, keeping: account.id == actor.user ? actor.session : nil))
+        try await self.performRepeatedly(ChangePassword(account.id, to: hash, replacing: nil, keeping: nil))
         return .noContent
     }
 }

@@ -40,14 +40,14 @@ struct ObjectCall: Sendable {
 
 extension RestService {
     /// Who asks, and what its access key allows.
-    func objectCall(_ request: Request, _ context: RestContext) throws -> ObjectCall {
+    func objectCall(_ request: Request, _ context: RestContext) async throws -> ObjectCall {
         guard let file = context.parameters.get("id").flatMap(FileID.init) else { throw ObjectError(.noSuchKey) }
         let fields = request.headers.map { SignedRequest.Item($0.name.canonicalName, $0.value) }
         let host = request.head.authority.map { [SignedRequest.Item("host", $0)] } ?? []
         guard
             let signed = SignedRequest(
                 method: request.method.rawValue, target: request.head.path ?? "/", headers: fields + host)
-        else { throw ObjectError(.invalidRequest, "The address can not be decoded.") }
+        else { throw ObjectError(.invalidRequest, "The URL cannot be decoded.") }
         let signature = try RequestSignature(of: signed)
         guard let grant = FileGrant(accessKey: signature.accessKey) else { throw ObjectError(.invalidAccessKey) }
         let secret = FileAccessKeys(try self.secrets()).secret(of: signature.accessKey)
@@ -58,13 +58,33 @@ extension RestService {
             throw ObjectError(.accessDenied, "The access key has expired.")
         }
         let accounts = self.chat.directory.accounts
-        guard !accounts.haveEnded(grant.actor.user, grant.actor.session) else {
-            throw ObjectError(.accessDenied, "The account is deactivated.")
+        guard try await self.isSignedIn(grant.actor) else {
+            throw ObjectError(.accessDenied, "The session that requested this access key has ended.")
         }
         let role = accounts[grant.actor.user]?.role ?? grant.actor.role
         return ObjectCall(
             request: request, context: context, signed: signed, payload: signature.payload, signing: signing,
             grant: grant, actor: Actor(user: grant.actor.user, role: role, session: grant.actor.session))
+    }
+
+    /// The directory forgets a revoked session long before an access key expires, so this also asks the user's shard.
+    private func isSignedIn(_ actor: Actor) async throws -> Bool {
+        let directory = self.chat.directory
+        guard !directory.accounts.haveEnded(actor.user, actor.session),
+            !directory.revokedSessions.contains(actor.session)
+        else { return false }
+        // No shard stores a bot's session.
+        if actor.session == SessionID(of: actor.user, generation: actor.session.botGeneration) { return true }
+        // A local replica answers without a majority, but may not have a new session yet.
+        for consistency in [Consistency.local, .linearizable] {
+            do throws(ServiceError) {
+                _ = try await self.chat.answer(GetSession(actor.user, actor.session), consistency: consistency)
+                return true
+            } catch .refused(.sessionEnded) {
+                continue
+            }
+        }
+        return false
     }
 }
 

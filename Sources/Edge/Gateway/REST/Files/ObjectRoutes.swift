@@ -28,7 +28,7 @@ func addObjects(_ rest: RestService, to router: Router<RestContext>) {
     for (method, operation) in operations {
         router.on(RouterPath(ObjectPath.route), method: method) { request, context in
             do {
-                return try await operation(try rest.objectCall(request, context))
+                return try await operation(try await rest.objectCall(request, context))
             } catch {
                 return ObjectAnswer.refusal(error, request, context)
             }
