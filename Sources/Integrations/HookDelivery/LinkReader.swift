@@ -13,6 +13,8 @@ package final class LinkReader: LinkPreviews {
     private static let pageBytesMax = 512 << 10
 
     private let rule: AddressRule
+    /// As `rule`, without the operator's exceptions.
+    private let publicRule: AddressRule
     private let dialer: HookDialer
     private let timeout: TimeAmount
     private let memory = LinkMemory()
@@ -20,7 +22,8 @@ package final class LinkReader: LinkPreviews {
     private let logger: Logger
 
     package init(settings: HookSenderSettings, eventLoopGroup: any EventLoopGroup, logger: Logger) {
-        self.rule = AddressRule(allowed: Set(settings.allowed), allowsUnencrypted: true)
+        self.rule = AddressRule(allowed: Set(settings.allowed), ports: settings.ports, allowsUnencrypted: true)
+        self.publicRule = AddressRule(allowed: [], ports: settings.ports, allowsUnencrypted: true)
         self.dialer = HookDialer(settings: settings, group: eventLoopGroup)
         self.timeout = settings.timeout
         self.logger = logger
@@ -32,29 +35,32 @@ package final class LinkReader: LinkPreviews {
         self.dialer.shutdown()
     }
 
-    package func preview(of url: String) async -> LinkPreview? {
+    package func preview(of url: String, allowsPrivate: Bool) async -> LinkPreview? {
         guard let target = try? HookTarget(url) else { return nil }
-        return await self.memory.preview(of: url) { await self.read(target) }
+        let isRestricted = !allowsPrivate && !self.rule.allowed.isEmpty
+        let rule = isRestricted ? self.publicRule : self.rule
+        // Separate cache entries: a public URL may redirect to a private address.
+        return await self.memory.preview(of: isRestricted ? "public \(url)" : url) { await self.read(target, rule) }
     }
 
-    private func read(_ target: HookTarget) async -> LinkPreview? {
+    private func read(_ target: HookTarget, _ rule: AddressRule) async -> LinkPreview? {
         // One line for all hosts: the bound is this node's.
         guard await self.slots.enter(Self.line) else { return nil }
         defer { self.slots.leave(Self.line) }
         do {
-            return try await self.page(at: target, deadline: .now() + self.timeout)
+            return try await self.page(at: target, rule, deadline: .now() + self.timeout)
         } catch {
-            self.logger.debug("a page was not read", metadata: ["host": "\(target.origin.host)", "reason": "\(error)"])
+            self.logger.debug("Could not fetch a link preview", metadata: ["host": "\(target.origin.host)", "reason": "\(error)"])
             return nil
         }
     }
 
     private static let line = "*"
 
-    private func page(at target: HookTarget, deadline: NIODeadline) async throws -> LinkPreview? {
+    private func page(at target: HookTarget, _ rule: AddressRule, deadline: NIODeadline) async throws -> LinkPreview? {
         var target = target
         for _ in 0...Self.redirectsMax {
-            let answer = try await self.answer(of: target, deadline: deadline)
+            let answer = try await self.answer(of: target, rule, deadline: deadline)
             if 300..<400 ~= answer.status {
                 guard let location = answer.location else { return nil }
                 target = try target.following(location)
@@ -68,8 +74,8 @@ package final class LinkReader: LinkPreviews {
         return nil
     }
 
-    private func answer(of target: HookTarget, deadline: NIODeadline) async throws -> HookAnswer {
-        let channel = try await self.dialer.connect(target.origin, within: self.rule, deadline: deadline)
+    private func answer(of target: HookTarget, _ rule: AddressRule, deadline: NIODeadline) async throws -> HookAnswer {
+        let channel = try await self.dialer.connect(target.origin, within: rule, deadline: deadline)
         defer { channel.close(promise: nil) }
         let headers = HTTPHeaders([
             ("Host", target.origin.authority), ("User-Agent", "Roost/1 (link preview)"),

@@ -1,3 +1,4 @@
+import ChatModel
 import ChatService
 import ClientProtocol
 import Hummingbird
@@ -16,8 +17,10 @@ extension RestService {
         guard ["http://", "https://"].contains(where: url.lowercased().hasPrefix) else {
             throw Problem([FieldError(field: "url", detail: "must start with http:// or https://")])
         }
+        // A guest is an outsider, and must not read pages of the internal network.
+        let allowsPrivate = try call.actor.role > .guest
         // Most links have none, and browsers show each 404 as an error of the page.
-        guard let preview = await self.settings.links?.preview(of: url) else { return .noContent }
+        guard let preview = await self.settings.links?.preview(of: url, allowsPrivate: allowsPrivate) else { return .noContent }
         return .json { writer in
             writer.beginObject()
             writer.field("url", url)
