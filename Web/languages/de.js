@@ -485,6 +485,7 @@ export default {
   newSecretBesideOld: "24 Stunden lang ist jede Zustellung mit beiden Secrets signiert, dem aktuellen und dem neuen.",
   endOutgoing: "An diese Adresse wird nichts mehr gesendet, und das Protokoll der Zustellungen wird gelöscht.",
   hookActive: "aktiv",
+  hookChannelsPaused: "Pausiert, wo die erstellende Person den Kanal nicht mehr verwaltet:",
   hookPaused: "pausiert",
   test: "Testen",
   testing: "Antwort wird erwartet …",

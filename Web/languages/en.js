@@ -476,6 +476,7 @@ export default {
   newSecretBesideOld: "For 24 hours, deliveries are signed with both the current and the new secret.",
   endOutgoing: "No more events are sent to this URL, and the delivery log is deleted.",
   hookActive: "active",
+  hookChannelsPaused: "Paused where its creator no longer manages the channel:",
   hookPaused: "paused",
   test: "Test",
   testing: "Waiting for a response…",

@@ -470,6 +470,7 @@ export default {
   newSecretBesideOld: "24時間は、現在のシークレットと新しいシークレットの両方で署名されます。",
   endOutgoing: "このアドレスへの送信が終わり、送信の記録も削除されます。",
   hookActive: "有効",
+  hookChannelsPaused: "作成者が管理者でなくなったチャンネルでは一時停止中:",
   hookPaused: "一時停止中",
   test: "テスト",
   testing: "応答を待っています…",

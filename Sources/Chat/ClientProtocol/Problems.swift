@@ -217,7 +217,8 @@ package struct Problem: Error, Sendable, Hashable {
         guard !scopes.isSuperset(of: scope) else { return nil }
         let detail =
             scope.isSubset(of: .ofBots)
-            ? "The token lacks the scope \(scope.names.joined(separator: ", "))." : "Bots are not allowed to do this."
+            ? "The token lacks the scope \(scope.subtracting(scopes).names.joined(separator: ", "))."
+            : "Bots are not allowed to do this."
         self.init(.forbidden, detail: detail)
     }
 

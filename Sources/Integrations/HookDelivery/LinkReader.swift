@@ -50,7 +50,8 @@ package final class LinkReader: LinkPreviews {
         do {
             return try await self.page(at: target, rule, deadline: .now() + self.timeout)
         } catch {
-            self.logger.debug("Could not fetch a link preview", metadata: ["host": "\(target.origin.host)", "reason": "\(error)"])
+            self.logger.debug(
+                "Could not fetch a link preview", metadata: ["host": "\(target.origin.host)", "reason": "\(error)"])
             return nil
         }
     }

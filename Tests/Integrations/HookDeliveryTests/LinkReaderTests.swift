@@ -18,7 +18,9 @@ import Testing
         settings.lookup = { _ in [.v4(0x7F00_0001)] }
         let reader = LinkReader(
             settings: settings, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: Logger(label: "test"))
-        try await body(receiver) { path in await reader.preview(of: "http://127.0.0.1:\(receiver.port)\(path)", allowsPrivate: true) }
+        try await body(receiver) { path in
+            await reader.preview(of: "http://127.0.0.1:\(receiver.port)\(path)", allowsPrivate: true)
+        }
         reader.shutdown()
         try await receiver.stop()
     }

@@ -8,6 +8,7 @@ import { pagedList } from "../admin/paged-list.js"
 import { element, named } from "../element.js"
 import { askFirst, copyable, showOnce } from "../once.js"
 import { dateOf } from "../times.js"
+import { conditionOf } from "./outgoing.js"
 
 const path = "/v1/webhooks/incoming"
 
@@ -48,11 +49,13 @@ export function incomingSection(channelId) {
   )
 }
 
-function row({ id, name, created_by, created_at }, reload) {
+function row({ id, name, disabled_reason, created_by, created_at }, reload) {
   const renew = () =>
     askFirst(phrases.newAddress, phrases.newAddressEndsOld(name), phrases.newAddress, async () => {
       const hook = await attempt(post(`${path}/${id}/rotate`))
-      if (hook) showAddress(hook)
+      if (!hook) return
+      showAddress(hook)
+      reload()
       return hook
     })
   const end = () =>
@@ -69,7 +72,9 @@ function row({ id, name, created_by, created_at }, reload) {
       {},
       element("strong", {}, named(name)),
       element("p.quiet", {}, `${phrases.since(dateOf(created_at))} · `, named(phrases.by(people.name(created_by)))),
+      disabled_reason && element("p.refusal", {}, named(disabled_reason)),
     ),
+    disabled_reason && conditionOf({ enabled: false }),
     element("button.secondary", { type: "button", onclick: renew }, phrases.askForNewAddress),
     element("button.secondary.grave", { type: "button", onclick: end }, phrases.askToEnd),
   )

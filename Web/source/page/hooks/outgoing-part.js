@@ -11,14 +11,15 @@ import { dateOf } from "../times.js"
 import { channelName } from "./channel-name.js"
 import { deliveries } from "./deliveries.js"
 import { openOutgoingForm } from "./outgoing-form.js"
-import { conditionOf, path, showSecret, titleOf } from "./outgoing.js"
+import { conditionOf, path, pauseNote, showSecret, titleOf } from "./outgoing.js"
 
 /** `leadTo` is told which list it is in. */
 export function outgoingPart(id, leadTo) {
   const own = `${path}/${id}`
   const about = element("div.about")
   const answer = element("div.answer", { role: "status" })
-  const log = deliveries(own)
+  const section = element("section.hooks", {}, about, answer)
+  let log = null
   const list = ({ channel_ids }) => channel_ids ? `webhooks/${channel_ids[0]}` : "admin/webhooks"
 
   async function draw(request) {
@@ -28,18 +29,23 @@ export function outgoingPart(id, leadTo) {
     leadTo(list(hook), hook.channel_ids ? channelName(hook.channel_ids[0]) : phrases.administration)
     const button = (text, onclick, kind = "button.secondary") => element(kind, { type: "button", onclick }, text)
     const toggle = () => draw(patch(own, { enabled: !hook.enabled }))
+    // Someone who only manages the channel may delete the webhook, but not change it or read its log.
+    const canEdit = hook.can_edit !== false
     about.replaceChildren(
       ...facts(hook),
       element(
         "div.actions",
         {},
-        button(phrases.test, test),
-        button(phrases.askToChange, () => change(hook)),
-        button(hook.enabled ? phrases.pause : phrases.resume, toggle),
-        button(phrases.askForNewSecret, renew),
+        canEdit && [
+          button(phrases.test, test),
+          button(phrases.askToChange, () => change(hook)),
+          button(hook.enabled ? phrases.pause : phrases.resume, toggle),
+          button(phrases.askForNewSecret, renew),
+        ],
         button(phrases.askToEnd, () => end(hook), "button.secondary.grave"),
       ),
     )
+    if (canEdit && !log) section.append(log = deliveries(own))
   }
 
   const change = (hook) =>
@@ -73,14 +79,14 @@ export function outgoingPart(id, leadTo) {
   }
 
   draw(get(own))
-  return element("section.hooks", {}, about, answer, log)
+  return section
 }
 
 function facts(hook) {
-  const { url, events, channel_ids, disabled_reason, created_by, created_at } = hook
+  const { url, events, channel_ids, created_by, created_at } = hook
   return [
     element("h2", {}, named(titleOf(hook)), " ", conditionOf(hook)),
-    element("p.refusal", { hidden: !disabled_reason }, named(disabled_reason ?? "")),
+    pauseNote(hook),
     element("p.address", {}, named(url)),
     element("p", {}, listed(events.map((type) => element("code", {}, type)))),
     element("p", {}, channel_ids ? listed(channel_ids.map(channelName)) : phrases.allPublicChannels),

@@ -6,6 +6,7 @@ import { attempt } from "../actions.js"
 import { element, named } from "../element.js"
 import { say } from "../notice.js"
 import { showOnce } from "../once.js"
+import { channelName } from "./channel-name.js"
 import { openOutgoingForm } from "./outgoing-form.js"
 
 export const path = "/v1/webhooks/outgoing"
@@ -67,10 +68,22 @@ const row = (hook) =>
       {},
       element("a", { href: `#/webhooks/${hook.id}` }, element("strong", {}, named(titleOf(hook)))),
       element("p.quiet.address", { title: hook.url }, named(hook.url)),
-      hook.disabled_reason && element("p.refusal", {}, named(hook.disabled_reason)),
+      pauseNote(hook),
     ),
     conditionOf(hook),
   )
+
+/** Why the webhook is paused, or which of its channels are. */
+export function pauseNote({ disabled_reason, paused_channel_ids = [] }) {
+  if (disabled_reason) return element("p.refusal", {}, named(disabled_reason))
+  if (!paused_channel_ids.length) return ""
+  return element(
+    "p.refusal",
+    {},
+    phrases.hookChannelsPaused,
+    paused_channel_ids.flatMap((id) => [" ", channelName(id)]),
+  )
+}
 
 export const titleOf = ({ name, url }) => name || new URL(url).host
 

@@ -20,7 +20,9 @@ extension RestService {
         // A guest is an outsider, and must not read pages of the internal network.
         let allowsPrivate = try call.actor.role > .guest
         // Most links have none, and browsers show each 404 as an error of the page.
-        guard let preview = await self.settings.links?.preview(of: url, allowsPrivate: allowsPrivate) else { return .noContent }
+        guard let preview = await self.settings.links?.preview(of: url, allowsPrivate: allowsPrivate) else {
+            return .noContent
+        }
         return .json { writer in
             writer.beginObject()
             writer.field("url", url)
