@@ -4,6 +4,7 @@ import ClusterModel
 import Distributed
 import PeerTransport
 import Synchronization
+import Telemetry
 
 extension ClusterActorSystem: PeerReceiver {
     package func received(
@@ -61,21 +62,24 @@ extension ClusterActorSystem: PeerReceiver {
                 return self.refuse(answer, .unknownActor)
             }
             let call = QueuedCall(body: body, argument: argument, answer: answer, deadline: deadline)
-            self.run(call, in: mailbox, concurrently: target.delivery == .concurrentCall)
+            self.run(call, of: target, in: mailbox)
         }
     }
 
-    private func run(_ call: QueuedCall, in mailbox: Mailbox, concurrently: Bool) {
-        guard concurrently else {
+    private func run(_ call: QueuedCall, of target: CallTarget, in mailbox: Mailbox) {
+        guard target.delivery == .concurrentCall else {
             switch mailbox.add(call) {
-            case nil: return
+            case nil: return self.countAccepted(target)
             case .full: return self.refuse(call.answer, .overloaded)
             case .shut: return self.refuse(call.answer, .unknownActor)
             }
         }
         guard self.beginConcurrentCall() else { return self.refuse(call.answer, .overloaded) }
+        self.countAccepted(target)
         mailbox.runConcurrently(call) { self.endConcurrentCall() }
     }
+
+    private func countAccepted(_ target: CallTarget) { self.acceptedCalls[target.kind]?.increment() }
 
     private func beginConcurrentCall() -> Bool {
         self.concurrentCount.withLock { count in

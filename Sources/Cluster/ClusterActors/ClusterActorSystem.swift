@@ -5,6 +5,7 @@ import Distributed
 import Logging
 import PeerTransport
 import Synchronization
+import Telemetry
 
 /// Limits and hooks of an actor system.
 package struct ClusterActorSettings: Sendable {
@@ -21,6 +22,7 @@ package struct ClusterActorSettings: Sendable {
     /// What an actor is pinned to; nil for the default executor. An actor that is pinned must name it too, see
     /// `ClusterActorSystem.executor(for:)`.
     package var executor: @Sendable (ActorAddress) -> (any ActorExecutor)? = { _ in nil }
+    package var metrics = Metrics.shared
 
     package init() {}
 }
@@ -62,6 +64,8 @@ package final class ClusterActorSystem: DistributedActorSystem, Sendable {
     let actors = LocalActors()
     let pending = PendingCalls()
     let counters = Mutex(ClusterActorStatistics())
+    /// Calls from other nodes, by the actor that accepted them. Direct targets bypass the actors and are not counted.
+    let acceptedCalls: [ActorKind: Counter]
     let concurrentCount = Mutex(0)
     private let logger: Logger
     /// Mangled names of distributed methods seen so far. Bounded by the program's text.
@@ -79,6 +83,11 @@ package final class ClusterActorSystem: DistributedActorSystem, Sendable {
         self.table = table
         self.settings = settings
         self.logger = logger
+        self.acceptedCalls = ActorKind.metricLabels.mapValues { label in
+            settings.metrics.counter(
+                "roost_actor_calls_total", "Calls from other nodes that each distributed actor has accepted.",
+                labels: ["actor": label])
+        }
     }
 
     // MARK: Life
