@@ -128,7 +128,7 @@ let package = Package(
         module(
             "Cluster", "PeerTransport",
             ["ClusterModel", "Failpoints", nioCore, nioPosix, nioTLS, nioSSL, crypto, x509, asn1, log, deque]),
-        module("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", nioCore, log, deque]),
+        module("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", "Telemetry", nioCore, log, deque]),
         module(
             "Cluster", "Membership",
             ["ClusterModel", "Placement", "SWIM", "Founding", "ClusterActors", "PeerTransport", nioCore, log]),
@@ -160,8 +160,7 @@ let package = Package(
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Presence", "Placement",
                 "ClusterActors", "PeerTransport", "Raft", "Replication", "Persistence", "Membership", "SWIM",
-                "Failpoints", log,
-                nioCore, deque,
+                "Failpoints", "Telemetry", log, nioCore, deque,
             ]),
 
         // Files: storing, inspecting and serving uploads.
@@ -169,7 +168,7 @@ let package = Package(
             "Files", "FileStore",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClusterActors", "FileChunks", "Persistence",
-                "ObjectProtocol", nioCore, crypto, log, deque,
+                "ObjectProtocol", "Placement", "Replication", "Routing", "Telemetry", nioCore, crypto, log, deque,
             ]),
         .target(name: "CPictures", path: "Sources/Files/CPictures", linkerSettings: [.linkedLibrary("z")]),
         module(
@@ -183,6 +182,12 @@ let package = Package(
             "Integrations", "HookDelivery",
             [
                 "ClusterModel", "ChatService", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log, deque,
+            ]),
+        module(
+            "Integrations", "OutgoingWebhooks",
+            [
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "ClusterActors",
+                "Placement", "Replication", "Routing", "Telemetry", nioCore, log,
             ]),
 
         // Edge: HTTP and WebSocket.
@@ -209,8 +214,7 @@ let package = Package(
                 "ClusterModel", "ChatModel", "Founding", "Placement", "PeerTransport", "ClusterActors", "Membership",
                 "Replication", "Routing", "Fanout", "ClientProtocol", "ChatService", "Identity", "Gateway", "Raft",
                 "HookDelivery", "FileChunks", "Persistence", "FileStore", "ObjectProtocol", "FileInspection", "SWIM",
-                "WriteAheadLog",
-                "ChatMachine",
+                "WriteAheadLog", "ChatMachine", "OutgoingWebhooks",
                 "Failpoints", "Descriptors",
                 "Telemetry", hummingbird,
                 arguments, configuration, system, signals, log, httpClient, nioCore, nioPosix, nioWebSocket, nioHTTP1,
@@ -263,8 +267,8 @@ let package = Package(
         tests(
             "Files", "FileStore",
             [
-                "ChatService", "FileChunks", "Persistence", "ClusterActors", "ObjectProtocol", nioCore, nioPosix,
-                crypto, log,
+                "ChatMachine", "ChatService", "FileChunks", "Persistence", "ClusterActors", "ObjectProtocol", "Placement",
+                "Replication", "Routing", "Telemetry", nioCore, nioPosix, crypto, log,
             ]),
         tests(
             "Files", "FileInspection",
@@ -274,6 +278,7 @@ let package = Package(
             "Integrations", "HookDelivery",
             ["ChatService", nioCore, nioPosix, nioHTTP1, nioSSL, crypto, x509, asn1, log]),
         tests("Integrations", "HookPayloads", ["ChatModel", "ClientProtocol"]),
+        tests("Integrations", "OutgoingWebhooks", ["ClusterModel", "ChatModel", "ChatService", nioCore]),
         tests("Chat", "Identity", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", crypto, jwt]),
         tests("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         tests("Chat", "Fanout", ["ClusterModel", "ChatModel", "ChatService", nioCore]),

@@ -1,41 +1,47 @@
 import ClusterModel
 import Placement
 import Replication
+import Telemetry
 
-/// Work that the leader of a shard does for it beside answering: it sends effects, fires timers, lets nodes in.
+/// Background work that a shard's leader does for the shard, such as firing timers or delivering webhooks.
 ///
-/// `Router.duties` lists them. The router calls a duty on the loop of the replication host only, which makes
-/// `@unchecked Sendable` true. A leader can be replaced at any moment, so a duty must tolerate being done twice: results
-/// stand in the shard's log, and what a duty remembers only saves work.
-protocol LeaderDuty: AnyObject, Sendable {
-    /// Ticks between two looks; a tick is 50 ms. While nothing happens on this node looks are at least five apart.
+/// The program passes its duties to `Router.init`. `Router+Duties.swift` lists what a duty may use of the router.
+///
+/// The router calls a duty only on the replication loop, so a duty needs no locks and must not block. Leadership can move
+/// at any moment, and the next leader repeats whatever the shard's log does not record. A duty must therefore be
+/// idempotent and store its progress in the log.
+package protocol LeaderDuty: AnyObject, Sendable {
+    /// The interval between calls of `look`, in ticks of 50 ms. On an idle node it is at least five ticks.
     var ticksBetweenLooks: UInt64 { get }
-    /// Most duties are for every shard.
+    /// Whether the duty applies to the directory alone. The default is every shard.
     var isForDirectoryOnly: Bool { get }
 
-    /// This node leads `shard`: once for each look.
+    /// Called at each interval for every shard that this node leads.
     func look(at shard: ShardID, for router: Router)
-    /// This node has begun to lead `shard`, or its outbox has grown: for what can not wait for the next look.
+    /// Called when this node becomes the leader of `shard` or the shard's outbox grows, for work that cannot wait.
     func hasNews(of shard: ShardID, for router: Router)
-    /// At the first look after this node has ceased to lead `shard`.
+    /// Called at the first interval after this node has stopped leading `shard`.
     func leave(_ shard: ShardID)
+    /// The duty's metrics. Called for each request to `/metrics`.
+    func metrics(for router: Router) -> [Metrics.Reading]
 }
 
 extension LeaderDuty {
-    var isForDirectoryOnly: Bool { false }
-    func hasNews(of shard: ShardID, for router: Router) {}
-    func leave(_ shard: ShardID) {}
+    package var isForDirectoryOnly: Bool { false }
+    package func hasNews(of shard: ShardID, for router: Router) {}
+    package func leave(_ shard: ShardID) {}
+    package func metrics(for router: Router) -> [Metrics.Reading] { [] }
 }
 
-/// The duties of a node, called in this order. A class, since a duty may cause news while another is called.
+/// A node's duties, called in the order they were added. A class, because a duty may cause news while another runs.
 final class LeaderDuties {
     private struct Entry {
         let duty: any LeaderDuty
         var shards: Set<ShardID> = []
     }
-    private var entries: [Entry]
+    private var entries: [Entry] = []
 
-    init(duties: [any LeaderDuty]) { self.entries = duties.map { Entry(duty: $0) } }
+    func add(_ duties: [any LeaderDuty]) { self.entries += duties.map { Entry(duty: $0) } }
 
     func tick(_ router: Router) {
         for place in self.entries.indices where router.isDue(every: self.entries[place].duty.ticksBetweenLooks) {
@@ -56,4 +62,6 @@ final class LeaderDuties {
             entry.duty.hasNews(of: shard, for: router)
         }
     }
+
+    func metrics(for router: Router) -> [Metrics.Reading] { self.entries.flatMap { $0.duty.metrics(for: router) } }
 }

@@ -19,13 +19,13 @@ import Synchronization
 /// Threading: `perform`, `answer` and the feed calls come from any thread; all state but the inbox and the
 /// directory snapshot lives on the replication host's loop, which makes `@unchecked Sendable` true.
 package final class Router: @unchecked Sendable {
-    let host: ReplicationHost
-    let loop: any EventLoop
+    package let host: ReplicationHost
+    package let loop: any EventLoop
     let shardMap: ShardMap
     let shards: [ShardID]
     let links: any RouterLinks
     let settings: RouterSettings
-    let logger: Logger
+    package let logger: Logger
     package let nodeID: NodeID
 
     private let inbox = Mutex<Inbox>(Inbox())
@@ -43,9 +43,7 @@ package final class Router: @unchecked Sendable {
     var parked: [ShardID: [UInt64]] = [:]
     var outgoingCommands: [NodeID: [CommandBatch.Item]] = [:]
     var outgoingResults: [NodeID: [ResultBatch.Item]] = [:]
-    let duties: LeaderDuties
-    package internal(set) var hookAttempts = HookAttemptCounts()
-    package internal(set) var fileInspections = FileInspectionCounts()
+    let duties = LeaderDuties()
     /// No command above it is proposed by this node.
     var activeVersion = FeatureVersion.first
     private var chance: SeededGenerator
@@ -89,8 +87,10 @@ package final class Router: @unchecked Sendable {
         }
     }
 
+    /// - Parameter duties: Returns the duties of features. They run after the router's own, in this order.
     package init(
-        host: ReplicationHost, links: any RouterLinks, settings: RouterSettings = RouterSettings(), logger: Logger
+        host: ReplicationHost, links: any RouterLinks, settings: RouterSettings = RouterSettings(), logger: Logger,
+        duties: (Router) -> [any LeaderDuty] = { _ in [] }
     ) {
         self.host = host
         self.loop = host.loop
@@ -100,12 +100,6 @@ package final class Router: @unchecked Sendable {
         self.links = links
         self.settings = settings
         self.logger = logger
-        var duties: [any LeaderDuty] = [StewardDuty(), TimerDuty(), OutboxDuty(), ReservationDuty()]
-        if let posts = settings.posts {
-            duties.append(HookDuty(poster: HookPoster(posts: posts, readAnswer: settings.readHookAnswer)))
-        }
-        if let inspector = settings.inspector { duties.append(FileDuty(inspector: inspector)) }
-        self.duties = LeaderDuties(duties: duties)
         self.chance = SeededGenerator(seed: host.platform.chance())
         self.requests = self.chance.next() >> 2
         self.leaders = ShardLeaders(host: host, links: links)
@@ -117,6 +111,8 @@ package final class Router: @unchecked Sendable {
             host: host, links: links, leaders: self.leaders, readDeadline: settings.readDeadline)
         self.snapshot = Mutex(
             DirectorySnapshot(secrets: nil, registration: .closed, revokedSessions: [], registry: .empty))
+        self.duties.add([StewardDuty(), TimerDuty(), OutboxDuty(), ReservationDuty()])
+        self.duties.add(duties(self))
     }
 
     // MARK: Any thread

@@ -26,12 +26,6 @@ package struct RouterSettings: Sendable {
     package var introducedIn: @Sendable (CommandKind) -> FeatureVersion = { $0.type.introducedIn }
     /// The wall clock that stamps commands.
     package var now: @Sendable () -> Timestamp = { .wallClock }
-    /// Who posts to outgoing webhooks; nil where nothing leaves the cluster.
-    package var posts: (any OutgoingPosts)?
-    /// What the answer of a webhook's receiver says in the channel.
-    package var readHookAnswer: HookAnswerReader?
-    /// Who looks through uploaded files; nil where there are none.
-    package var inspector: (any FileInspecting)?
     /// Measures this machine. Any thread.
     package var usage: @Sendable () -> NodeUsage? = { nil }
     package var faults: RouterFaults = []

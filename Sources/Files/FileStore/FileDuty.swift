@@ -4,17 +4,21 @@ import ChatService
 import ClusterModel
 import Logging
 import NIOCore
+import Placement
 import Replication
+import Routing
+import Telemetry
 
 /// Looks through the files that have arrived in a shard. Nobody may download one before.
 ///
 /// The next leader begins anew with what the log does not know: looking through a file twice gives the same.
-final class FileDuty: LeaderDuty, @unchecked Sendable {
+package final class FileDuty: LeaderDuty, @unchecked Sendable {
     private let inspector: any FileInspecting
     /// On the loop, as all that is not a constant.
     private var open: Set<FileID> = []
     /// Files that were tried in vain.
     var attempts: [FileID: Attempts] = [:]
+    private(set) var counts = FileInspectionCounts()
     /// While the scanner does not answer, no file is tried.
     private var scannerPause: GrowingPause?
 
@@ -22,7 +26,7 @@ final class FileDuty: LeaderDuty, @unchecked Sendable {
     private static let openMax = 8
     /// With the pauses between them they take two minutes.
     static let refusalsMax = 8
-    let ticksBetweenLooks: UInt64 = 2
+    package let ticksBetweenLooks: UInt64 = 2
 
     struct Attempts {
         var pause: GrowingPause
@@ -30,11 +34,11 @@ final class FileDuty: LeaderDuty, @unchecked Sendable {
         var refusals = 0
     }
 
-    init(inspector: any FileInspecting) { self.inspector = inspector }
+    package init(inspector: any FileInspecting) { self.inspector = inspector }
 
-    func look(at shard: ShardID, for router: Router) {
+    package func look(at shard: ShardID, for router: Router) {
         guard self.open.count < Self.openMax else { return }
-        let now = router.settings.now()
+        let now = router.now
         if let pause = self.scannerPause, now < pause.end { return }
         for file in router.host.filesToInspect(in: shard) where !self.open.contains(file) {
             if let tried = self.attempts[file], now < tried.pause.end { continue }
@@ -45,7 +49,13 @@ final class FileDuty: LeaderDuty, @unchecked Sendable {
         self.forget { $0.shard == shard && now >= $1.pause.end && !self.open.contains($0) }
     }
 
-    func leave(_ shard: ShardID) { self.forget { file, _ in file.shard == shard } }
+    package func leave(_ shard: ShardID) { self.forget { file, _ in file.shard == shard } }
+
+    package func metrics(for router: Router) -> [Metrics.Reading] {
+        let host = router.host
+        let waiting = host.shardMap.shardsAndDirectory.reduce(0) { $0 + host.filesToInspect(in: $1).count }
+        return self.counts.readings(waiting: waiting)
+    }
 
     private func forget(_ isOver: (FileID, Attempts) -> Bool) {
         guard !self.attempts.isEmpty else { return }
@@ -67,12 +77,12 @@ final class FileDuty: LeaderDuty, @unchecked Sendable {
     }
 
     private func ended(_ file: FileID, _ result: Result<FileFinding?, InspectionFailure>, _ router: Router) {
-        let now = router.settings.now()
+        let now = router.now
         switch result {
         case .success(let finding):
             self.attempts[file] = nil
             guard let finding else { return }
-            router.fileInspections.count(finding)
+            self.counts.count(finding)
             self.scannerAnswered(router)
         case .failure(.bytes(let error)): self.failed(file, "\(error)", at: now, router)
         case .failure(.refused(let reason)):
@@ -81,24 +91,24 @@ final class FileDuty: LeaderDuty, @unchecked Sendable {
             self.scannerAnswered(router)
         case .failure(.scanner(let reason)):
             if self.scannerPause == nil {
-                router.logger.warning("Files wait for the virus scanner", metadata: ["reason": "\(reason)"])
+                router.logger.warning("Virus scanner unavailable; uploads are waiting", metadata: ["reason": "\(reason)"])
             }
             self.scannerPause = self.scannerPause ?? GrowingPause(now)
             self.scannerPause?.grow(at: now)
-            router.fileInspections.isScannerDown = true
+            self.counts.isScannerDown = true
         }
     }
 
     private func scannerAnswered(_ router: Router) {
-        if self.scannerPause != nil { router.logger.info("The virus scanner does its work again") }
+        if self.scannerPause != nil { router.logger.info("Virus scanner is available again") }
         self.scannerPause = nil
-        router.fileInspections.isScannerDown = false
+        self.counts.isScannerDown = false
     }
 
     private func failed(_ file: FileID, _ reason: String, at now: Timestamp, _ router: Router) {
         if self.attempts[file] == nil {
             router.logger.warning(
-                "A file can not be looked through yet", metadata: ["file": "\(file)", "error": "\(reason)"])
+                "File scan failed and will be retried", metadata: ["file": "\(file)", "error": "\(reason)"])
         }
         self.attempts[file, default: Attempts(pause: GrowingPause(now))].pause.grow(at: now)
     }
@@ -133,7 +143,7 @@ final class FileDuty: LeaderDuty, @unchecked Sendable {
         case .clean(let clean):
             if clean.isTooLargeToScan {
                 router.logger.notice(
-                    "A file is larger than the virus scanner takes, and was let through",
+                    "File exceeds the virus scanner's size limit and was accepted unscanned",
                     metadata: ["file": "\(file.id)", "size": "\(file.size)"])
             }
             _ = try await router.perform(
@@ -157,7 +167,7 @@ final class FileDuty: LeaderDuty, @unchecked Sendable {
                 AuditNote(
                     actor: nil, action: action, target: "\(file.id)",
                     details: [short, AuditDetail(name: "user_id", value: "\(file.uploader)")],
-                    at: router.settings.now())))
+                    at: router.now)))
     }
 
     private static let detailBytesMax = 200

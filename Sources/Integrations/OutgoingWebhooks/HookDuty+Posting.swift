@@ -6,6 +6,7 @@ import ClusterModel
 import Logging
 import NIOCore
 import Replication
+import Routing
 
 extension HookDuty {
     /// Events that are read at once.

@@ -5,6 +5,7 @@ import ChatModel
 import ClusterModel
 import NIOCore
 import Replication
+import Routing
 
 extension HookDuty {
     /// A report is an entry of the log on three nodes, so it gathers many posts. A crash repeats those of this time.
@@ -23,14 +24,13 @@ extension HookDuty {
     }
 
     private func count(_ delivery: HookDelivery, of hook: HookID, _ router: Router) {
-        router.hookAttempts.count(delivery)
+        self.attempts.count(delivery)
         // What was given up without a post says nothing of the receiver.
         guard let attempt = delivery.attempts.last,
             ![HookSchedule.expired, HookSchedule.unreadable, HookSchedule.trimmed].contains(attempt.failure)
         else { return }
         self.failing.note(
             hook, isSuccess: attempt.isSuccess, at: router.loop.now, jitter: .random(in: 0...1))
-        router.hookAttempts.heldBack = self.failing.count
     }
 
     private func schedule(_ shard: ShardID, _ router: Router) {
@@ -41,7 +41,7 @@ extension HookDuty {
 
     private func propose(_ shard: ShardID, _ router: Router) {
         guard let reports = self.works[shard]?.nextReports(), let life = self.works[shard]?.life else { return }
-        router.host.propose(shard, router.logged(HooksDelivered(reports), at: router.settings.now())) { outcome in
+        router.propose(HooksDelivered(reports), asLeaderOf: shard) { outcome in
             guard self.works[shard]?.life == life else { return }
             guard case .applied = outcome else { return self.refused(reports, shard, router) }
             self.works[shard]?.reported(reports)

@@ -1,9 +1,11 @@
 import ChatMachine
 import ChatModel
+import ChatService
 import ClusterModel
 import NIOCore
 import Placement
 import Replication
+import Routing
 
 /// Posts the events of a shard's channels to outgoing webhooks.
 ///
@@ -12,10 +14,11 @@ import Replication
 /// bounded number of posts open, so that a slow receiver delays only its own events.
 ///
 /// This file chooses what begins. All of the duty runs on the replication loop; only `HookPoster` leaves it.
-final class HookDuty: LeaderDuty, @unchecked Sendable {
+package final class HookDuty: LeaderDuty, @unchecked Sendable {
     let poster: HookPoster
     var works: [ShardID: HookWork] = [:]
     var failing = FailingReceivers()
+    var attempts = HookAttemptCounts()
     var reportCount: UInt64 = 0
     private var open: [HookID: Int] = [:]
     private var woken: Set<ShardID> = []
@@ -27,13 +30,15 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
     /// Of these, new events leave some to those that are tried again, which are looked for less often.
     private static let openForRepeats = 4
 
-    let ticksBetweenLooks: UInt64 = 5
+    package let ticksBetweenLooks: UInt64 = 5
 
-    init(poster: HookPoster) { self.poster = poster }
+    package init(posts: any OutgoingPosts, readAnswer: @escaping HookAnswerReader) {
+        self.poster = HookPoster(posts: posts, readAnswer: readAnswer)
+    }
 
-    func look(at shard: ShardID, for router: Router) { self.serve(shard, router) }
+    package func look(at shard: ShardID, for router: Router) { self.serve(shard, router) }
 
-    func hasNews(of shard: ShardID, for router: Router) {
+    package func hasNews(of shard: ShardID, for router: Router) {
         guard self.woken.insert(shard).inserted else { return }
         // After the entries that are being applied.
         router.loop.execute {
@@ -42,12 +47,12 @@ final class HookDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    func leave(_ shard: ShardID) { self.works[shard] = nil }
+    package func leave(_ shard: ShardID) { self.works[shard] = nil }
 
     /// Begins with all that waits and may. What is tried again may be a thousand events for each webhook, so that this is
     /// for looks and reports, not for each event.
     func serve(_ shard: ShardID, _ router: Router) {
-        let now = router.settings.now()
+        let now = router.now
         for queue in self.queues(of: shard, router) {
             guard queue.hook.pause == nil, self.mayOpen(queue.hook.id, router) else { continue }
             var due = queue.repeats.filter { $0.due <= now }

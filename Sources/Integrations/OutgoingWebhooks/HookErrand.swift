@@ -5,6 +5,7 @@ import ClusterModel
 import Logging
 import NIOCore
 import Replication
+import Routing
 
 /// The posts of one subject to one webhook, as long as this node leads the shard. A class, since each step hands it on.
 final class HookErrand: Sendable {
@@ -25,7 +26,7 @@ final class HookErrand: Sendable {
         self.router = router
     }
 
-    var now: Timestamp { self.router.settings.now() }
+    var now: Timestamp { self.router.now }
 
     var channel: ChannelID {
         switch self.subject {

@@ -5,11 +5,12 @@ import ClientProtocol
 import ClusterModel
 import NIOCore
 import Replication
+import Routing
 
 /// Posts one event to one webhook, and what the receiver answers into the channel.
 struct HookPoster: Sendable {
     let posts: any OutgoingPosts
-    let readAnswer: HookAnswerReader?
+    let readAnswer: HookAnswerReader
 
     /// Encodes, signs and sends away from the replication loop, and calls `finish` on it.
     func post(
@@ -60,9 +61,9 @@ struct HookPoster: Sendable {
     private func postAnswer(
         _ answer: [UInt8], to event: DurableEvent, of hook: OutgoingHook, _ errand: HookErrand
     ) async -> String? {
-        guard hook.postsAnswers, let readAnswer = self.readAnswer else { return nil }
+        guard hook.postsAnswers else { return nil }
         let content: MessageContent
-        switch readAnswer(answer, hook, event) {
+        switch self.readAnswer(answer, hook, event) {
         case .nothing: return nil
         case .unusable(let reason): return reason
         case .message(let message): content = message

@@ -36,13 +36,9 @@ final class InProcessCluster: @unchecked Sendable {
     }
 
     private let settings: ReplicationSettings
-    private let inspector: (any FileInspecting)?
 
-    init(
-        _ settings: ReplicationSettings = ReplicationSettings(), inspector: (any FileInspecting)? = nil
-    ) throws {
+    init(_ settings: ReplicationSettings = ReplicationSettings()) throws {
         self.settings = settings
-        self.inspector = inspector
         self.directory = NSTemporaryDirectory() + "roost-routing-\(UInt64.random(in: .min ... .max))"
         try FileManager.default.createDirectory(atPath: self.directory, withIntermediateDirectories: true)
     }
@@ -84,11 +80,6 @@ final class InProcessCluster: @unchecked Sendable {
         var routerSettings = RouterSettings()
         routerSettings.now = {
             Timestamp.wallClock.advanced(byMilliseconds: self.leapMilliseconds.load(ordering: .relaxed))
-        }
-        if let inspector = self.inspector {
-            routerSettings.inspector = inspector
-            // The directory of these tests is never initialised, so its version stays the first.
-            routerSettings.introducedIn = { _ in .first }
         }
         let router = Router(
             host: host, links: links, settings: routerSettings, logger: Self.logger("router\(number)"))

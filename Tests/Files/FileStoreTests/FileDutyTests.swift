@@ -3,12 +3,14 @@ import ChatService
 import ClusterModel
 import NIOCore
 import Placement
+import Routing
 import Synchronization
+import Telemetry
 import Testing
 
 @testable import ChatMachine
+@testable import FileStore
 @testable import Replication
-@testable import Routing
 
 @Suite(.serialized) struct FileDutyTests {
     private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
@@ -31,16 +33,14 @@ import Testing
 
     private func withNode(
         _ answers: [Result<FileFinding, InspectionFailure>],
-        _ body: (InProcessCluster, Router, Inspector) async throws -> Void
+        _ body: (SingleNode, Router, Inspector) async throws -> Void
     ) async throws {
         let inspector = Inspector(answers)
-        let cluster = try InProcessCluster(inspector: inspector)
-        let member = try await cluster.start(1, founding: true)
-        #expect(await cluster.eventually { member.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
-        _ = try await member.router.perform(
+        let node = try await SingleNode(duty: FileDuty(inspector: inspector))
+        _ = try await node.router.perform(
             CreateChannel(self.channel, name: "garden", type: .public, topic: "", by: self.alice, nil))
-        try await body(cluster, member.router, inspector)
-        try await cluster.finish()
+        try await body(node, node.router, inspector)
+        try await node.finish()
     }
 
     private func piece(_ number: UInt16, _ byte: UInt64) -> FilePiece {
@@ -69,7 +69,7 @@ import Testing
     }
 
     private func isScannerDown(_ router: Router) async -> Bool? {
-        try? await router.loop.submit { router.fileInspections.isScannerDown }.get()
+        await router.dutyMetrics().first { $0.name == "roost_files_scanner_down" }.map { $0.value == 1 }
     }
 
     @Test func `a file is clean within half a second, with what has changed of it`() async throws {
@@ -78,9 +78,9 @@ import Testing
         clean.sha256 = Digest(words: (8, 8, 8, 8))
         clean.preview = FilePreview(
             contentType: "image/jpeg", picture: PictureSize(width: 3, height: 2), chunks: self.piece(1, 7).chunks)
-        try await self.withNode([.success(.clean(clean))]) { cluster, router, inspector in
+        try await self.withNode([.success(.clean(clean))]) { node, router, inspector in
             let id = try await self.upload(1, at: router)
-            #expect(await cluster.eventually { await self.file(id, at: router)?.file.state == .clean })
+            #expect(await node.eventually { await self.file(id, at: router)?.file.state == .clean })
             let found = try #require(await self.file(id, at: router))
             #expect(found.file.preview == clean.preview && found.file.sha256 == clean.sha256)
             #expect(found.pieces == [self.piece(1, 1), self.piece(2, 9)])
@@ -89,9 +89,9 @@ import Testing
     }
 
     @Test func `what was found stands in the audit log`() async throws {
-        try await self.withNode([.success(.infected(signature: "Worm-7"))]) { cluster, router, _ in
+        try await self.withNode([.success(.infected(signature: "Worm-7"))]) { node, router, _ in
             let id = try await self.upload(1, at: router)
-            #expect(await cluster.eventually { await self.file(id, at: router)?.file.state == .infected })
+            #expect(await node.eventually { await self.file(id, at: router)?.file.state == .infected })
             let host = router.host
             let account = AccountRecord(
                 id: self.alice.user, username: "alice", displayName: "Alice", avatar: nil, role: .admin,
@@ -106,7 +106,7 @@ import Testing
                 else { return [] }
                 return entries
             }
-            #expect(await cluster.eventually { await !entries().isEmpty })
+            #expect(await node.eventually { await !entries().isEmpty })
             let note = try #require(await entries().first?.note)
             #expect(note.target == "\(id)" && note.actor == nil)
             #expect(note.details.first == AuditDetail(name: "signature", value: "Worm-7"))
@@ -114,17 +114,17 @@ import Testing
     }
 
     @Test func `without the scanner files wait, and with it they go on`() async throws {
-        try await self.withNode([.failure(.scanner("It is gone."))]) { cluster, router, inspector in
+        try await self.withNode([.failure(.scanner("It is gone."))]) { node, router, inspector in
             let first = try await self.upload(1, at: router)
-            #expect(await cluster.eventually { inspector.files == [first] })
+            #expect(await node.eventually { inspector.files == [first] })
             let second = try await self.upload(2, at: router)
             try await Task.sleep(for: .milliseconds(300))
             #expect(inspector.files == [first])
             #expect(await self.file(second, at: router)?.file.state == .scanning)
             #expect(await self.isScannerDown(router) == true)
-            cluster.leap(milliseconds: 1_000)
+            node.leap(milliseconds: 1_000)
             for id in [first, second] {
-                #expect(await cluster.eventually { await self.file(id, at: router)?.file.state == .clean })
+                #expect(await node.eventually { await self.file(id, at: router)?.file.state == .clean })
             }
             #expect(await self.isScannerDown(router) == false)
         }
@@ -132,37 +132,37 @@ import Testing
 
     @Test func `one file that can not be read keeps no other waiting`() async throws {
         let failure = InspectionFailure.bytes(.unavailable(retryAfterSeconds: 1))
-        try await self.withNode([.failure(failure)]) { cluster, router, inspector in
+        try await self.withNode([.failure(failure)]) { node, router, inspector in
             let first = try await self.upload(1, at: router)
-            #expect(await cluster.eventually { inspector.files == [first] })
+            #expect(await node.eventually { inspector.files == [first] })
             let second = try await self.upload(2, at: router)
-            #expect(await cluster.eventually { await self.file(second, at: router)?.file.state == .clean })
-            cluster.leap(milliseconds: 1_000)
-            #expect(await cluster.eventually { await self.file(first, at: router)?.file.state == .clean })
+            #expect(await node.eventually { await self.file(second, at: router)?.file.state == .clean })
+            node.leap(milliseconds: 1_000)
+            #expect(await node.eventually { await self.file(first, at: router)?.file.state == .clean })
         }
     }
 
     @Test func `a file that the scanner refuses is given up, and an administrator has it tried again`() async throws {
         let refusals = Array(
             repeating: Result<FileFinding, InspectionFailure>.failure(.refused("Odd.")), count: FileDuty.refusalsMax)
-        try await self.withNode(refusals) { cluster, router, inspector in
+        try await self.withNode(refusals) { node, router, inspector in
             let first = try await self.upload(1, at: router)
-            #expect(await cluster.eventually { inspector.files == [first] })
+            #expect(await node.eventually { inspector.files == [first] })
             for count in 2...FileDuty.refusalsMax {
-                cluster.leap(milliseconds: 60_000)
-                #expect(await cluster.eventually { inspector.files.count == count })
+                node.leap(milliseconds: 60_000)
+                #expect(await node.eventually { inspector.files.count == count })
             }
-            #expect(await cluster.eventually { await self.file(first, at: router)?.file.state == .unscanned })
+            #expect(await node.eventually { await self.file(first, at: router)?.file.state == .unscanned })
             #expect(await self.isScannerDown(router) == false)
             let admin = Actor(user: self.alice.user, role: .admin, session: self.alice.session)
             _ = try await router.perform(RescanFile(first, by: admin))
-            #expect(await cluster.eventually { await self.file(first, at: router)?.file.state == .clean })
+            #expect(await node.eventually { await self.file(first, at: router)?.file.state == .clean })
         }
     }
 
     @Test func `nothing is kept of a file that was removed`() async throws {
         let failure = InspectionFailure.bytes(.unavailable(retryAfterSeconds: 1))
-        try await self.withNode([]) { cluster, router, _ in
+        try await self.withNode([]) { node, router, _ in
             let duty = FileDuty(inspector: Inspector([.failure(failure)]))
             let shard = router.shard(of: self.channel)
             // The node's own duty settles it at once, so this one is told of a file that it alone knows.
@@ -174,11 +174,11 @@ import Testing
                 }.get()
             }
             try await router.loop.submit {
-                duty.attempts[file] = FileDuty.Attempts(pause: GrowingPause(router.settings.now()))
-                duty.attempts[file]?.pause.grow(at: router.settings.now())
+                duty.attempts[file] = FileDuty.Attempts(pause: GrowingPause(router.now))
+                duty.attempts[file]?.pause.grow(at: router.now)
             }.get()
             #expect(try await attempts() == 1)
-            cluster.leap(milliseconds: 2_000)
+            node.leap(milliseconds: 2_000)
             #expect(try await attempts() == 0)
         }
     }

@@ -2,7 +2,7 @@ import ChatModel
 import NIOCore
 import Testing
 
-@testable import Routing
+@testable import OutgoingWebhooks
 
 @Suite struct FailingReceiversTests {
     private static let hook = HookID(high: 1, low: 1)

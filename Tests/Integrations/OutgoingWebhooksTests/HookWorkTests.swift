@@ -3,7 +3,7 @@ import ChatService
 import ClusterModel
 import Testing
 
-@testable import Routing
+@testable import OutgoingWebhooks
 
 /// What a leader remembers of webhooks, and when it tries again.
 @Suite struct HookWorkTests {

@@ -115,47 +115,12 @@ extension Member {
             // None once the loop has ended.
             (try? await host.loop.submit { gauges.map { $0(host) } }.get()) ?? []
         }
-        self.registerHookMetrics()
-        self.registerInspectionMetrics()
+        metrics.readings(of: "duties") { await router.dutyMetrics() }
         self.registerFileMetrics()
         self.registerBucketMetrics()
         metrics.reading("roost_ready", "1 when the node serves.") { router.readiness.isReady ? 1 : 0 }
         metrics.reading("roost_ring_epoch", "The registry epoch that this node has.") {
             Double(router.directory.registry.epoch.rawValue)
-        }
-    }
-    /// Of outgoing webhooks.
-    private func registerHookMetrics() {
-        let host = self.host
-        let router = self.router
-        @Sendable func read() -> [Metrics.Reading] {
-            let backlog = host.hookBacklog
-            let age = backlog.oldest.map { max(0, Timestamp.wallClock.milliseconds - $0.milliseconds) } ?? 0
-            return [
-                .init(
-                    "roost_hook_attempts_delivered_total", "Posts to outgoing webhooks that were answered with 2xx.",
-                    Double(router.hookAttempts.delivered)),
-                .init(
-                    "roost_hook_attempts_failed_total", "Posts to outgoing webhooks that failed.",
-                    Double(router.hookAttempts.failed)),
-                .init(
-                    "roost_hook_receivers_failing", "Webhooks whose receivers fail, and get one post at a time.",
-                    Double(router.hookAttempts.heldBack)),
-                .init(
-                    "roost_hook_retries_waiting", "Events that wait for another attempt, in shards led here.",
-                    Double(backlog.retries)),
-                .init(
-                    "roost_hook_channels_waiting",
-                    "Channels with events that were not tried yet, for each webhook, in shards led here.",
-                    Double(backlog.channels)),
-                .init(
-                    "roost_hook_oldest_seconds", "Age of the oldest event that waits, in shards led here.",
-                    Double(age) / 1_000),
-            ]
-        }
-        Metrics.shared.readings(of: "outgoing webhooks") {
-            // None once the loop has ended.
-            (try? await host.loop.submit(read).get()) ?? []
         }
     }
 

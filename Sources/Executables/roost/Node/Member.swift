@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClusterActors
 import ClusterModel
+import FileStore
 import Foundation
 import Gateway
 import Identity
@@ -10,6 +11,7 @@ import Logging
 import Membership
 import NIOCore
 import NIOPosix
+import OutgoingWebhooks
 import PeerTransport
 import Placement
 import Raft
@@ -65,11 +67,13 @@ final class Member: Sendable {
             })
         var routing = RouterSettings()
         routing.steward = steward
-        routing.posts = posts
         routing.usage = { NodeUsage.measure(dataDirectory: dataDirectory) }
-        routing.readHookAnswer = { HookAnswers.read($0, of: $1, to: $2) }
-        routing.inspector = inspector
-        let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router"))
+        let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) { _ in
+            [
+                HookDuty(posts: posts, readAnswer: { HookAnswers.read($0, of: $1, to: $2) }),
+                FileDuty(inspector: inspector),
+            ]
+        }
         let gossip = GossipShell(
             own: GossipMember(
                 id: identity.node, address: advertised, incarnation: Incarnation(boot: identity.boot)),
