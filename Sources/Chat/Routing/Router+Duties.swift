@@ -5,8 +5,11 @@
 // - The members below.
 
 import ChatMachine
+import ChatModel
+import ChatService
 import ClusterModel
 import NIOCore
+import Placement
 import Replication
 import Telemetry
 
@@ -22,6 +25,17 @@ extension Router {
     ) {
         guard self.mayPropose(command) else { return completion(.applied(.refused(.unsupportedVersion))) }
         self.host.propose(shard, self.logged(command, at: self.now), completion)
+    }
+
+    /// The other nodes that this node has a connection to. Any thread.
+    package var connectedPeers: [NodeID] {
+        self.directory.registry.nodes.map(\.id).filter { $0 != self.nodeID && self.links.isConnected($0) }
+    }
+
+    /// The node that runs the duties of `shard`, as far as this node knows. Without a replica here it may be only a member
+    /// of the shard's group. Any thread.
+    package func leader(of shard: ShardID) async -> NodeID? {
+        try? await self.loop.submit { self.leaders.find(shard) }.get()
     }
 
     /// The metrics of all duties, or none once the loop has shut down. Any thread.

@@ -116,6 +116,21 @@ extension CallTarget {
     package static let filesPlace = CallTarget(
         number: 409, kind: .persistence, name: "Persistence.PersistenceActor.chunkPlace()", delivery: .concurrentCall,
         connection: .bulk)
+
+    // MARK: Outgoing webhooks
+
+    /// The live state of webhooks in the shards that the receiver leads.
+    package static let webhookQueues = CallTarget(
+        number: 420, kind: .webhook, name: "OutgoingWebhooks.WebhookActor.queues(_:)", delivery: .call)
+    /// Sends a ping from the receiver.
+    package static let webhookPing = CallTarget(
+        number: 421, kind: .webhook, name: "OutgoingWebhooks.WebhookActor.ping(_:)", delivery: .concurrentCall)
+    /// Sends a queued redelivery now.
+    package static let webhookRedeliver = CallTarget(
+        number: 422, kind: .webhook, name: "OutgoingWebhooks.WebhookActor.redeliver(_:)", delivery: .call)
+    /// Applies or lifts a webhook's rate limit.
+    package static let webhookThrottle = CallTarget(
+        number: 423, kind: .webhook, name: "OutgoingWebhooks.WebhookActor.throttle(_:)", delivery: .oneWay)
 }
 
 extension CallTable {
@@ -127,5 +142,6 @@ extension CallTable {
         .gossip, .membershipJoin, .membershipDead,
         .presenceReport, .presenceWatch, .presenceUpdate, .ephemeralTyping, .presenceAsk,
         .filesKeep, .filesFetch, .filesHave, .filesLeft, .filesPlace,
+        .webhookQueues, .webhookPing, .webhookRedeliver, .webhookThrottle,
     ])
 }

@@ -30,9 +30,13 @@ struct FailingReceivers {
     /// Whether this node's last post to the webhook succeeded. A node that has just become a leader knows of none.
     func hasSucceeded(_ hook: HookID) -> Bool { self.succeeded.contains(hook) }
 
-    func isPaused(_ hook: HookID, at now: NIODeadline) -> Bool {
-        self.series[hook].map { now < $0.pausedUntil } ?? false
+    func isPaused(_ hook: HookID, at now: NIODeadline) -> Bool { self.pauseEnd(of: hook, at: now) != nil }
+
+    func pauseEnd(of hook: HookID, at now: NIODeadline) -> NIODeadline? {
+        self.series[hook].flatMap { now < $0.pausedUntil ? $0.pausedUntil : nil }
     }
+
+    mutating func forget(_ hook: HookID) { self.series[hook] = nil }
 
     /// - Parameter jitter: from 0 to 1, so that receivers behind one address are not met by all at once.
     mutating func note(_ hook: HookID, isSuccess: Bool, at now: NIODeadline, jitter: Double) {

@@ -15,17 +15,28 @@ struct HookPoster: Sendable {
     /// Encodes, signs and sends away from the replication loop, and calls `finish` on it.
     func post(
         _ event: DurableEvent, _ hearing: HookHearing, attempts: Int, _ errand: HookErrand,
-        then finish: @escaping @Sendable (HookDelivery) -> Void
+        then finish: @escaping @Sendable (HookDelivery, PostOutcome) -> Void
     ) {
         Task(executorPreference: self.posts.executor) {
-            let delivery = await self.post(event, hearing, attempts: attempts, errand)
-            errand.router.loop.execute { finish(delivery) }
+            let (delivery, outcome) = await self.post(event, hearing, attempts: attempts, errand)
+            errand.router.loop.execute { finish(delivery, outcome) }
         }
+    }
+
+    func ping(_ hook: OutgoingHook, at now: Timestamp) async -> PostOutcome {
+        // A task of its own, since the caller's prefers the replication loop.
+        await Task(executorPreference: self.posts.executor) {
+            let id = HookID(high: UInt64(clamping: now.milliseconds) << 16, low: .random(in: .min ... .max))
+            return await self.posts.send(
+                OutgoingPost(
+                    id: "ping_\(id.description.dropFirst(HookID.prefix.utf8.count))", url: hook.url,
+                    secrets: hook.secrets(at: now), body: HookPayload.ping(of: hook.id, at: now)))
+        }.value
     }
 
     private func post(
         _ event: DurableEvent, _ hearing: HookHearing, attempts: Int, _ errand: HookErrand
-    ) async -> HookDelivery {
+    ) async -> (HookDelivery, PostOutcome) {
         let at = errand.now
         let hook = hearing.hook
         let account = errand.router.directory.accounts[event.actor]
@@ -38,7 +49,7 @@ struct HookPoster: Sendable {
         let complaint = outcome.isSuccess ? await self.postAnswer(outcome.answer, to: event, of: hook, errand) : nil
         let next = HookSchedule(seconds: hook.retrySeconds).next(
             after: outcome, attempts: attempts, at: errand.now, jitter: .random(in: 0...1))
-        return HookDelivery(
+        let delivery = HookDelivery(
             event: event.messageID, kind: event.body.kind,
             attempts: [
                 HookAttempt(
@@ -49,6 +60,7 @@ struct HookPoster: Sendable {
             answer: String(decoding: outcome.answer.prefix(OutgoingPost.excerptBytesMax), as: UTF8.self)
                 .prefix(bytes: HookDelivery.answerBytesMax),
             next: next)
+        return (delivery, outcome)
     }
 
     /// What is given up without a post.

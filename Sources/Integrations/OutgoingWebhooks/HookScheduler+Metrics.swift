@@ -1,10 +1,11 @@
 import ClusterModel
+import NIOCore
 import Replication
 import Routing
 import Telemetry
 
-extension HookDuty {
-    package func metrics(for router: Router) -> [Metrics.Reading] {
+extension HookScheduler {
+    func metrics(for router: Router) -> [Metrics.Reading] {
         let backlog = router.host.hookBacklog
         let age = backlog.oldest.map { max(0, router.now.milliseconds - $0.milliseconds) } ?? 0
         return [
@@ -17,6 +18,9 @@ extension HookDuty {
             .init(
                 "roost_hook_receivers_failing", "Webhooks limited to one request at a time after repeated failures.",
                 Double(self.failing.count)),
+            .init(
+                "roost_hook_receivers_rate_limited", "Webhooks paused by a 429 response or a Retry-After header.",
+                Double(self.limits.count(at: router.loop.now))),
             .init(
                 "roost_hook_retries_waiting", "Events waiting for a retry, in shards that this node leads.",
                 Double(backlog.retries)),

@@ -8,7 +8,7 @@ import NIOCore
 import Replication
 import Routing
 
-extension HookDuty {
+extension HookScheduler {
     /// Events that are read at once.
     private static let pageLength = 64
     /// After this time the rest of a page is read again: a message in it may have been deleted.
@@ -29,7 +29,9 @@ extension HookDuty {
     private func post(
         _ events: ArraySlice<DurableEvent>, until expiry: NIODeadline, _ hearing: HookHearing, _ errand: HookErrand
     ) {
-        guard !hearing.isFull, let last = events.last else { return self.end(errand) }
+        guard !hearing.isFull, !self.isRateLimited(hearing.hook, errand.router), let last = events.last else {
+            return self.end(errand)
+        }
         guard let place = events.firstIndex(where: hearing.concerns) else {
             self.report(nil, through: last.seq, errand)
             return self.proceed(after: last.seq, with: [], until: expiry, errand)
@@ -40,7 +42,7 @@ extension HookDuty {
             self.proceed(after: seq, with: events[(place + 1)...], until: expiry, errand)
         }
         guard HookSchedule.hasExpired(event, at: errand.now) else {
-            return self.poster.post(event, hearing, attempts: 1, errand, then: finish)
+            return self.send(event, hearing, attempts: 1, errand, then: finish)
         }
         // In the next turn, so that a long backlog neither deepens the stack nor holds the loop.
         let delivery = HookPoster.unsent(event.messageID, event.body.kind, HookSchedule.expired, errand)
@@ -77,7 +79,17 @@ extension HookDuty {
             guard let event = page.events.first, event.seq == earlier.event.seq, !event.isErased, hearing.isHeard else {
                 return finish(HookPoster.unsent(earlier.event, earlier.kind, HookSchedule.unreadable, errand))
             }
-            self.poster.post(event, hearing, attempts: earlier.attempts.count + 1, errand, then: finish)
+            self.send(event, hearing, attempts: earlier.attempts.count + 1, errand, then: finish)
+        }
+    }
+
+    private func send(
+        _ event: DurableEvent, _ hearing: HookHearing, attempts: Int, _ errand: HookErrand,
+        then finish: @escaping @Sendable (HookDelivery) -> Void
+    ) {
+        self.poster.post(event, hearing, attempts: attempts, errand) { delivery, outcome in
+            self.obeyRateLimit(in: outcome, for: hearing.hook, errand.router)
+            finish(delivery)
         }
     }
 

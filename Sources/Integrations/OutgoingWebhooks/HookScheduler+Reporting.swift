@@ -7,7 +7,7 @@ import NIOCore
 import Replication
 import Routing
 
-extension HookDuty {
+extension HookScheduler {
     /// A report is an entry of the log on three nodes, so it gathers many posts. A crash repeats those of this time.
     private static let reportPause = TimeAmount.milliseconds(250)
     private static let refusalPause = TimeAmount.seconds(1)

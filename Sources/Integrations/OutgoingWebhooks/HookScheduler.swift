@@ -7,20 +7,23 @@ import Placement
 import Replication
 import Routing
 
-/// Posts the events of a shard's channels to outgoing webhooks.
+/// `WebhookActor`'s state, and its rules for which deliveries start when.
 ///
-/// The shard's log knows where each webhook stands in each channel, so the next leader goes on from there and repeats at
-/// most what was posted since the last report. Within a channel first attempts go out one after the other; a webhook has a
-/// bounded number of posts open, so that a slow receiver delays only its own events.
+/// The shard's log records each webhook's position in each channel, so the next leader continues from there and repeats
+/// at most what was sent since the last report. Within a channel, first attempts go out in order. Each webhook has a
+/// bounded number of requests in flight, so a slow receiver delays only its own events.
 ///
-/// This file chooses what begins. All of the duty runs on the replication loop; only `HookPoster` leaves it.
-package final class HookDuty: LeaderDuty, @unchecked Sendable {
+/// Everything here runs on the replication loop, which makes `@unchecked Sendable` true. Only `HookPoster` leaves it.
+final class HookScheduler: @unchecked Sendable {
     let poster: HookPoster
+    /// Tells the other nodes of a rate limit: they may lead other shards of the same webhook, now or later.
+    private let announce: (ThrottleNotice) -> Void
+    private(set) var limits = RateLimits()
     var works: [ShardID: HookWork] = [:]
     var failing = FailingReceivers()
     var attempts = HookAttemptCounts()
     var reportCount: UInt64 = 0
-    private var open: [HookID: Int] = [:]
+    private(set) var open: [HookID: Int] = [:]
     private var woken: Set<ShardID> = []
     /// Counts leaderships.
     private var lives: UInt64 = 0
@@ -30,15 +33,12 @@ package final class HookDuty: LeaderDuty, @unchecked Sendable {
     /// Of these, new events leave some to those that are tried again, which are looked for less often.
     private static let openForRepeats = 4
 
-    package let ticksBetweenLooks: UInt64 = 5
-
-    package init(posts: any OutgoingPosts, readAnswer: @escaping HookAnswerReader) {
-        self.poster = HookPoster(posts: posts, readAnswer: readAnswer)
+    init(poster: HookPoster, announce: @escaping (ThrottleNotice) -> Void) {
+        self.poster = poster
+        self.announce = announce
     }
 
-    package func look(at shard: ShardID, for router: Router) { self.serve(shard, router) }
-
-    package func hasNews(of shard: ShardID, for router: Router) {
+    func hasNews(of shard: ShardID, for router: Router) {
         guard self.woken.insert(shard).inserted else { return }
         // After the entries that are being applied.
         router.loop.execute {
@@ -47,27 +47,68 @@ package final class HookDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    package func leave(_ shard: ShardID) { self.works[shard] = nil }
+    func leave(_ shard: ShardID) { self.works[shard] = nil }
 
     /// Begins with all that waits and may. What is tried again may be a thousand events for each webhook, so that this is
     /// for looks and reports, not for each event.
     func serve(_ shard: ShardID, _ router: Router) {
         let now = router.now
         for queue in self.queues(of: shard, router) {
-            guard queue.hook.pause == nil, self.mayOpen(queue.hook.id, router) else { continue }
+            guard queue.hook.pause == nil, self.mayOpen(queue.hook, router) else { continue }
             var due = queue.repeats.filter { $0.due <= now }
             if !self.failing.hasSucceeded(queue.hook.id) {
                 // Probe with the event that has the most attempts left: a whole backlog would delay live webhooks.
                 due = due.min { $0.delivery.attempts.count < $1.delivery.attempts.count }.map { [$0] } ?? []
             }
             for entry in due {
-                guard self.mayOpen(queue.hook.id, router) else { break }
+                guard self.mayOpen(queue.hook, router) else { break }
                 if let errand = self.begin(.event(entry.delivery.event), of: queue.hook.id, in: shard, router) {
                     self.postAgain(entry.delivery, errand)
                 }
             }
             self.follow(queue, in: shard, router)
         }
+    }
+
+    /// Starts a due retry or redelivery regardless of throttles, because a person has asked for it.
+    func sendNow(_ event: MessageID, to hook: HookID, _ router: Router) {
+        let shard = router.shard(of: event.channel)
+        guard let queue = self.queues(of: shard, router).first(where: { $0.hook.id == hook }),
+            let entry = queue.repeats.first(where: { $0.delivery.event == event }), entry.due <= router.now,
+            self.open[hook, default: 0] < Self.openMax,
+            let errand = self.begin(.event(event), of: hook, in: shard, router)
+        else { return }
+        self.postAgain(entry.delivery, errand)
+    }
+
+    /// A successful ping shows that the receiver is back, so it lifts the webhook's throttles.
+    func pinged(_ hook: OutgoingHook, _ outcome: PostOutcome, _ router: Router) {
+        guard outcome.isSuccess else { return self.obeyRateLimit(in: outcome, for: hook, router) }
+        self.limit(ThrottleNotice(hook, seconds: 0), router)
+    }
+
+    func obeyRateLimit(in outcome: PostOutcome, for hook: OutgoingHook, _ router: Router) {
+        guard let seconds = RateLimits.seconds(askedBy: outcome) else { return }
+        self.limit(ThrottleNotice(hook, seconds: seconds), router)
+    }
+
+    private func limit(_ notice: ThrottleNotice, _ router: Router) {
+        self.apply(notice, router)
+        self.announce(notice)
+    }
+
+    func apply(_ notice: ThrottleNotice, _ router: Router) {
+        self.limits.apply(notice, at: router.loop.now)
+        if notice.seconds == 0 { self.failing.forget(notice.hook) }
+    }
+
+    func isRateLimited(_ hook: OutgoingHook, _ router: Router) -> Bool {
+        self.limits.end(for: hook, at: router.loop.now) != nil
+    }
+
+    /// The first event of a channel that has had no attempt. The log lags behind this node by up to one report.
+    func next(in lane: HookQueue.Lane, of hook: HookID, _ shard: ShardID) -> UInt64 {
+        max(lane.next, self.works[shard]?.positions[HookWork.Place(hook: hook, channel: lane.channel)] ?? 0)
     }
 
     /// None while the log does not take what was posted: what it can not know would be posted again.
@@ -81,9 +122,8 @@ package final class HookDuty: LeaderDuty, @unchecked Sendable {
         guard queue.hook.pause == nil, queue.repeats.count < HookQueue.repeatsMax else { return }
         let kept = queue.repeats.isEmpty ? 0 : Self.openForRepeats
         for lane in queue.lanes {
-            guard self.mayOpen(queue.hook.id, keeping: kept, router) else { break }
-            let place = HookWork.Place(hook: queue.hook.id, channel: lane.channel)
-            let next = max(lane.next, self.works[shard]?.positions[place] ?? 0)
+            guard self.mayOpen(queue.hook, keeping: kept, router) else { break }
+            let next = self.next(in: lane, of: queue.hook.id, shard)
             guard next <= router.host.head(of: lane.channel, in: shard),
                 let errand = self.begin(.channel(lane.channel), of: queue.hook.id, in: shard, router)
             else { continue }
@@ -91,10 +131,11 @@ package final class HookDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    private func mayOpen(_ hook: HookID, keeping kept: Int = 0, _ router: Router) -> Bool {
-        let open = self.open[hook, default: 0]
-        guard self.failing.contains(hook) else { return open < Self.openMax - kept }
-        return open == 0 && !self.failing.isPaused(hook, at: router.loop.now)
+    private func mayOpen(_ hook: OutgoingHook, keeping kept: Int = 0, _ router: Router) -> Bool {
+        guard !self.isRateLimited(hook, router) else { return false }
+        let open = self.open[hook.id, default: 0]
+        guard self.failing.contains(hook.id) else { return open < Self.openMax - kept }
+        return open == 0 && !self.failing.isPaused(hook.id, at: router.loop.now)
     }
 
     /// - Returns: nil while an errand with this subject is under way. The caller calls `end` once for any other.

@@ -34,6 +34,10 @@ import Testing
         407 kind 3 concurrentCall bulk Persistence.PersistenceActor.hasChunks(_:)
         408 kind 3 concurrentCall bulk Persistence.PersistenceActor.chunksLeft()
         409 kind 3 concurrentCall bulk Persistence.PersistenceActor.chunkPlace()
+        420 kind 4 call calls OutgoingWebhooks.WebhookActor.queues(_:)
+        421 kind 4 concurrentCall calls OutgoingWebhooks.WebhookActor.ping(_:)
+        422 kind 4 call calls OutgoingWebhooks.WebhookActor.redeliver(_:)
+        423 kind 4 oneWay calls OutgoingWebhooks.WebhookActor.throttle(_:)
         """
 
     @Test func `numbers keep their meaning`() {

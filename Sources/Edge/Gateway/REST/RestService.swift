@@ -19,6 +19,8 @@ package struct RestSettings: Sendable {
     package var page = PageSource.program
     /// Who posts to outgoing webhooks; nil where nothing leaves the cluster.
     package var posts: (any OutgoingPosts)?
+    /// Reaches the nodes that deliver outgoing webhooks; nil where none are delivered.
+    package var webhooks: (any WebhookOperations)?
     /// Who reads the pages that links lead to; nil where previews are off.
     package var links: (any LinkPreviews)?
     /// Where the bytes of files are; nil where the node keeps none, and takes none.

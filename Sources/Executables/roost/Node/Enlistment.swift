@@ -142,7 +142,7 @@ struct Enlistment {
         var settings = ClusterActorSettings()
         settings.executor = { address in
             switch address.kind {
-            case .routing, .connection: executor
+            case .routing, .connection, .webhook: executor
             default: nil
             }
         }
@@ -164,7 +164,7 @@ struct Enlistment {
             advertised: self.advertised, steward: self.settings.steward, posts: self.service.posts,
             inspector: self.inspector, logger: self.logger)
         self.transport.become(.member(identity.cluster, identity.node, identity.boot))
-        self.service.becameMember(member.router, files: member.files.store)
+        self.service.becameMember(member.router, files: member.files.store, webhooks: member.webhooks)
         if let registry { self.peers.directoryChanged(registry) }
         self.peers.dial(seeds: self.settings.seeds.filter { $0 != self.advertised })
         return member

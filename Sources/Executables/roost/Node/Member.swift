@@ -29,6 +29,7 @@ final class Member: Sendable {
     let nonce: UInt64
     let host: ReplicationHost
     let files: NodeFiles
+    let webhooks: WebhookClient
     private let gossip: GossipShell
     private let system: ClusterActorSystem
     private let actors: NodeActors
@@ -68,9 +69,9 @@ final class Member: Sendable {
         var routing = RouterSettings()
         routing.steward = steward
         routing.usage = { NodeUsage.measure(dataDirectory: dataDirectory) }
-        let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) { _ in
+        let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) { router in
             [
-                HookDuty(posts: posts, readAnswer: { HookAnswers.read($0, of: $1, to: $2) }),
+                WebhookActor.host(on: system, router: router, posts: posts, readAnswer: HookAnswers.read),
                 FileDuty(inspector: inspector),
             ]
         }
@@ -82,6 +83,7 @@ final class Member: Sendable {
         self.host = host
         self.router = router
         self.gossip = gossip
+        self.webhooks = WebhookClient(router: router, system: system)
         self.actors = NodeActors(router: router, system: system)
         self.files = try NodeFiles(
             dataDirectory: dataDirectory, bucket: bucket, cluster: identity.cluster, router: router, host: host,

@@ -118,6 +118,7 @@ final class Node: Sendable {
             page: settings.webFolder.map { PageSource.folder($0) } ?? .program, posts: posts, links: links,
             chunks: service)
         restSettings.trustedProxies = settings.trustedProxies
+        restSettings.webhooks = service
         restSettings.fileSizeMax = settings.fileSizeMax.bytes
         restSettings.fileQuota = settings.fileQuota?.bytes
         restSettings.workspaceFileQuota = settings.workspaceFileQuota?.bytes

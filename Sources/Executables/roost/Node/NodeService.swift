@@ -13,6 +13,7 @@ final class NodeService: ChatService, FeedSource {
     private struct State {
         var router: Router?
         var files: (any ChunkStore)?
+        var webhooks: (any WebhookOperations)?
         var sink: (any FeedSink)?
         var waiting: [String] = ["starting"]
     }
@@ -33,10 +34,11 @@ final class NodeService: ChatService, FeedSource {
     private var router: Router? { self.state.withLock { $0.router } }
 
     /// From now on everything goes to the router.
-    func becameMember(_ router: Router, files: any ChunkStore) {
+    func becameMember(_ router: Router, files: any ChunkStore, webhooks: any WebhookOperations) {
         let sink = self.state.withLock { state in
             state.router = router
             state.files = files
+            state.webhooks = webhooks
             return state.sink
         }
         if let sink { router.feeds.setSink(sink) }
@@ -125,6 +127,19 @@ extension NodeService: PresenceSource {
     func unwatchPresence(of user: UserID) { self.people.unwatchPresence(of: user) }
     func tell(_ note: TypingNote) { self.people.tell(note) }
     var isAvailable: Bool { self.people.isAvailable }
+}
+
+extension NodeService: WebhookOperations {
+    private var webhooks: (any WebhookOperations)? { self.state.withLock { $0.webhooks } }
+
+    func queues(of hooks: [OutgoingHook]) async -> [HookID: WebhookQueue] {
+        await self.webhooks?.queues(of: hooks) ?? [:]
+    }
+    func ping(_ hook: OutgoingHook) async throws(ServiceError) -> PostOutcome {
+        guard let webhooks = self.webhooks else { throw .unavailable(retryAfterSeconds: 1) }
+        return try await webhooks.ping(hook)
+    }
+    func redeliver(_ event: MessageID, to hook: HookID) async { await self.webhooks?.redeliver(event, to: hook) }
 }
 
 extension NodeService: ChunkStore {
