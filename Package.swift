@@ -267,7 +267,8 @@ let package = Package(
         tests(
             "Files", "FileStore",
             [
-                "ChatMachine", "ChatService", "FileChunks", "Persistence", "ClusterActors", "ObjectProtocol", "Placement",
+                "ChatMachine", "ChatService", "FileChunks", "Persistence", "ClusterActors", "ObjectProtocol",
+                "Placement",
                 "Replication", "Routing", "Telemetry", nioCore, nioPosix, crypto, log,
             ]),
         tests(

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Posts to addresses outside the cluster, for webhooks and slash commands.
+/// Sends the requests of outgoing webhooks.
 ///
 /// Whoever implements it decides where a post may go, and signs it.
 package protocol OutgoingPosts: Sendable {
@@ -49,17 +49,20 @@ package struct PostOutcome: Hashable, Sendable {
     package let milliseconds: UInt32
     /// The first bytes of the answer.
     package let answer: [UInt8]
+    /// False if the connection ended before the response body did.
+    package let isAnswerComplete: Bool
     /// What the receiver asked for with `Retry-After`.
     package let retryAfterSeconds: UInt32?
 
     package init(
         status: UInt16?, failure: String? = nil, milliseconds: UInt32, answer: [UInt8] = [],
-        retryAfterSeconds: UInt32? = nil
+        isAnswerComplete: Bool = true, retryAfterSeconds: UInt32? = nil
     ) {
         self.status = status
         self.failure = failure
         self.milliseconds = milliseconds
         self.answer = answer
+        self.isAnswerComplete = isAnswerComplete
         self.retryAfterSeconds = retryAfterSeconds
     }
 

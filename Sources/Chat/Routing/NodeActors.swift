@@ -147,7 +147,7 @@ extension Router {
         }
         guard !isTaken else {
             self.logger.warning(
-                "A node asks to join under the address of one that runs",
+                "Join deferred: a running node already uses this address",
                 metadata: ["address": "\(request.record.address)", "member": "\(request.record.id.short)"])
             return .later
         }

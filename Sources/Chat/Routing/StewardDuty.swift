@@ -135,19 +135,21 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
         switch step {
         case .activate(let nodes):
             command = ActivateNodes(nodes)
-            router.logger.info("Letting nodes in", metadata: ["members": "\(nodes.map(\.short))"])
+            router.logger.info("Activating joining nodes", metadata: ["members": "\(nodes.map(\.short))"])
         case .bury(let node):
             command = BuryNode(node)
-            router.logger.warning("Giving a node up", metadata: ["member": "\(node.short)"])
+            router.logger.warning("Marking node dead", metadata: ["member": "\(node.short)"])
         case .remove(let node):
             command = RemoveNode(node)
-            router.logger.info("A drained node is empty", metadata: ["member": "\(node.short)"])
+            router.logger.info("Drain complete: removing node", metadata: ["member": "\(node.short)"])
         }
         let (logger, kind) = (router.logger, command.kind)
         // What fails comes again with the steward's next look but one.
         router.begin(command, router.loop.now + router.settings.commandDeadline) { result in
             if case .success(.refused(let refusal)) = result {
-                logger.info("The directory refused", metadata: ["command": "\(kind)", "refusal": "\(refusal)"])
+                logger.info(
+                    "The directory rejected a node state change",
+                    metadata: ["command": "\(kind)", "refusal": "\(refusal)"])
             }
         }
     }

@@ -212,7 +212,7 @@ package final class ClusterActorSystem: DistributedActorSystem, Sendable {
 
     func droppedOneWay(by error: CallError) {
         self.counters.withLock { $0.droppedOneWay += 1 }
-        self.logger.debug("one-way call dropped", metadata: ["call.error": "\(error)"])
+        self.logger.debug("Dropped a one-way call", metadata: ["call.error": "\(error)"])
     }
 }
 

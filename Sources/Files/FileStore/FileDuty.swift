@@ -91,7 +91,8 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
             self.scannerAnswered(router)
         case .failure(.scanner(let reason)):
             if self.scannerPause == nil {
-                router.logger.warning("Virus scanner unavailable; uploads are waiting", metadata: ["reason": "\(reason)"])
+                router.logger.warning(
+                    "Virus scanner unavailable; uploads are waiting", metadata: ["reason": "\(reason)"])
             }
             self.scannerPause = self.scannerPause ?? GrowingPause(now)
             self.scannerPause?.grow(at: now)

@@ -8,19 +8,25 @@ struct AddressRange {
 
     /// What is special about an address; nil for one that a webhook may reach.
     static func kind(of address: IPAddress) -> String? {
+        // DNS64 gives an IPv6-only node such an address for every IPv4-only host (RFC 6052).
+        if case .v6(let value) = address, self.nat64.contains(address),
+            self.kind(of: .v4(UInt32(truncatingIfNeeded: value))) == nil
+        {
+            return nil
+        }
         if let range = self.all.first(where: { $0.contains(address) }) { return range.kind }
         // Of IPv6, only this block is given out.
         if case .v6(let value) = address, value >> 125 != 1 { return "a reserved address" }
         return nil
     }
 
-    func contains(_ address: IPAddress) -> Bool {
-        switch (self.start, address) {
-        case (.v4(let start), .v4(let value)): (start ^ value) >> (32 - UInt32(self.prefixBits)) == 0
-        case (.v6(let start), .v6(let value)): (start ^ value) >> (128 - UInt128(self.prefixBits)) == 0
-        case (.v4, .v6), (.v6, .v4): false
-        }
+    /// Whether only an exact `--webhook-allow` entry may open the address. A wide range must not include a cloud's
+    /// credential service by accident, in any spelling.
+    static func isExcludedFromRanges(_ address: IPAddress) -> Bool {
+        ["a metadata address", "a link-local address", "an IPv4 address in IPv6 form"].contains(self.kind(of: address))
     }
+
+    func contains(_ address: IPAddress) -> Bool { address.sharesPrefix(self.prefixBits, with: self.start) }
 
     private init(_ start: String, _ prefixBits: Int, _ kind: String) {
         guard let start = IPAddress(start) else { preconditionFailure("\(start) is no address") }
@@ -29,6 +35,7 @@ struct AddressRange {
         self.kind = kind
     }
 
+    private static let nat64 = AddressRange("64:ff9b::", 96, "an IPv4 address in IPv6 form")
     private static let all = [
         AddressRange("169.254.169.254", 32, "a metadata address"),
         AddressRange("100.100.100.200", 32, "a metadata address"),
@@ -55,7 +62,7 @@ struct AddressRange {
         AddressRange("::", 96, "an IPv4 address in IPv6 form"),
         AddressRange("::ffff:0:0", 96, "an IPv4 address in IPv6 form"),
         AddressRange("::ffff:0:0:0", 96, "an IPv4 address in IPv6 form"),
-        AddressRange("64:ff9b::", 96, "an IPv4 address in IPv6 form"),
+        Self.nat64,
         AddressRange("64:ff9b:1::", 48, "an IPv4 address in IPv6 form"),
         AddressRange("2001::", 32, "an IPv4 address in IPv6 form"),
         AddressRange("2002::", 16, "an IPv4 address in IPv6 form"),

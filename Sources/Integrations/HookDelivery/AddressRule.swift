@@ -9,11 +9,11 @@ struct AddressRule: Sendable {
 
     /// - Returns: nil where `address` may be connected.
     func refusal(of address: IPAddress, for origin: HookTarget.Origin) -> HookFailure? {
-        if self.allowed.contains(AllowedAddress(address: address, port: origin.port)) { return nil }
+        if self.allowed.contains(where: { $0.allows(address, port: origin.port) }) { return nil }
         if let kind = AddressRange.kind(of: address) {
             // Of a name, the owner does not learn where it leads: that may be a secret of the network.
-            let verb = if case .name = origin.host { "leads to" } else { "is" }
-            return HookFailure("\(origin.host) \(verb) \(kind); --webhook-allow lets it through.")
+            let verb = if case .name = origin.host { "resolves to" } else { "is" }
+            return HookFailure("\(origin.host) \(verb) \(kind). An operator can allow it with --webhook-allow.")
         }
         return self.refusal(ofPublic: origin)
     }
@@ -21,7 +21,8 @@ struct AddressRule: Sendable {
     private func refusal(ofPublic origin: HookTarget.Origin) -> HookFailure? {
         guard origin.isEncrypted || self.allowsUnencrypted else { return .unencrypted }
         guard self.ports?.contains(origin.port) == false else { return nil }
-        return HookFailure("Webhooks may not post to port \(origin.port); --webhook-ports lets it through.")
+        return HookFailure(
+            "Webhooks may not post to port \(origin.port). An operator can allow it with --webhook-ports.")
     }
 
     /// What can be said of a URL before anything is looked up; nil where a post may be tried.

@@ -1,3 +1,4 @@
+import Logging
 import NIOCore
 import NIOPosix
 import NIOSSL
@@ -14,6 +15,16 @@ final class ClientTLS: Sendable {
         configuration.minimumTLSVersion = .tlsv12
         configuration.applicationProtocols = ["http/1.1"]
         configuration.trustRoots = settings.trustRoots
+        if let file = settings.extraTrustRootsFile, !file.isEmpty {
+            do {
+                configuration.additionalTrustRoots = [.certificates(try NIOSSLCertificate.fromPEMFile(file))]
+            } catch {
+                // Public receivers still work, so this does not stop the node.
+                Logger(label: "roost.webhooks").warning(
+                    "Ignoring SSL_CERT_FILE: cannot read PEM certificates from it",
+                    metadata: ["file": "\(file)", "error": "\(error)"])
+            }
+        }
         configuration.shutdownTimeout = .seconds(1)
         self.configuration = configuration
     }
@@ -33,7 +44,7 @@ final class ClientTLS: Sendable {
         do {
             return try NIOSSLContext(configuration: self.configuration)
         } catch {
-            throw HookFailure("The node can not read its system's certificates of authorities: \(error).")
+            throw HookFailure("Cannot read the system's CA certificates: \(error).")
         }
     }
 }

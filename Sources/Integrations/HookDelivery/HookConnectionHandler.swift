@@ -90,13 +90,14 @@ final class HookConnectionHandler: ChannelDuplexHandler {
                 self.end(context, HookFailure.closed(by: self.host))
             }
         case (.end, .reading(let promise, var answer, _)):
+            answer.isComplete = true
             answer.isConnectionFree = answer.isConnectionFree && .now() < self.replacedAt
             self.state = .idle
             self.expire(context, at: .now() + self.settings.idleTime)
             promise.succeed(answer)
         case (_, .closed): break
         case (_, .idle), (_, .waiting), (.head, .reading):
-            self.end(context, HookFailure("\(self.host) does not answer in HTTP/1.1."))
+            self.end(context, HookFailure("\(self.host) sent an invalid HTTP/1.1 response."))
         }
     }
 
@@ -129,7 +130,7 @@ final class HookConnectionHandler: ChannelDuplexHandler {
     private func refusedCertificate(_ context: ChannelHandlerContext, _ error: any Error) -> HookFailure? {
         switch error {
         case let error as NIOSSLExtraError where error == .failedToValidateHostname:
-            return HookFailure("The certificate of \(self.host) is for another name.")
+            return HookFailure("The certificate of \(self.host) does not match its host name.")
         case NIOSSLError.handshakeFailed(.sslError(let stack))
         where stack.contains { $0.description.contains("CERTIFICATE_VERIFY_FAILED") }:
             guard let handler = try? context.pipeline.syncOperations.handler(type: NIOSSLClientHandler.self),

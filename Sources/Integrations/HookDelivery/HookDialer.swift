@@ -29,7 +29,7 @@ struct HookDialer: Sendable {
         let found = try await self.addresses(of: origin.host, deadline: deadline)
         let allowed = found.filter { rule.refusal(of: $0, for: origin) == nil }
         if allowed.isEmpty, let refused = found.first.flatMap({ rule.refusal(of: $0, for: origin) }) { throw refused }
-        var failure: any Error = HookFailure("There is no host \(origin.host).")
+        var failure: any Error = HookFailure("Host \(origin.host) not found.")
         for (index, address) in allowed.enumerated() {
             // One that does not answer leaves time for the others.
             let time = (deadline - .now()).nanoseconds / Int64(allowed.count - index)

@@ -18,6 +18,8 @@ struct HookAnswer: Sendable {
     let contentType: String?
     /// Its first bytes.
     var body: [UInt8] = []
+    /// False if the connection ended before the body did.
+    var isComplete = false
     /// Whether the connection is good for another exchange.
     var isConnectionFree = false
 }

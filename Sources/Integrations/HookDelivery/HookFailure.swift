@@ -9,18 +9,19 @@ struct HookFailure: Error, Hashable {
 
     init(_ sentence: String) { self.sentence = sentence }
 
-    static let malformedSecret = HookFailure("The webhook's secret is not whsec_ and Base64.")
-    static let unencrypted = HookFailure("The address must begin with https://; --webhook-allow lets http through.")
-    static let stopping = HookFailure("The server stopped before an answer came.")
+    static let malformedSecret = HookFailure("The webhook's secret must be whsec_ followed by Base64.")
+    static let unencrypted = HookFailure(
+        "The URL must begin with https://. An operator can allow plain HTTP with --webhook-allow.")
+    static let stopping = HookFailure("The server shut down before the response arrived.")
 
     static func timeout(_ time: TimeAmount) -> HookFailure {
         let seconds = Double(time.nanoseconds) / 1e9
         let number = seconds == seconds.rounded() ? "\(Int(seconds))" : "\(seconds)"
-        return HookFailure("No answer within \(number) seconds.")
+        return HookFailure("No response within \(number) seconds.")
     }
 
     static func closed(by host: HookTarget.Host) -> HookFailure {
-        HookFailure("\(host) closed the connection without an answer.")
+        HookFailure("\(host) closed the connection without a response.")
     }
 
     /// What the network says.
@@ -29,11 +30,11 @@ struct HookFailure: Error, Hashable {
             switch error {
             case let failure as HookFailure: failure
             case let error as IOError: Self.network(error.errnoCode, host)
-            case HTTPParserError.headerOverflow: HookFailure("The headers of \(host)'s answer are too large.")
-            case is HTTPParserError, is NIOHTTPDecoderError: HookFailure("\(host) does not answer in HTTP/1.1.")
+            case HTTPParserError.headerOverflow: HookFailure("The response headers from \(host) are too large.")
+            case is HTTPParserError, is NIOHTTPDecoderError: HookFailure("\(host) sent an invalid HTTP/1.1 response.")
             case NIOSSLError.uncleanShutdown, is ChannelError: .closed(by: host)
             case is NIOSSLError, is NIOSSLExtraError, is BoringSSLError:
-                HookFailure("\(host) and this server did not agree on an encrypted connection.")
+                HookFailure("The TLS handshake with \(host) failed.")
             default: HookFailure("The connection to \(host) failed.")
             }
     }
@@ -43,7 +44,7 @@ struct HookFailure: Error, Hashable {
         case ECONNREFUSED: HookFailure("\(host) refused the connection.")
         case ECONNRESET, EPIPE: .closed(by: host)
         case EHOSTUNREACH, ENETUNREACH, EADDRNOTAVAIL, EAFNOSUPPORT:
-            HookFailure("\(host) can not be reached from this server.")
+            HookFailure("\(host) is unreachable from this server.")
         case EMFILE, ENFILE: HookFailure("This server has too many open connections.")
         default: HookFailure("The connection to \(host) failed.")
         }
@@ -56,7 +57,7 @@ struct HookFailure: Error, Hashable {
         } else if certificate.notValidBefore > seconds {
             self.init("The certificate of \(host) is not valid yet.")
         } else {
-            self.init("The certificate of \(host) is not from an authority that this server trusts.")
+            self.init("The certificate of \(host) is not signed by a trusted certificate authority.")
         }
     }
 }

@@ -59,9 +59,11 @@ package final class HookSender: OutgoingPosts {
             let answer = try await self.exchange(post, target, deadline: start + self.settings.timeout)
             return PostOutcome(
                 status: answer.status, milliseconds: start.millisecondsSince, answer: answer.body,
+                isAnswerComplete: answer.isComplete,
                 retryAfterSeconds: answer.retryAfter.flatMap { RetryAfter.seconds($0, at: WallClock.seconds) })
         } catch {
-            self.logger.debug("a post failed", metadata: ["host": "\(target.origin.host)", "reason": "\(error)"])
+            self.logger.debug(
+                "Webhook request failed", metadata: ["host": "\(target.origin.host)", "reason": "\(error)"])
             let failure = self.slots.isClosed ? .stopping : HookFailure(error, from: target.origin.host)
             return PostOutcome(status: nil, failure: failure.sentence, milliseconds: start.millisecondsSince)
         }
@@ -72,6 +74,8 @@ package final class HookSender: OutgoingPosts {
         var headers = HTTPHeaders([
             ("Host", target.authority), ("User-Agent", "Roost/1"), ("Content-Type", "application/json"),
             ("Content-Length", "\(post.body.count)"),
+            // Without it a proxy may compress the response, which then could not become a message.
+            ("Accept-Encoding", "identity"),
         ])
         let signature = try self.signatures.value(for: post.secrets, making: HookSignature.init)
         headers.add(contentsOf: signature.headers(of: post, at: WallClock.seconds))

@@ -1,3 +1,4 @@
+import Foundation
 import NIOCore
 import NIOSSL
 
@@ -15,6 +16,8 @@ package struct HookSenderSettings: Sendable {
     /// After that a connection is replaced, so that a name that leads elsewhere now is followed.
     package var connectionAge = TimeAmount.minutes(5)
     package var trustRoots = NIOSSLTrustRoots.default
+    /// A PEM file of certificate authorities to trust in addition, as curl and Python read it from the environment.
+    package var extraTrustRootsFile = ProcessInfo.processInfo.environment["SSL_CERT_FILE"]
     /// The addresses of a name; nil asks the system.
     package var lookup: (@Sendable (String) async throws -> [IPAddress])?
 

@@ -22,16 +22,16 @@ struct HookTarget: Sendable {
 
     init(_ url: String) throws(HookFailure) {
         guard url.utf8.count <= Self.bytesMax else {
-            throw HookFailure("The address is longer than \(Self.bytesMax) bytes.")
+            throw HookFailure("The URL is longer than \(Self.bytesMax) bytes.")
         }
         guard url.utf8.allSatisfy({ 0x21...0x7E ~= $0 && $0 != UInt8(ascii: "\\") }) else {
-            throw HookFailure("The address has a space or a character that must be written in its encoded form.")
+            throw HookFailure("The URL contains a space or another character that must be percent-encoded.")
         }
         let (isEncrypted, rest) = try Self.scheme(of: url)
         let end = rest.firstIndex { "/?#".contains($0) } ?? rest.endIndex
         let (authority, tail) = (rest[..<end], rest[end...].prefix { $0 != "#" })
         guard !authority.contains("@") else {
-            throw HookFailure("The address has a user or a password, which webhooks do not send.")
+            throw HookFailure("The URL must not contain a username or password.")
         }
         let (host, port) = try Self.split(authority)
         self.origin = Origin(isEncrypted: isEncrypted, host: host, port: port ?? (isEncrypted ? 443 : 80))
@@ -52,7 +52,7 @@ struct HookTarget: Sendable {
         where url.prefix(scheme.count).lowercased() == scheme {
             return (isEncrypted, url.dropFirst(scheme.count))
         }
-        throw HookFailure("The address does not begin with https://.")
+        throw HookFailure("The URL must begin with https://.")
     }
 
     private static func split(_ authority: Substring) throws(HookFailure) -> (Host, UInt16?) {
@@ -77,10 +77,10 @@ struct HookTarget: Sendable {
         let isName =
             name.utf8.count <= 253
             && labels.allSatisfy { 1...63 ~= $0.utf8.count && $0.utf8.allSatisfy(Self.isOfNames) }
-        guard isName, let last = labels.last else { throw HookFailure("'\(text)' is not a host.") }
+        guard isName, let last = labels.last else { throw HookFailure("'\(text)' is not a valid host.") }
         // No top-level domain begins with a digit: such a host is an address, or nothing.
         guard last.first?.isNumber == true else { return .name(name) }
-        guard let address = IPAddress(numbers: name) else { throw HookFailure("'\(text)' is not a host.") }
+        guard let address = IPAddress(numbers: name) else { throw HookFailure("'\(text)' is not a valid host.") }
         return .address(address)
     }
 

@@ -40,6 +40,15 @@ package enum IPAddress: Hashable, Sendable {
         return UInt64(part, radix: part.hasPrefix("0") ? 8 : 10)
     }
 
+    /// Whether both addresses are of one family and agree in their first `bits` bits.
+    func sharesPrefix(_ bits: Int, with other: IPAddress) -> Bool {
+        switch (self, other) {
+        case (.v4(let left), .v4(let right)): (left ^ right) >> (32 - bits) == 0
+        case (.v6(let left), .v6(let right)): (left ^ right) >> (128 - bits) == 0
+        case (.v4, .v6), (.v6, .v4): false
+        }
+    }
+
     /// In network order.
     var bytes: [UInt8] {
         switch self {

@@ -12,8 +12,8 @@ enum SystemLookup {
         defer { if list != nil { freeaddrinfo(list) } }
         switch code {
         case 0: break
-        case EAI_NONAME: throw HookFailure("There is no host \(name).")
-        default: throw HookFailure("The address of \(name) could not be looked up.")
+        case EAI_NONAME: throw HookFailure("Host \(name) not found.")
+        default: throw HookFailure("The DNS lookup of \(name) failed.")
         }
         var addresses: [IPAddress] = []
         var next = list

@@ -59,7 +59,7 @@ final class HookErrand: Sendable {
             // The next post is answered 410 again.
             if case .failure(let error) = result {
                 self.router.logger.warning(
-                    "A webhook that is gone was not paused",
+                    "Cannot disable a webhook after a 410 response",
                     metadata: ["webhook": "\(self.hook)", "error": "\(error)"])
             }
         }

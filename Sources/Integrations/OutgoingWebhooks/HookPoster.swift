@@ -46,7 +46,7 @@ struct HookPoster: Sendable {
                 body: HookPayload.body(of: event, channelName: hearing.channelName, actor: account),
                 answerBytesMax: hook.postsAnswers ? OutgoingPost.messageBytesMax : OutgoingPost.excerptBytesMax))
         if outcome.status == 410 { errand.pause("The receiver answered 410 Gone.") }
-        let complaint = outcome.isSuccess ? await self.postAnswer(outcome.answer, to: event, of: hook, errand) : nil
+        let complaint = outcome.isSuccess ? await self.postAnswer(in: outcome, to: event, of: hook, errand) : nil
         let next = HookSchedule(seconds: hook.retrySeconds).next(
             after: outcome, attempts: attempts, at: errand.now, jitter: .random(in: 0...1))
         let delivery = HookDelivery(
@@ -71,24 +71,25 @@ struct HookPoster: Sendable {
 
     /// - Returns: why the answer is not in the channel, where it was meant to be.
     private func postAnswer(
-        _ answer: [UInt8], to event: DurableEvent, of hook: OutgoingHook, _ errand: HookErrand
+        in outcome: PostOutcome, to event: DurableEvent, of hook: OutgoingHook, _ errand: HookErrand
     ) async -> String? {
         guard hook.postsAnswers else { return nil }
         let content: MessageContent
-        switch self.readAnswer(answer, hook, event) {
-        case .nothing: return nil
+        switch self.readAnswer(outcome.answer, hook, event) {
+        case .nothing:
+            return outcome.isAnswerComplete ? nil : "The response was not posted: its body was cut off."
         case .unusable(let reason): return reason
         case .message(let message): content = message
         }
         let (hookID, shard) = (hook.id, errand.shard)
         guard await errand.onLoop({ !$0.host.isHookAnswer(event, in: shard) }) else {
-            return "The answer was not posted: the event is itself the answer of a webhook."
+            return "The response was not posted: the event is itself a webhook's response."
         }
         do throws(ServiceError) {
             _ = try await errand.router.perform(PostHookAnswer(content, of: hookID, to: event.messageID))
             return nil
         } catch {
-            return "The answer was not posted: \(error.reason)."
+            return "The response was not posted: \(error.reason)."
         }
     }
 }
@@ -97,10 +98,10 @@ extension ServiceError {
     fileprivate var reason: String {
         switch self {
         case .refused(.channelArchived): "the channel is archived"
-        case .refused(.conflict): "it came over a day after the event"
+        case .refused(.conflict): "it arrived more than a day after the event"
         case .refused(.quota): "the channel is full"
-        case .refused(.notFound): "the webhook does not hear the channel any more"
-        default: "the channel did not take it"
+        case .refused(.notFound): "the webhook no longer has access to the channel"
+        default: "the channel rejected it or was unavailable"
         }
     }
 }

@@ -7,9 +7,9 @@ package struct HookSchedule: Sendable, Equatable {
     /// Between one attempt and the next.
     package let seconds: [UInt32]
     private static let patienceMilliseconds: Int64 = 3 * 86_400_000
-    static let expired = "Not sent: the event had waited for more than three days."
-    static let unreadable = "Not sent: the event can not be read any more."
-    static let trimmed = "Not sent: retention has deleted this event and all that waited before it."
+    static let expired = "Not sent: the event was queued for more than three days."
+    static let unreadable = "Not sent: the event was deleted or the webhook no longer has access to it."
+    static let trimmed = "Not sent: the retention policy deleted this event and all earlier queued events."
     /// `Retry-After` may ask for no longer pause.
     static let pauseSecondsMax: UInt32 = 86_400
 

@@ -62,7 +62,7 @@ extension HookScheduler {
     /// Retention does not wait for a receiver. The delivery log and the node's log say what it has lost by that.
     private func skipTrimmed(_ seqs: ClosedRange<UInt64>, _ errand: HookErrand) {
         errand.router.logger.warning(
-            "Retention deleted events that a webhook waited for",
+            "Retention deleted events before a webhook received them",
             metadata: ["webhook": "\(errand.hook)", "channel": "\(errand.channel)", "seqs": "\(seqs)"])
         let last = MessageID(channel: errand.channel, seq: seqs.upperBound)
         self.report(HookPoster.unsent(last, .messageCreated, HookSchedule.trimmed, errand), through: last.seq, errand)

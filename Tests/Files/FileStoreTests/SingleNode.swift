@@ -30,7 +30,8 @@ final class SingleNode: Sendable {
             dataDirectory: self.directory, settings: ReplicationSettings(), links: NoPeers(), logger: logger,
             fatal: { preconditionFailure("\($0)") })
         var settings = RouterSettings()
-        settings.now = { [clock] in Timestamp.wallClock.advanced(byMilliseconds: clock.offset.load(ordering: .relaxed)) }
+        settings.now = { [clock] in Timestamp.wallClock.advanced(byMilliseconds: clock.offset.load(ordering: .relaxed))
+        }
         // The directory is never initialised here, so its feature version stays the first.
         settings.introducedIn = { _ in .first }
         let router = Router(host: host, links: NoPeers(), settings: settings, logger: logger) { _ in [duty] }

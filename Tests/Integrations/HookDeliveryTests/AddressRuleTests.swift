@@ -42,7 +42,7 @@ struct AddressRuleTests {
         let rule = AddressRule(allowed: [])
         #expect(
             rule.complaint(about: "https://\(host)/x")?.sentence
-                == "127.0.0.1 is a loopback address; --webhook-allow lets it through.")
+                == "127.0.0.1 is a loopback address. An operator can allow it with --webhook-allow.")
     }
 
     @Test(
@@ -51,35 +51,39 @@ struct AddressRuleTests {
             ("https://[2606:4700::1111]/", nil), ("https://1.1.1.1/", nil), ("https://xn--bcher-kva.example/", nil),
             ("http://10.0.0.7:9000/", nil), ("https://10.0.0.7:9000/", nil), ("http://db.internal:9000/", nil),
             ("http://localhost:9001/", nil), ("http://[::1]:9002/", nil),
-            ("http://10.0.0.7/", "10.0.0.7 is a private address; --webhook-allow lets it through."),
-            ("http://10.0.0.8:9000/", "10.0.0.8 is a private address; --webhook-allow lets it through."),
-            ("https://localhost/", "localhost leads to a loopback address; --webhook-allow lets it through."),
+            ("http://10.0.0.7/", "10.0.0.7 is a private address. An operator can allow it with --webhook-allow."),
+            ("http://10.0.0.8:9000/", "10.0.0.8 is a private address. An operator can allow it with --webhook-allow."),
+            (
+                "https://localhost/",
+                "localhost resolves to a loopback address. An operator can allow it with --webhook-allow."
+            ),
             ("http://example.com/", HookFailure.unencrypted.sentence),
             ("http://1.1.1.1/", HookFailure.unencrypted.sentence),
-            ("ftp://example.com/", "The address does not begin with https://."),
-            ("example.com", "The address does not begin with https://."),
-            ("https://user:word@example.com/", "The address has a user or a password, which webhooks do not send."),
+            ("ftp://example.com/", "The URL must begin with https://."),
+            ("example.com", "The URL must begin with https://."),
+            ("https://user:word@example.com/", "The URL must not contain a username or password."),
             ("https://example.com:0/", "The port '0' is not a number from 1 to 65535."),
             ("https://example.com:/", "The port '' is not a number from 1 to 65535."),
             ("https://example.com:+80/", "The port '+80' is not a number from 1 to 65535."),
-            ("https:///path", "'' is not a host."), ("https://a..b/", "'a..b' is not a host."),
-            ("https://1.2.3.4.5/", "'1.2.3.4.5' is not a host."), ("https://256.0.0.1/", "'256.0.0.1' is not a host."),
-            ("https://0x7g/", "'0x7g' is not a host."),
-            ("https://[fe80::1%25eth0]/", "'[fe80::1%25eth0]' is not a host."),
-            ("https://[1.1.1.1]/", "'[1.1.1.1]' is not a host."),
-            ("https://exa%6dple.com/", "'exa%6dple.com' is not a host."),
-            ("https://[::1]x/", "'[::1]x' is not a host."),
+            ("https:///path", "'' is not a valid host."), ("https://a..b/", "'a..b' is not a valid host."),
+            ("https://1.2.3.4.5/", "'1.2.3.4.5' is not a valid host."),
+            ("https://256.0.0.1/", "'256.0.0.1' is not a valid host."),
+            ("https://0x7g/", "'0x7g' is not a valid host."),
+            ("https://[fe80::1%25eth0]/", "'[fe80::1%25eth0]' is not a valid host."),
+            ("https://[1.1.1.1]/", "'[1.1.1.1]' is not a valid host."),
+            ("https://exa%6dple.com/", "'exa%6dple.com' is not a valid host."),
+            ("https://[::1]x/", "'[::1]x' is not a valid host."),
             (
                 "https://bücher.example/",
-                "The address has a space or a character that must be written in its encoded form."
+                "The URL contains a space or another character that must be percent-encoded."
             ),
             (
                 "https://example.com/\r\nHost: 10.0.0.7",
-                "The address has a space or a character that must be written in its encoded form."
+                "The URL contains a space or another character that must be percent-encoded."
             ),
             (
                 #"https://example.com\@10.0.0.7/"#,
-                "The address has a space or a character that must be written in its encoded form."
+                "The URL contains a space or another character that must be percent-encoded."
             ),
         ] as [(String, String?)])
     func `a URL that can not be used is refused with the reason`(url: String, complaint: String?) throws {
@@ -96,11 +100,41 @@ struct AddressRuleTests {
         for url in ["https://example.com:25/", "https://1.1.1.1:25/"] {
             #expect(
                 rule.complaint(about: url)?.sentence
-                    == "Webhooks may not post to port 25; --webhook-ports lets it through.")
+                    == "Webhooks may not post to port 25. An operator can allow it with --webhook-ports.")
         }
         // A name with the port of an allowed address must also lead to that address.
         let origin = try HookTarget("https://db.internal:9000/").origin
         #expect(rule.refusal(of: try #require(IPAddress("1.1.1.1")), for: origin) != nil)
+    }
+
+    @Test(arguments: [
+        ("10.0.0.0/8:443", "10.200.0.7", 443, true), ("10.0.0.0/8:443", "10.200.0.7", 80, false),
+        ("10.0.0.0/8:443", "192.168.0.1", 443, false), ("10.1.2.0/23:443", "10.1.3.255", 443, true),
+        ("10.1.2.0/23:443", "10.1.4.0", 443, false), ("0.0.0.0/0:443", "192.168.0.1", 443, true),
+        ("0.0.0.0/0:443", "fd12::1", 443, false), ("[fd12::/64]:443", "fd12::7", 443, true),
+        ("[fd12::/64]:443", "fd12:0:0:1::7", 443, false), ("0.0.0.0/0:443", "169.254.1.1", 443, false),
+        ("100.64.0.0/10:443", "100.100.100.200", 443, false), ("[::/0]:443", "::ffff:10.0.0.1", 443, false),
+        ("[::/0]:443", "64:ff9b::a00:1", 443, false), ("169.254.1.1:443", "169.254.1.1", 443, true),
+    ])
+    func `a range allows its addresses on its port, except link-local and metadata ones`(
+        entry: String, address: String, port: Int, isAllowed: Bool
+    ) throws {
+        let rule = AddressRule(allowed: [try #require(AllowedAddress(entry))])
+        let origin = try HookTarget("https://ci.example:\(port)/").origin
+        let refusal = rule.refusal(of: try #require(IPAddress(address)), for: origin)
+        #expect((refusal == nil) == isAllowed)
+    }
+
+    @Test(arguments: ["10.0.0.0/8", "10.0.0.0/33:80", "10.0.0.0/:80", "10.0.0.0/+8:80", "/8:80", "[::/129]:80"])
+    func `a malformed range is rejected`(text: String) {
+        #expect(AllowedAddress(text) == nil)
+    }
+
+    @Test func `a NAT64 address is public if its IPv4 address is`() throws {
+        #expect(AddressRange.kind(of: try #require(IPAddress("64:ff9b::1.1.1.1"))) == nil)
+        for text in ["64:ff9b::10.0.0.1", "64:ff9b::127.0.0.1", "64:ff9b::169.254.1.1", "64:ff9b:1::1.1.1.1"] {
+            #expect(AddressRange.kind(of: try #require(IPAddress(text))) != nil)
+        }
     }
 
     @Test func `a URL becomes a host, a port and a path`() throws {
@@ -119,8 +153,8 @@ struct AddressRuleTests {
         #expect(AllowedAddress(text) == nil)
     }
 
-    @Test(arguments: ["10.0.0.7:9000", "[::1]:80"]) func `an allowed address is printed as it is written`(text: String)
-    {
+    @Test(arguments: ["10.0.0.7:9000", "[::1]:80", "10.0.0.0/8:443", "[fd12::/64]:80"])
+    func `an allowed address is printed as it is written`(text: String) {
         #expect(AllowedAddress(text)?.description == text)
     }
 }

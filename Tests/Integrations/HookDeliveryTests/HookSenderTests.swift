@@ -80,7 +80,7 @@ import Testing
 
     @Test func `a connection that the receiver closed is an outcome, new or kept`() async throws {
         try await self.withSender { _, post in
-            let sentence = "127.0.0.1 closed the connection without an answer."
+            let sentence = "127.0.0.1 closed the connection without a response."
             #expect(await post("/close").failure == sentence)
             #expect(await post("/status/200").isSuccess)
             #expect(await post("/close").failure == sentence)
@@ -93,7 +93,7 @@ import Testing
             #expect(await post("/status/200").isSuccess)
             for _ in 0..<2 {
                 let outcome = await post("/silent")
-                #expect(outcome.failure == "No answer within 0.2 seconds." && outcome.status == nil)
+                #expect(outcome.failure == "No response within 0.2 seconds." && outcome.status == nil)
                 #expect(outcome.milliseconds >= 199)
             }
         }
@@ -119,7 +119,7 @@ import Testing
             let half = await post("/half")
             #expect(half.isSuccess && half.answer.count == 5)
             for path in ["/headers", "/many-headers"] {
-                #expect(await post(path).failure == "The headers of 127.0.0.1's answer are too large.")
+                #expect(await post(path).failure == "The response headers from 127.0.0.1 are too large.")
             }
         }
     }
@@ -150,11 +150,11 @@ import Testing
                 #expect(allowed.requests.map { $0.head.headers["host"] }.last == ["both.example:\(allowed.port)"])
                 #expect(
                     await post("http://bad.example:\(allowed.port)/status/200").failure
-                        == "bad.example leads to a loopback address; --webhook-allow lets it through.")
+                        == "bad.example resolves to a loopback address. An operator can allow it with --webhook-allow.")
                 #expect(
                     await post("http://127.0.0.2:\(allowed.port)/status/200").failure
-                        == "127.0.0.2 is a loopback address; --webhook-allow lets it through.")
-                #expect(await post("https://none.example/").failure == "There is no host none.example.")
+                        == "127.0.0.2 is a loopback address. An operator can allow it with --webhook-allow.")
+                #expect(await post("https://none.example/").failure == "Host none.example not found.")
             }
             #expect(allowed.requests.count == 2 && other.connections == 0)
             try await other.stop()
@@ -169,7 +169,7 @@ import Testing
                 return []
             }
         }) { _, post in
-            #expect(await post("https://slow.example/").failure == "No answer within 0.1 seconds.")
+            #expect(await post("https://slow.example/").failure == "No response within 0.1 seconds.")
         }
     }
 

@@ -52,7 +52,7 @@ import X509
         #expect(outcome.isSuccess, "\(outcome.failure ?? "")")
         #expect(
             try await self.outcome(names: ["other.example"]).failure
-                == "The certificate of hook.example is for another name.")
+                == "The certificate of hook.example does not match its host name.")
     }
 
     @Test func `a certificate that is refused is told with the reason`() async throws {
@@ -63,6 +63,6 @@ import X509
                 == "The certificate of hook.example is not valid yet.")
         #expect(
             try await self.outcome(isTrusted: false).failure
-                == "The certificate of hook.example is not from an authority that this server trusts.")
+                == "The certificate of hook.example is not signed by a trusted certificate authority.")
     }
 }

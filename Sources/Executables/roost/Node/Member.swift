@@ -69,7 +69,8 @@ final class Member: Sendable {
         var routing = RouterSettings()
         routing.steward = steward
         routing.usage = { NodeUsage.measure(dataDirectory: dataDirectory) }
-        let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) { router in
+        let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) {
+            router in
             [
                 WebhookActor.host(on: system, router: router, posts: posts, readAnswer: HookAnswers.read),
                 FileDuty(inspector: inspector),

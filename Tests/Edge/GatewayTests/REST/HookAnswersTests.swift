@@ -45,6 +45,6 @@ import Testing
             Issue.record("\(Self.read(answer))")
             return
         }
-        #expect(reason.hasPrefix("The answer was not posted: "))
+        #expect(reason.hasPrefix("The response was not posted: "))
     }
 }

@@ -10,7 +10,7 @@ package enum HookAnswers {
     package static func read(_ answer: [UInt8], of hook: OutgoingHook, to event: DurableEvent) -> AnswerContent {
         guard answer.count < OutgoingPost.messageBytesMax else {
             let kibibytes = OutgoingPost.messageBytesMax / 1_024
-            return .unusable("The answer was not posted: it is longer than \(kibibytes) KiB.")
+            return .unusable("The response was not posted: it is longer than \(kibibytes) KiB.")
         }
         guard let object = (try? JSONValue(parsing: answer))?.asObject,
             ["text", "attachments", "blocks"].contains(where: { (object[$0] ?? .null) != .null }), !object.saysNothing
@@ -20,7 +20,7 @@ package enum HookAnswers {
             guard let read = try HookRequest(.slack, body: answer).post() else { return .nothing }
             post = read
         } catch {
-            return .unusable("The answer was not posted: \(error.detail)")
+            return .unusable("The response was not posted: \(error.detail)")
         }
         let name = hook.name.isEmpty ? "Webhook" : hook.name
         return .message(
