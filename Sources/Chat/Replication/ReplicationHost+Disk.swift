@@ -21,7 +21,7 @@ extension ReplicationHost {
         case .recovered: self.logger.notice("Disk recovered")
         case .abort(let waited): self.stop(.diskStalled(waited))
         }
-        if givesLeadershipsUp { _ = self.transferLeaderships() }
+        if givesLeadershipsUp { self.transferLeaderships() }
     }
 
     private func say(_ state: DiskWatchdog.State, _ log: WALStatistics) {
@@ -37,11 +37,12 @@ extension ReplicationHost {
         }
     }
 
-    /// Whether a replica may campaign: not on a disk that is stalled or full, where others could, and not before it
-    /// has a state to serve from.
+    /// Whether a replica may campaign: not before it has a state to serve from. While the disk is stalled or full,
+    /// or the node is shutting down, it campaigns only if no other node could lead.
     func mayLead(_ replica: ShardReplica) -> Bool {
         guard !replica.awaitsState else { return false }
-        return self.disk.state == .sound || !replica.hasOtherVoters
+        let isStopping = !self.stoppingNodes.isEmpty && self.stoppingNodes.contains(self.node)
+        return (self.disk.state == .sound && !isStopping) || !replica.hasOtherVoters
     }
 
     /// A leader on a stalled disk that nobody has taken over from falls silent, so that somebody does.

@@ -193,23 +193,6 @@ extension ReplicationHost {
                 })
         }
     }
-
-    /// Hands every leadership away to the most caught-up voter. Returns how many were led.
-    package func transferLeaderships() -> Int {
-        var count = 0
-        for case let replica? in self.replicas where replica.isLeader {
-            let others = replica.raft.configuration.voters.filter { $0.node != self.node }
-            let best = others.max { left, right in
-                (replica.raft.progress(of: left.id)?.match ?? .zero)
-                    < (replica.raft.progress(of: right.id)?.match ?? .zero)
-            }
-            guard let best else { continue }
-            replica.step(.transferLeadership(to: best.id))
-            count += 1
-        }
-        self.scheduleFlush()
-        return count
-    }
 }
 
 /// One group as one node sees it; travels between nodes for `GET /v1/cluster`.

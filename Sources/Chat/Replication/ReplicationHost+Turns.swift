@@ -184,6 +184,7 @@ extension ReplicationHost {
     package func peerRestarted(_ node: NodeID) {
         self.loop.execute {
             guard !self.isStopped else { return }
+            self.stoppingNodes.remove(node)
             self.quiescence.restarted(node)
             for case let replica? in self.replicas {
                 replica.step(.peerRestarted(node))
@@ -194,6 +195,7 @@ extension ReplicationHost {
 
     func synced(_ done: [SyncedAppend]) {
         guard !self.isStopped else { return }
+        self.onLogSynced?()
         for append in done {
             guard let replica = self.replicas[Int(append.shard.rawValue)] else { continue }
             if append.ticket == ShardReplica.removalTicket {

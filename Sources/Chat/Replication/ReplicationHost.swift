@@ -66,6 +66,8 @@ package final class ReplicationHost: @unchecked Sendable {
     /// From when the replicas stand where the disk left them: what arrives earlier is lost, as on a network.
     var isRunning = false
     var isStopped = false
+    /// Nodes that are shutting down, this one included.
+    var stoppingNodes: Set<NodeID> = []
     var ticking: Scheduled<Void>?
     var clock = TickClock()
     var tickCount: UInt64 = 0
@@ -73,6 +75,8 @@ package final class ReplicationHost: @unchecked Sendable {
 
     /// What the node above wants to hear; set before `start`, called on the loop.
     package var observer: (any ReplicationObserver)?
+    /// Called on the loop after each sync of the log.
+    package var onLogSynced: (() -> Void)?
     /// Set before `start`, by tests.
     package var witness: (any ReplicationWitness)?
     package internal(set) var statistics = ReplicationStatistics()

@@ -72,6 +72,13 @@ extension CallTarget {
     package static let membershipDead = CallTarget(
         number: 302, kind: .membership, name: "Routing.MembershipActor.deadMembers()", delivery: .concurrentCall)
 
+    /// How far the sender's data directory has advanced: a `RunMark`. An older node drops it.
+    package static let runMark = CallTarget(
+        number: 303, kind: .membership, name: "membership.run", delivery: .direct, connection: .control)
+    /// The sender is shutting down and takes no leadership. An older node drops it.
+    package static let nodeStopping = CallTarget(
+        number: 304, kind: .membership, name: "membership.stopping", delivery: .direct, connection: .control)
+
     /// One SWIM message.
     package static let gossip = CallTarget(
         number: 300, kind: .membership, name: "membership.gossip", delivery: .direct, connection: .control)
@@ -139,7 +146,7 @@ extension CallTable {
         .nodeHeartbeat, .hostUsage,
         .routingSubmit, .routingResults,
         .connectionDeliver, .connectionInterest,
-        .gossip, .membershipJoin, .membershipDead,
+        .gossip, .membershipJoin, .membershipDead, .runMark, .nodeStopping,
         .presenceReport, .presenceWatch, .presenceUpdate, .ephemeralTyping, .presenceAsk,
         .filesKeep, .filesFetch, .filesHave, .filesLeft, .filesPlace,
         .webhookQueues, .webhookPing, .webhookRedeliver, .webhookThrottle,

@@ -37,7 +37,7 @@ extension ClusterActorSystem: PeerReceiver {
     package func peerChanged(_ event: PeerEvent) {
         switch event {
         case .closed(let node, let kind): self.pending.disconnected(node, kind)
-        case .opened, .connected, .refused, .rejected, .met, .claimed: break
+        case .opened, .connected, .refused, .rejected, .met, .claimed, .outdated: break
         }
     }
 

@@ -55,24 +55,29 @@ struct HandshakeMachine: Sendable {
     private let role: Role
     /// `purpose` in it is the dialler's; an acceptor echoes the purpose of the hello that it answers.
     private let own: PeerHello
+    /// What this node remembers of a peer, for the hello to it.
+    private let lastMark: @Sendable (NodeID) -> RunMark?
     private var state: State = .awaitingTLS
     /// The other cluster that a member was refused for: it holds our key and believes that we are one of its own.
     private(set) var foreignCluster: ClusterID?
 
-    init(role: Role, own: PeerHello) {
+    init(role: Role, own: PeerHello, lastMark: @escaping @Sendable (NodeID) -> RunMark? = { _ in nil }) {
+        self.lastMark = lastMark
         self.role = role
         self.own = own
     }
 
     var isOpen: Bool { self.state == .open }
+    var isAcceptor: Bool { self.role == .acceptor }
 
     mutating func step(_ input: Input) -> [Effect] {
         switch (self.state, input) {
         case (.awaitingTLS, .tlsEstablished):
             self.state = .awaitingHello
-            guard case .dialler(let purpose, _) = self.role else { return [] }
+            guard case .dialler(let purpose, let expected) = self.role else { return [] }
             var hello = self.own
             hello.purpose = purpose
+            hello.remembered = expected.flatMap(self.lastMark)
             return [.send(.hello, hello.encoded)]
         case (.awaitingHello, .frame(.hello, let bytes)):
             return self.received(bytes)
@@ -119,7 +124,10 @@ struct HandshakeMachine: Sendable {
         }
         if case .dialler(_, let expected?) = self.role, expected != peer { return self.refuse(.wrongNode) }
         self.state = .judging(session)
-        return [.judge(peer, PeerStart(boot: boot, nonce: session.peer.nonce, address: session.peer.address))]
+        var start = PeerStart(boot: boot, nonce: session.peer.nonce, address: session.peer.address)
+        start.checksRuns = session.peer.checksRuns
+        start.remembered = session.peer.remembered
+        return [.judge(peer, start)]
     }
 
     private mutating func judged(_ session: PeerSession, _ verdict: DirectoryVerdict) -> [Effect] {
@@ -128,6 +136,7 @@ struct HandshakeMachine: Sendable {
         case .staleBoot: self.refuse(.staleBoot)
         case .removed: self.refuse(.removed)
         case .twin: self.refuse(.twin)
+        case .ownDataOutdated: self.refuse(.notReady)
         }
     }
 
@@ -139,6 +148,7 @@ struct HandshakeMachine: Sendable {
         case .acceptor:
             var answer = self.own
             answer.purpose = session.purpose
+            answer.remembered = session.node.flatMap(self.lastMark)
             return [.send(.hello, answer.encoded), .established(session)]
         }
     }

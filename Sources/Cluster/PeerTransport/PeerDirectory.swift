@@ -9,6 +9,8 @@ package enum DirectoryVerdict: Sendable, Hashable {
     case removed
     /// A process of this node, told by its address, is connected still.
     case twin
+    /// The peer has seen a later state of *this* node than its data directory holds.
+    case ownDataOutdated
 }
 
 /// One start of a node, as its hello tells it.
@@ -18,6 +20,9 @@ package struct PeerStart: Sendable, Hashable {
     package let nonce: UInt64
     /// Where the process says that it can be dialled; no two processes can have the same.
     package let address: PeerAddress
+    /// See `PeerHello`.
+    var checksRuns = false
+    var remembered: RunMark?
 
     package init(boot: BootCounter, nonce: UInt64, address: PeerAddress) {
         self.boot = boot
@@ -28,20 +33,30 @@ package struct PeerStart: Sendable, Hashable {
 
 /// The durable half of the memory of nodes, given by the host. Called on event loops: must not block.
 package protocol PeerDirectory: Sendable {
-    /// The highest boot counter that the registry holds of `node`, nil when it does not know the node, which may be
+    /// The last start of `node` that the registry holds; its nonce may be zero. Nil for an unknown node, which may be
     /// one that wants to join.
-    func knownBoot(of node: NodeID) -> BootCounter?
-    /// The nonce of the process that the registry's boot counter is of; nil when it does not know.
-    func knownNonce(of node: NodeID) -> UInt64?
+    func registeredMark(of node: NodeID) -> RunMark?
     /// Was the node removed for good?
     func isRemoved(_ node: NodeID) -> Bool
+    /// This node's run history; nil while it has none.
+    var runHistory: RunHistory? { get }
+}
+
+extension PeerDirectory {
+    package var runHistory: RunHistory? { nil }
+
+    /// The latest state of `node` that this node knows of, from its announcements or from the registry.
+    func lastMark(of node: NodeID) -> RunMark? {
+        let announced = self.runHistory?.lastMark(of: node)
+        guard let registered = self.registeredMark(of: node) else { return announced }
+        return announced.flatMap { $0.boot >= registered.boot ? $0 : nil } ?? registered
+    }
 }
 
 /// Knows nobody: for nodes without a registry yet, and for tests.
 package struct EmptyPeerDirectory: PeerDirectory {
     package init() {}
-    package func knownBoot(of node: NodeID) -> BootCounter? { nil }
-    package func knownNonce(of node: NodeID) -> UInt64? { nil }
+    package func registeredMark(of node: NodeID) -> RunMark? { nil }
     package func isRemoved(_ node: NodeID) -> Bool { false }
 }
 
@@ -57,8 +72,10 @@ struct KnownBoots: Sendable {
     /// - Parameters:
     ///   - durable: What the registry knows of the node's last start; its nonce is nil where it does not know it.
     ///   - isConnected: Do messages go to the process that was accepted last?
+    ///   - remembers: False where the process may still find its own data outdated and withdraw.
     mutating func judge(
-        _ node: NodeID, _ start: PeerStart, durable: (boot: BootCounter, nonce: UInt64?)?, isConnected: Bool
+        _ node: NodeID, _ start: PeerStart, durable: (boot: BootCounter, nonce: UInt64?)?, isConnected: Bool,
+        remembers: Bool = true
     ) -> DirectoryVerdict {
         if let durable {
             guard start.boot >= durable.boot else { return .staleBoot }
@@ -71,7 +88,7 @@ struct KnownBoots: Sendable {
         } else if let known = self.starts[node], start.boot < known.boot {
             return .staleBoot
         }
-        self.starts[node] = start
+        if remembers { self.starts[node] = start }
         return .accepted
     }
 }

@@ -88,7 +88,8 @@ package struct WireRange: Sendable, Hashable {
 ///
 ///     magic 8 | lowest, highest version 2+2 | purpose 1 | standing 1 | zero 2
 ///     | cluster 16 | node 16 | boot 8 | nonce 8 | seed list hash 8
-///     | port 2 | host length 1 | host 253 | zero up to 384
+///     | port 2 | host length 1 | host 253
+///     | checks runs 1 | remembered boot 8, nonce 8, progress 8 | zero up to 384
 ///
 /// Integers are little-endian. Later versions may use the zeros at the end; this one ignores them.
 package struct PeerHello: Sendable, Hashable {
@@ -105,6 +106,10 @@ package struct PeerHello: Sendable, Hashable {
     package var seedListHash: UInt64
     /// Where the node says that it can be dialled.
     package var address: PeerAddress
+    /// The sender compares `remembered` with its own run history before it sends a message. Earlier versions do not.
+    package var checksRuns = false
+    /// The last mark that the sender knows of the receiver.
+    package var remembered: RunMark?
 
     package init(
         versions: WireRange = .current, purpose: DialPurpose, standing: PeerStanding, nonce: UInt64,
@@ -136,10 +141,13 @@ package struct PeerHello: Sendable, Hashable {
         writer.write(self.address.port)
         var host = Array(self.address.host.utf8)
         writer.write(UInt8(truncatingIfNeeded: host.count))
-        host.append(contentsOf: repeatElement(0, count: Self.byteCount - writer.count - host.count))
+        host.append(contentsOf: repeatElement(0, count: Self.hostBytesMax - host.count))
         host.withUnsafeBytes { writer.append(raw: $0) }
-        assert(writer.count == Self.byteCount)
-        return writer.bytes
+        writer.write(self.checksRuns)
+        writer.write(self.remembered?.boot.rawValue ?? 0)
+        writer.write(self.remembered?.nonce ?? 0)
+        writer.write(self.remembered?.progress ?? 0)
+        return writer.bytes + repeatElement(0, count: Self.byteCount - writer.count)
     }
 }
 
@@ -193,5 +201,10 @@ extension PeerHello {
         self.init(
             versions: versions, purpose: purpose, standing: standing, nonce: nonce, seedListHash: seedListHash,
             address: PeerAddress(host: host, port: port))
+        reader = ByteReader(bytes, in: reader.position + Self.hostBytesMax..<bytes.count)
+        self.checksRuns = try reader.read(UInt8.self) != 0
+        let mark = RunMark(
+            boot: BootCounter(try reader.read(UInt64.self)), nonce: try reader.read(), progress: try reader.read())
+        if self.checksRuns, mark.boot.rawValue != 0 { self.remembered = mark }
     }
 }

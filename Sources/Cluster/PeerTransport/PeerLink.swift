@@ -49,4 +49,6 @@ package enum PeerEvent: Sendable, Hashable {
     /// A member of another cluster under the same key has dialled this node for messages: members dial only whom
     /// their registry or seed list names, so that cluster takes this node's address for one of its own.
     case claimed(by: ClusterID)
+    /// The peer has seen a later state of this node than its data directory holds. No connection was opened.
+    case outdated(knownTo: NodeID)
 }

@@ -136,7 +136,7 @@ extension PeerTransport {
             ended: { failure in inbound.state.withLock { $0.failure = failure } })
         let tls = NIOSSLServerHandler(context: self.tls.server)
         let handler = self.handler(
-            HandshakeMachine(role: .acceptor, own: own), owner: owner, tls: max(.zero, inbound.deadline - .now()))
+            self.machine(.acceptor, own: own), owner: owner, tls: max(.zero, inbound.deadline - .now()))
         try channel.pipeline.syncOperations.addHandlers([tls, handler])
         channel.closeFuture.assumeIsolated().whenComplete { _ in
             if let cluster = handler.foreignCluster { self.report(.claimed(by: cluster)) }

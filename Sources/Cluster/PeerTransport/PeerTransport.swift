@@ -100,6 +100,9 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
         }
     }
 
+    /// Lets a node that is still starting tell others what it remembers of them.
+    package func attach(directory: any PeerDirectory) { self.state.withLock { $0.directory = directory } }
+
     /// From the next hello on this node is `standing`. An empty node becomes a member once; connections that are open stay.
     package func become(_ standing: PeerStanding) {
         self.state.withLock { $0.standing = standing }
@@ -188,7 +191,10 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
     /// Asks who is at `address`: connects, exchanges hellos, hangs up.
     ///
     /// A peer whose `nonce` is this node's own is this node under another name.
-    package func probe(_ address: PeerAddress) async -> Result<PeerHello, DialFailure> {
+    ///
+    /// - Parameter standing: Who asks, if this node is not a member yet. The answer says what the peer remembers of it.
+    package func probe(_ address: PeerAddress, as standing: PeerStanding? = nil) async -> Result<PeerHello, DialFailure>
+    {
         let promise = self.group.next().makePromise(of: Result<PeerHello, DialFailure>.self)
         let loop = promise.futureResult.eventLoop
         loop.execute {
@@ -201,7 +207,8 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
                 },
                 ended: { failure in promise.succeed(answer.map(Result.success) ?? .failure(failure)) })
             let bound = NIOLoopBound(owner, eventLoop: loop)
-            self.dial(address, .probe, expecting: nil, on: loop, channelLoop: nil, owner: { bound.value }) { _ in }
+            self.dial(address, .probe, as: standing, expecting: nil, on: loop, channelLoop: nil, owner: { bound.value })
+            { _ in }
         }
         do {
             return try await promise.futureResult.get()
@@ -229,10 +236,21 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
         channelLoop: (any EventLoop)?, owner: @escaping @Sendable () -> PeerConnectionOwner,
         connected: @escaping (any Channel) -> Void
     ) {
+        self.dial(
+            address, purpose, as: nil, expecting: node, on: loop, channelLoop: channelLoop, owner: owner,
+            connected: connected)
+    }
+
+    private func dial(
+        _ address: PeerAddress, _ purpose: DialPurpose, as standing: PeerStanding?, expecting node: NodeID?,
+        on loop: any EventLoop, channelLoop: (any EventLoop)?, owner: @escaping @Sendable () -> PeerConnectionOwner,
+        connected: @escaping (any Channel) -> Void
+    ) {
         loop.preconditionInEventLoop()
-        let (own, isShutDown) = self.state.withLock { ($0.hello(purpose, self.settings), $0.isShutDown) }
+        var (own, isShutDown) = self.state.withLock { ($0.hello(purpose, self.settings), $0.isShutDown) }
         guard !isShutDown else { return owner().ended(.closed) }
-        let machine = HandshakeMachine(role: .dialler(purpose, expected: node), own: own)
+        if let standing { own.standing = standing }
+        let machine = self.machine(.dialler(purpose, expected: node), own: own)
         let bound = NIOLoopBound(connected, eventLoop: loop)
         let bootstrap = ClientBootstrap(group: channelLoop ?? loop)
             .connectTimeout(self.settings.connectTimeout.timeAmount)
@@ -270,13 +288,20 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
 
     // MARK: Both
 
+    func machine(_ role: HandshakeMachine.Role, own: PeerHello) -> HandshakeMachine {
+        let directory = self.state.withLock { $0.directory }
+        var own = own
+        own.checksRuns = directory.runHistory != nil
+        return HandshakeMachine(role: role, own: own) { directory.lastMark(of: $0) }
+    }
+
     /// - Parameter tls: How long TLS may take yet.
     func handler(_ machine: HandshakeMachine, owner: PeerConnectionOwner, tls: TimeAmount) -> PeerConnectionHandler {
         PeerConnectionHandler(
             machine: machine,
             timeouts: .init(tls: tls, hello: self.settings.helloTimeout.timeAmount),
             owner: owner,
-            judge: { node, start in self.judge(node, start) },
+            judge: { node, start in self.judge(node, start, asAcceptor: machine.isAcceptor) },
             connect: { channel, session in
                 let bytesMax: Int =
                     if case .carry(let kind) = session.purpose { self.settings.outboxBytesMax(kind) } else { 0 }
@@ -286,13 +311,22 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
             })
     }
 
-    private func judge(_ node: NodeID, _ start: PeerStart) -> DirectoryVerdict {
+    private func judge(_ node: NodeID, _ start: PeerStart, asAcceptor: Bool) -> DirectoryVerdict {
         // The host's directory has a lock of its own: ask it before taking ours.
         let directory = self.state.withLock { $0.directory }
         guard !directory.isRemoved(node) else { return .removed }
-        let durable = directory.knownBoot(of: node).map { (boot: $0, nonce: directory.knownNonce(of: node)) }
+        if let mark = start.remembered, directory.runHistory?.lacks(mark) == true {
+            self.report(.outdated(knownTo: node))
+            return .ownDataOutdated
+        }
+        let durable = directory.registeredMark(of: node).map { (boot: $0.boot, nonce: $0.nonce == 0 ? nil : $0.nonce) }
+        // A dialler checks its history only after our answer. Remembering an old copy that then withdraws could lock
+        // out the real data directory. It is remembered when it accepts our own dial.
+        let remembers = !(asAcceptor && start.checksRuns)
         let isConnected = !self.openKinds(to: node).isEmpty
-        return self.state.withLock { $0.boots.judge(node, start, durable: durable, isConnected: isConnected) }
+        return self.state.withLock {
+            $0.boots.judge(node, start, durable: durable, isConnected: isConnected, remembers: remembers)
+        }
     }
 
     func keep(_ channel: any Channel) {

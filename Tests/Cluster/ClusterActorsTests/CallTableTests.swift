@@ -24,6 +24,8 @@ import Testing
         300 kind 8 direct control membership.gossip
         301 kind 8 concurrentCall calls Routing.MembershipActor.join(_:)
         302 kind 8 concurrentCall calls Routing.MembershipActor.deadMembers()
+        303 kind 8 direct control membership.run
+        304 kind 8 direct control membership.stopping
         400 kind 10 oneWay calls Routing.PresenceActor.report(_:)
         401 kind 10 oneWay calls Routing.PresenceActor.watch(_:)
         402 kind 10 oneWay calls Routing.PresenceActor.update(_:)

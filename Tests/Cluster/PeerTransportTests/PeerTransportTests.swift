@@ -302,8 +302,7 @@ import Testing
     private struct Registry: PeerDirectory {
         var boots: [NodeID: BootCounter] = [:]
         var removed: Set<NodeID> = []
-        func knownBoot(of node: NodeID) -> BootCounter? { self.boots[node] }
-        func knownNonce(of node: NodeID) -> UInt64? { nil }
+        func registeredMark(of node: NodeID) -> RunMark? { self.boots[node].map { RunMark(boot: $0, nonce: 0) } }
         func isRemoved(_ node: NodeID) -> Bool { self.removed.contains(node) }
     }
 

@@ -8,7 +8,7 @@ enum DataDirectory {
             try FileManager.default.createDirectory(
                 atPath: path, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
         } catch {
-            throw UsageError("--data: \(path) can not be made: \(error.localizedDescription)")
+            throw UsageError("--data: \(path) cannot be created: \(error.localizedDescription)")
         }
         let isReadable: Bool
         do {
@@ -17,7 +17,7 @@ enum DataDirectory {
             throw NodeFailure("\(path): \(error)")
         }
         guard !isReadable else {
-            throw UsageError("--data: \(path) can be read by others; run: chmod 700 \(path)")
+            throw UsageError("--data: \(path) is readable by other users; run: chmod 700 \(path)")
         }
         // Never closed: the descriptor is the lock.
         let lock = open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -27,6 +27,23 @@ enum DataDirectory {
             throw NodeFailure("another process is running with the data directory \(path)")
         }
         return path
+    }
+
+    /// For commands that leave a request in a running node's directory. Root becomes the directory's owner, because the
+    /// node could not read root's files.
+    static func actAsOwner(of path: String) throws {
+        guard access(path, W_OK | X_OK) == 0 else {
+            throw UsageError("--data: cannot write to \(path): \(String(cString: strerror(errno)))")
+        }
+        guard geteuid() == 0 else { return }
+        // The trailing dot follows a symbolic link.
+        let attributes = try FileManager.default.attributesOfItem(atPath: path + "/.")
+        guard let user = attributes[.ownerAccountID] as? NSNumber,
+            let group = attributes[.groupOwnerAccountID] as? NSNumber, user != 0
+        else { return }
+        guard setgid(group.uint32Value) == 0, setuid(user.uint32Value) == 0 else {
+            throw NodeFailure("cannot switch to the owner of \(path): \(String(cString: strerror(errno)))")
+        }
     }
 }
 

@@ -45,14 +45,42 @@ struct Enlistment {
         let file = IdentityFile(dataDirectory: self.dataDirectory)
         if var identity = try file.load() {
             identity.boot = identity.boot.next()
-            try file.save(identity)
+            let history = try self.beginRun(of: identity, file)
             self.logger.info(
-                "Starting again",
+                "Restarting",
                 metadata: ["cluster": "\(identity.cluster)", "node": "\(identity.node)", "boot": "\(identity.boot)"])
+            let check = StartupCheck(
+                transport: self.transport, standing: .member(identity.cluster, identity.node, identity.boot),
+                history: history)
+            try await check.run(asking: Set(self.settings.seeds + history.addresses).subtracting([self.advertised]))
+            // A cancelled check has not heard every peer.
+            try Task.checkCancellation()
             let (system, executor) = self.makeSystem(identity.node)
             return try await self.member(identity, file, system, executor, registry: nil)
         }
         return try await self.foundOrJoin(file)
+    }
+
+    /// Stores this run, then the identity. In that order no boot counter is used that the history lacks.
+    @discardableResult
+    private func beginRun(of identity: NodeIdentity, _ identityFile: IdentityFile) throws -> RunHistory {
+        let file = RunHistoryFile(dataDirectory: self.dataDirectory)
+        var history = RunHistory(node: identity.node, boot: identity.boot, nonce: self.transport.nonce)
+        do {
+            if let stored = try file.load(), stored.node == identity.node { history = stored }
+        } catch {
+            self.logger.warning("The run history is damaged; starting a new one", metadata: ["error": "\(error)"])
+        }
+        history.begin(boot: identity.boot, nonce: self.transport.nonce)
+        do {
+            try file.save(history)
+        } catch {
+            throw NodeFailure("cannot write \(file.path): \(error)")
+        }
+        try identityFile.save(identity)
+        self.peers.use(RunRecorder(history, file: file, logger: self.logger))
+        self.transport.attach(directory: self.peers)
+        return history
     }
 
     private func foundOrJoin(_ file: IdentityFile) async throws -> Member {
@@ -81,9 +109,10 @@ struct Enlistment {
                 let identity = NodeIdentity(
                     cluster: .random(using: &random), node: node, boot: BootCounter(1),
                     shardCount: self.settings.shardCount, isFounding: true)
-                try file.save(identity)
+                try self.beginRun(of: identity, file)
                 self.logger.info(
-                    "Founded a cluster", metadata: ["cluster": "\(identity.cluster)", "node": "\(identity.node)"])
+                    "Bootstrapped a new cluster",
+                    metadata: ["cluster": "\(identity.cluster)", "node": "\(identity.node)"])
                 let (system, executor) = self.makeSystem(node)
                 return try await self.member(identity, file, system, executor, registry: nil)
             case .join(let cluster, let address):
@@ -119,7 +148,7 @@ struct Enlistment {
                     let identity = NodeIdentity(
                         cluster: cluster, node: node, boot: BootCounter(1), shardCount: Int(shardCount),
                         isFounding: false)
-                    try file.save(identity)
+                    try self.beginRun(of: identity, file)
                     self.logger.info("Joined a cluster", metadata: ["cluster": "\(cluster)", "node": "\(node)"])
                     return try await self.member(identity, file, system, executor, registry: registry)
                 case .refused(let code):
@@ -157,6 +186,12 @@ struct Enlistment {
     ) async throws -> Member {
         system.start()
         self.transport.attach(system, directory: self.peers)
+        let recorder = self.peers.recorder
+        recorder?.announce { mark, node in _ = system.post(.runMark, to: node, mark) }
+        system.registerDirect(.runMark) { _, reader, node in
+            var reader = reader
+            if let mark = try? RunMark(from: &reader), reader.isAtEnd { recorder?.peerAnnounced(mark, node) }
+        }
         let member = try await Member(
             identity: identity, identityFile: file, dataDirectory: self.dataDirectory,
             bucket: self.settings.bucket, system: system, transport: self.transport, peers: self.peers,

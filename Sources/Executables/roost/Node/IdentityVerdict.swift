@@ -1,38 +1,37 @@
 import ClusterModel
 import PeerTransport
 
-/// Whether this process may go on being the node that its data directory says: what peers' refusals mean.
+/// Decides from peers' responses whether this process may go on as the node that its data directory names.
 ///
-/// A refusal of our hello comes from a node of our own cluster, which has proved the cluster's key. That it knows of a
-/// later start than ours, or that we were removed, can not be mended by trying again. A twin may be an old connection
-/// of our last process that nobody has noticed as broken, so it must last.
+/// Every peer has proved the cluster key, so one that knows a later state of this node is believed at once. A twin may
+/// be only a dead connection of the previous process, so that refusal must last or be confirmed by a probe.
 struct IdentityVerdict {
     enum Input {
         case accepted(by: NodeID)
         case refused(by: NodeID, HandshakeRefusal, at: ContinuousClock.Instant)
-        /// A probe has found another process with our node id.
-        case metTwin(at: PeerAddress)
+        /// A peer remembers a state of this node that its run history lacks.
+        case outdated
+        /// A probe found another process with this node's id.
+        case metTwin(IdentityRefusal)
     }
 
     /// Why the process must end.
     enum End: Equatable {
-        case refused(String)
-        /// An operator has drained this node, and it holds nothing any more.
+        case refused(IdentityRefusal)
+        /// An operator has drained this node, and it holds no data any more.
         case drained
     }
 
-    static let twinPatience = Duration.seconds(10)
-    static let remedy =
-        "a node that forgot what it promised can break what others rely on; empty the data directory and start again: "
-        + "it joins as a new node and gets everything from the others"
+    /// Longer than TCP takes to give up a connection to a dead machine, so that a node can move to a new address.
+    static let twinTimeout = Duration.seconds(25)
 
     private var twinSince: [NodeID: ContinuousClock.Instant] = [:]
     private var isSpoken = false
-    /// A node that was removed before this process began is told so as a failure, drained or not.
+    /// A node that was removed before this process began is refused, whether it was drained or not.
     private var wasAccepted = false
 
-    /// - Parameter isLeaving: Does this node know that it drains?
-    /// - Returns: why the process must end, once.
+    /// - Parameter isLeaving: Whether this node knows that it is draining.
+    /// - Returns: Why the process must end, once.
     mutating func step(_ input: Input, isLeaving: Bool = false) -> End? {
         guard let end = self.judge(input, isLeaving), !self.isSpoken else { return nil }
         self.isSpoken = true
@@ -45,31 +44,19 @@ struct IdentityVerdict {
             self.twinSince[node] = nil
             self.wasAccepted = true
             return nil
-        case .metTwin(let address):
-            return .refused(
-                "another process runs with this node's identity at \(address): one data directory is a copy of the "
-                    + "other; \(Self.remedy)")
-        case .refused(_, .staleBoot, _):
-            return .refused(Self.stale)
+        case .metTwin(let refusal):
+            return .refused(refusal)
+        case .outdated, .refused(_, .staleBoot, _):
+            return .refused(.outdated)
         case .refused(_, .removed, _):
-            return isLeaving && self.wasAccepted ? .drained : .refused(Self.removed)
+            return isLeaving && self.wasAccepted ? .drained : .refused(.removed)
         case .refused(let node, .twin, let now):
             let since = self.twinSince[node] ?? now
             self.twinSince[node] = since
-            guard now - since >= Self.twinPatience else { return nil }
-            return .refused(
-                "another process runs with this node's identity: one data directory is a copy of the other; "
-                    + Self.remedy)
+            return now - since >= Self.twinTimeout ? .refused(.twin(at: nil)) : nil
         case .refused(_, .malformed, _), .refused(_, .version, _), .refused(_, .clusterMismatch, _),
             .refused(_, .duplicateNode, _), .refused(_, .notReady, _), .refused(_, .wrongNode, _):
             return nil
         }
     }
-
-    static let stale =
-        "this data directory is older than what the cluster has seen of this node, or a copy of it (stale boot counter); "
-        + remedy
-    static let removed =
-        "the cluster has removed this node; to let the machine in again, empty its data directory so that it joins as a "
-        + "new node"
 }

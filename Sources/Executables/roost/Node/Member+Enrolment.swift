@@ -19,7 +19,7 @@ extension Member {
     /// Brings the directory to say of this node what is true: registered, this process, this address. Returns when
     /// the directory's leader has let it in. Asks again until it does; every step is idempotent.
     ///
-    /// - Throws: `NodeFailure` when the directory has decided against this data directory or this program.
+    /// - Throws: `IdentityRefusal` if the directory refuses this data directory, `NodeFailure` if it refuses this program.
     func enrol(_ enrolment: Enrolment) async throws {
         // A founder asks only itself.
         let pause = Duration.milliseconds(self.identity.isFounding ? 10 : 50)
@@ -42,7 +42,7 @@ extension Member {
             let state = self.router.directory.registry[self.identity.node]?.state
             if state == .draining, !isDraining {
                 isDraining = true
-                self.logger.info("An operator drains this node")
+                self.logger.info("Draining this node at an operator's request")
                 await self.beginDraining()
                 await onDraining()
             }
@@ -74,7 +74,7 @@ extension Member {
             }
             return false
         }
-        guard record.state != .removed else { throw NodeFailure(IdentityVerdict.removed) }
+        guard record.state != .removed else { throw IdentityRefusal.removed }
         let isTold =
             record.life.nonce == self.nonce && record.boot == self.identity.boot
             && record.clientAddress == enrolment.clientAddress && record.address == enrolment.advertised
@@ -94,26 +94,26 @@ extension Member {
         do throws(ServiceError) {
             _ = try await self.router.perform(SetActiveVersion(version))
         } catch {
-            self.logger.debug("The version was not raised", metadata: ["error": "\(error)"])
+            self.logger.debug("Data version not raised", metadata: ["error": "\(error)"])
         }
     }
 
     private func ask(_ command: some Command) async throws {
+        // Unlike the async `perform`, a stream ends on cancellation: a node without a majority must stop at once.
+        let (results, sink) = AsyncStream.makeStream(of: Result<CommandResult, ServiceError>.self)
+        self.router.perform(command) { sink.yield($0) }
         let refusal: Refusal
-        do throws(ServiceError) {
-            _ = try await self.router.perform(command)
-            return
-        } catch {
-            guard case .refused(let said) = error else {
-                self.logger.debug("The directory does not answer yet", metadata: ["error": "\(error)"])
-                return
-            }
-            refusal = said
+        switch await results.first(where: { _ in true }) {
+        case nil: throw CancellationError()
+        case .success(.refused(let said)), .failure(.refused(let said)): refusal = said
+        case .success: return
+        case .failure(let error):
+            return self.logger.debug("The directory is not available yet", metadata: ["error": "\(error)"])
         }
         self.logger.warning(
-            "The directory refused", metadata: ["command": "\(command.kind)", "refusal": "\(refusal)"])
+            "The directory refused a command", metadata: ["command": "\(command.kind)", "refusal": "\(refusal)"])
         switch refusal {
-        case .staleBoot: throw NodeFailure(IdentityVerdict.stale)
+        case .staleBoot: throw IdentityRefusal.outdated
         case .unsupportedVersion:
             throw NodeFailure(
                 "this program does not support the cluster's active version; run one that does "

@@ -31,7 +31,7 @@ final class Member: Sendable {
     let files: NodeFiles
     let webhooks: WebhookClient
     private let gossip: GossipShell
-    private let system: ClusterActorSystem
+    let system: ClusterActorSystem
     private let actors: NodeActors
     private let loopGroup: MultiThreadedEventLoopGroup
     let logger: Logger
@@ -63,7 +63,7 @@ final class Member: Sendable {
                 #if DEBUG || ROOST_CHAOS
                     PowerLoss.holdWhoeverNotices()
                 #endif
-                logger.critical("The node can not go on", metadata: ["error": "\(failure)"])
+                logger.critical("Fatal error; the node is stopping", metadata: ["error": "\(failure)"])
                 exit(1)
             })
         var routing = RouterSettings()
@@ -99,6 +99,7 @@ final class Member: Sendable {
             host.received(heartbeat)
             gossip.heard(node)
         }
+        system.registerDirect(.nodeStopping) { _, _, node in host.peerIsStopping(node) }
         system.registerDirect(.gossip) { _, reader, node in
             var reader = reader
             if let message = try? SWIMMessage(from: &reader), reader.isAtEnd { gossip.received(message, from: node) }
@@ -106,6 +107,7 @@ final class Member: Sendable {
         peers.becameMember(node: identity.node, host: host, router: router, gossip: gossip, links: links)
         try await loop.submit {
             host.observer = router
+            host.onLogSynced = peers.recorder?.logSynced
             router.onDirectory = { peers.directoryChanged($0.registry) }
             gossip.onChange = { member, previous in router.presences.gossipChanged(member, from: previous) }
         }.get()
@@ -121,87 +123,6 @@ final class Member: Sendable {
         var reader = reader
         guard let batch = try? RaftBatch(from: &reader), reader.isAtEnd else { return }
         host.received(batch, from: node)
-    }
-
-    // MARK: The end
-
-    /// What an operator asks for on the node's own machine, until the task is cancelled.
-    func obeyOrders(_ request: ForceRequest) async {
-        await withDiscardingTaskGroup { notes in
-            await self.obeyOrders(request) { note in notes.addTask { await self.writeDown(note) } }
-            notes.cancelAll()
-        }
-    }
-
-    /// Into the audit log, as soon as the directory takes it: that may be what the order was for. Once more where nobody
-    /// knows what became of the first attempt.
-    private func writeDown(_ note: AuditNote) async {
-        while !Task.isCancelled {
-            if (try? await self.router.perform(RecordAudit(note))) != nil { return }
-            try? await Task.sleep(for: .seconds(1))
-        }
-        self.logger.error("An operator's order is not in the audit log", metadata: ["audit.action": "\(note.action)"])
-    }
-
-    private func note(of order: ForceRequest.Order, _ answer: String) -> AuditNote {
-        let (action, shards) =
-            switch order {
-            case .forceQuorum(let shards): ("group.force_quorum", shards.text)
-            case .acceptLoss(let shards): ("group.accept_loss", shards.text)
-            }
-        return AuditNote(
-            actor: nil, action: action, target: self.identity.node.description,
-            details: [
-                AuditDetail(name: "shards", value: String(shards.prefix(FormLimits.auditValueBytesMax))),
-                AuditDetail(name: "result", value: answer),
-            ], at: .wallClock)
-    }
-
-    private func obeyOrders(_ request: ForceRequest, _ writeDown: (AuditNote) -> Void) async {
-        while !Task.isCancelled {
-            if let order = request.take() {
-                let answer = await self.obey(order)
-                writeDown(self.note(of: order, answer))
-                self.logger.critical("An operator's order was carried out", metadata: ["order.result": "\(answer)"])
-                do {
-                    try request.answer(answer)
-                } catch {
-                    self.logger.error("The answer to an order was not written", metadata: ["error": "\(error)"])
-                }
-            }
-            try? await Task.sleep(for: .seconds(1))
-        }
-    }
-
-    private func obey(_ order: ForceRequest.Order) async -> String {
-        let host = self.host
-        let count: Int? = try? await host.loop.submit {
-            switch order {
-            case .forceQuorum(let shards):
-                host.forceQuorum(shards.members(of: host.shardMap), at: .wallClock).count
-            case .acceptLoss(let shards):
-                shards.members(of: host.shardMap).count { host.acceptDataLoss(of: $0, at: .wallClock) }
-            }
-        }.get()
-        return "\(count ?? 0) groups go on from this node alone"
-    }
-
-    /// From now on this node is not ready.
-    func beginDraining() async { try? await self.host.loop.submit { self.router.isDraining = true }.get() }
-
-    /// Gives every leadership away and waits, for at most five seconds, until others have them.
-    func handOver() async {
-        await self.beginDraining()
-        guard self.router.directory.registry.nodes.count > 1 else { return }
-        for round in 0..<100 {
-            let led: Int? = try? await self.host.loop.submit {
-                // One that found no heir, or was won meanwhile, is offered again.
-                if round.isMultiple(of: 20) { _ = self.host.transferLeaderships() }
-                return self.host.leaderCount
-            }.get()
-            guard let led, led > 0 else { return }
-            try? await Task.sleep(for: .milliseconds(50))
-        }
     }
 
     func shutdown() async {

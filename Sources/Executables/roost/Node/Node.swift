@@ -66,6 +66,8 @@ final class Node: Sendable {
     static func start(_ settings: ServeSettings) async throws -> Node {
         let logger = Logger(label: "roost")
         let dataDirectory = try DataDirectory.claim(settings.dataDirectory)
+        let refusals = RefusalFile(dataDirectory: dataDirectory)
+        refusals.check(logger: logger)
         try ChaosControl.start(
             dataDirectory: dataDirectory, environment: ProcessInfo.processInfo.environment, logger: logger)
         let key = try Self.clusterKey(settings, logger)
@@ -74,12 +76,11 @@ final class Node: Sendable {
         let descriptors = DescriptorReserve(logger: logger)
         descriptors.start(on: group.next())
         let advertised = settings.peerAdvertise ?? settings.peerListen
+        let nonce = UInt64.random(in: 1 ... .max)
         let peers = PeerKeeper(logger: logger) { end in
             switch end {
-            case .refused(let reason):
-                logger.critical("The cluster refuses this node", metadata: ["reason": "\(reason)"])
-                Roost.complain(reason)
-                exit(1)
+            case .refused(let refusal):
+                refusals.refuse(refusal, nonce: nonce, logger: logger)
             case .drained:
                 // The orderly way out, which a signal takes, too.
                 kill(getpid(), SIGTERM)
@@ -88,7 +89,7 @@ final class Node: Sendable {
         var transportSettings = PeerTransportSettings(
             listen: settings.peerListen,
             advertised: settings.peerListen.port == 0 ? settings.peerAdvertise : advertised,
-            key: key, nodeName: "\(advertised)", nonce: .random(in: .min ... .max),
+            key: key, nodeName: "\(advertised)", nonce: nonce,
             seedListHash: SeedList(settings.seeds, own: advertised).hash.rawValue)
         transportSettings.standing = .empty
         transportSettings.raftLoop = replicationLoop.next()
@@ -151,11 +152,11 @@ final class Node: Sendable {
         } catch {
             guard case .missing = error, settings.clusterKeyFile == nil else { throw UsageError("\(error)") }
             guard settings.seeds.count <= 1 else {
-                throw UsageError("--cluster-key-file: nodes with common seeds need a common key; see 'roost key new'")
+                throw UsageError("--cluster-key-file is required with more than one seed; see 'roost key new'")
             }
             let key = ClusterKey.generate()
             try key.save(settings.clusterKeyPath)
-            logger.info("Made a cluster key", metadata: ["file": "\(settings.clusterKeyPath)"])
+            logger.info("Generated a cluster key", metadata: ["file": "\(settings.clusterKeyPath)"])
             return key
         }
     }
@@ -173,22 +174,29 @@ final class Node: Sendable {
     /// Becomes a member, serves, and drains when asked to stop. Returns when everything is closed.
     func runUntilStopped() async throws {
         let signals = await UnixSignalsSequence(trapping: .sigterm, .sigint)
+        let deadline = StopDeadline(logger: self.logger)
         try await withThrowingTaskGroup(of: Bool.self) { tasks in
             tasks.addTask {
                 for await _ in signals { return true }
                 return true
             }
             tasks.addTask {
-                try await self.becomeMember()
+                do {
+                    try await self.becomeMember()
+                } catch let refusal as IdentityRefusal {
+                    RefusalFile(dataDirectory: self.dataDirectory)
+                        .refuse(refusal, nonce: self.transport.nonce, logger: self.logger)
+                }
                 return false
             }
             // A signal, or the end of a drain.
             _ = try await tasks.next()
+            deadline.arm()
             tasks.cancelAll()
             // A founding that was cut off by the signal throws its cancellation; there is nothing left to do with it.
             while let _ = try? await tasks.next() {}
         }
-        await self.stop()
+        await self.stop(within: deadline)
     }
 
     /// As the directory knows it.
@@ -210,7 +218,7 @@ final class Node: Sendable {
         let enrolment = Enrolment(
             advertised: advertised, clientAddress: self.clientAddress, registration: self.settings.registration,
             versions: self.settings.versions)
-        let orders = Task { await member.obeyOrders(ForceRequest(dataDirectory: self.dataDirectory)) }
+        let orders = Task { await member.obeyOrders(dataDirectory: self.dataDirectory) }
         defer { orders.cancel() }
         try await member.enrol(enrolment)
         try await withThrowingTaskGroup(of: Void.self) { tasks in
@@ -228,17 +236,21 @@ final class Node: Sendable {
         self.logger.info("Drained and removed")
     }
 
-    /// Not ready, leaderships handed over, sockets told, logs flushed: at most some ten seconds.
-    private func stop() async {
+    private func stop(within deadline: StopDeadline) async {
         self.logger.info("Draining")
         let member = self.member.withLock { $0 }
-        if let member { await member.handOver() }
-        await self.gateway.drain()
-        await self.gateway.stop()
-        await self.service.posts.shutdown()
+        await deadline.run("leadership transfer") { await member?.handOver(isConnected: self.peers.isConnected) }
+        await deadline.run("client connections") {
+            await self.gateway.drain()
+            await self.gateway.stop()
+        }
+        await deadline.run("webhooks") { await self.service.posts.shutdown() }
         self.service.links?.shutdown()
-        if let member { await member.shutdown() }
-        await self.transport.shutdown()
+        await deadline.run("storage") {
+            await member?.shutdown()
+            await self.peers.recorder?.flush()
+        }
+        await deadline.run("peer connections") { await self.transport.shutdown() }
         self.metricsListener?.cancel()
         await self.passwords.shutDown()
         self.descriptors.stop()

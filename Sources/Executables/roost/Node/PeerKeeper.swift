@@ -17,7 +17,9 @@ final class PeerKeeper: PeerDirectory, Sendable {
         var transport: PeerTransport?
         var node: NodeID?
         var registry = NodeRegistry.empty
-        var boots: [NodeID: BootCounter] = [:]
+        var recorder: RunRecorder?
+        /// The process of each peer that was met last.
+        var nonces: [NodeID: UInt64] = [:]
         /// Whom calls can be sent to.
         var connected: Set<NodeID> = []
         var member: Parts?
@@ -41,6 +43,10 @@ final class PeerKeeper: PeerDirectory, Sendable {
     }
 
     func use(_ transport: PeerTransport) { self.state.withLock { $0.transport = transport } }
+    func use(_ recorder: RunRecorder) { self.state.withLock { $0.recorder = recorder } }
+
+    var recorder: RunRecorder? { self.state.withLock { $0.recorder } }
+    func isConnected(_ node: NodeID) -> Bool { self.state.withLock { $0.connected.contains(node) } }
 
     /// The parts hear of what is connected already: a join goes over a connection.
     func becameMember(node: NodeID, host: ReplicationHost, router: Router, gossip: GossipShell, links: NodeLinks) {
@@ -50,6 +56,7 @@ final class PeerKeeper: PeerDirectory, Sendable {
             return state.connected
         }
         for peer in connected {
+            self.recorder?.peerConnected(peer)
             links.set(peer, isConnected: true)
             router.peerChanged(peer, isConnected: true)
         }
@@ -57,12 +64,10 @@ final class PeerKeeper: PeerDirectory, Sendable {
 
     // MARK: PeerDirectory
 
-    func knownBoot(of node: NodeID) -> BootCounter? { self.state.withLock { $0.registry[node]?.boot } }
-    func knownNonce(of node: NodeID) -> UInt64? {
-        self.state.withLock { state in
-            state.registry[node].flatMap { $0.life.nonce == 0 ? nil : $0.life.nonce }
-        }
+    func registeredMark(of node: NodeID) -> RunMark? {
+        self.state.withLock { $0.registry[node].map { RunMark(boot: $0.boot, nonce: $0.life.nonce) } }
     }
+    var runHistory: RunHistory? { self.recorder?.history }
     func isRemoved(_ node: NodeID) -> Bool { self.state.withLock { $0.registry[node]?.state == .removed } }
 
     // MARK: Whom to dial
@@ -72,6 +77,8 @@ final class PeerKeeper: PeerDirectory, Sendable {
             state.registry = registry
             return (state.transport, state.node, state.member?.gossip)
         }
+        // A directory that has not been replayed yet is empty.
+        if !registry.members.isEmpty { self.recorder?.membersChanged(registry.members.map(\.address)) }
         for record in registry.nodes where record.id != own {
             if record.state == .removed {
                 transport?.expel(record.id)
@@ -91,7 +98,9 @@ final class PeerKeeper: PeerDirectory, Sendable {
                     case .member(let cluster, let node, _) = hello.standing, cluster == transport.standing.cluster
                 else { return }
                 if node == transport.standing.node {
-                    if hello.nonce != transport.nonce { self.judge(.metTwin(at: seed)) }
+                    if let history = self.runHistory, let twin = IdentityRefusal(twin: hello, at: seed, of: history) {
+                        self.judge(.metTwin(twin))
+                    }
                     return
                 }
                 transport.connect(to: node, at: hello.address)
@@ -106,7 +115,7 @@ final class PeerKeeper: PeerDirectory, Sendable {
             switch event {
             case .opened(let node, .calls): state.connected.insert(node)
             case .closed(let node, .calls): state.connected.remove(node)
-            case .opened, .closed, .connected, .refused, .met, .rejected, .claimed: break
+            case .opened, .closed, .connected, .refused, .met, .rejected, .claimed, .outdated: break
             }
             return (state.transport, state.member)
         }
@@ -118,13 +127,19 @@ final class PeerKeeper: PeerDirectory, Sendable {
         case .closed(let node, .calls):
             parts?.links.set(node, isConnected: false)
             parts?.router.peerChanged(node, isConnected: false)
+        case .opened(let node, .control):
+            self.recorder?.peerConnected(node)
+        case .closed(let node, .control):
+            self.recorder?.peerDisconnected(node)
+        case .outdated:
+            self.judge(.outdated)
         case .refused(let node):
             parts?.host.peerUnreachable(node)
             parts?.gossip.connectionLost(node)
         case .met(let node, let hello, _):
             transport?.connect(to: node, at: hello.address)
             parts?.gossip.contact(node, hello.address)
-            if let boot = hello.standing.boot, self.isNewBoot(boot, of: node) { parts?.host.peerRestarted(node) }
+            if self.isNewProcess(hello.nonce, of: node) { parts?.host.peerRestarted(node) }
         case .rejected(let node, let refusal, let isByPeer):
             self.logger.warning(
                 "Peer handshake refused", metadata: ["member": "\(node.short)", "refusal": "\(refusal)"])
@@ -155,12 +170,12 @@ final class PeerKeeper: PeerDirectory, Sendable {
                 switch effect {
                 case .stop(let cluster):
                     logger.critical(
-                        "This node seems to be a wiped member of another cluster; empty its data directory again and start it with that cluster's seeds",
+                        "This node appears to be a wiped member of another cluster. Empty its data directory and start it with that cluster's seeds",
                         metadata: ["cluster": "\(own)", "cluster.rival": "\(cluster)"])
                     exit(1)
                 case .alarm(let cluster):
                     logger.error(
-                        "Two clusters claim this address and both hold data; they are never merged",
+                        "Two clusters with data claim this address; they cannot be merged",
                         metadata: ["cluster": "\(own)", "cluster.rival": "\(cluster)"])
                 }
             }
@@ -175,10 +190,7 @@ final class PeerKeeper: PeerDirectory, Sendable {
         if let end { self.refused(end) }
     }
 
-    private func isNewBoot(_ boot: BootCounter, of node: NodeID) -> Bool {
-        self.state.withLock { state in
-            defer { state.boots[node] = boot }
-            return state.boots[node].map { $0 < boot } ?? false
-        }
+    private func isNewProcess(_ nonce: UInt64, of node: NodeID) -> Bool {
+        self.state.withLock { $0.nonces.updateValue(nonce, forKey: node).map { $0 != nonce } ?? false }
     }
 }

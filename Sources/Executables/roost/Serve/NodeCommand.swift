@@ -5,7 +5,7 @@ import Founding
 struct NodeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "node", abstract: "Run a manual recovery operation on one node.",
-        subcommands: [Init.self, ForceQuorum.self])
+        subcommands: [Init.self, ForceQuorum.self, ResetPasswordCommand.self])
 
     /// Where a majority of a group's nodes is gone for good, nobody may ever lead it again by itself.
     struct ForceQuorum: AsyncParsableCommand {
@@ -43,6 +43,7 @@ struct NodeCommand: AsyncParsableCommand {
             guard self.acceptDataLoss else {
                 throw UsageError("--accept-data-loss is required: acknowledged messages may be lost")
             }
+            try DataDirectory.actAsOwner(of: self.data)
             guard FileManager.default.fileExists(atPath: self.data + "/identity") else {
                 throw UsageError("--data: \(self.data) does not belong to a cluster")
             }
@@ -80,6 +81,7 @@ struct NodeCommand: AsyncParsableCommand {
             guard let hash = SeedListHash(self.confirm) else {
                 throw UsageError("--confirm: '\(self.confirm)' is not 16 hexadecimal digits")
             }
+            try DataDirectory.actAsOwner(of: self.data)
             guard FileManager.default.fileExists(atPath: self.data + "/lock") else {
                 throw UsageError("--data: no node has been started with \(self.data)")
             }

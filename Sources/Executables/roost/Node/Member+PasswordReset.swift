@@ -1,0 +1,70 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClusterModel
+import Logging
+import Membership
+import Routing
+
+extension Member {
+    /// Carries out the pending order of `roost node reset-password`, if there is one.
+    func resetPassword(ifAskedBy request: PasswordResetRequest) async {
+        do {
+            guard let order = try request.take() else { return }
+            try request.write(PasswordResetRequest.Result(id: order.id, failure: await self.failure(of: order)))
+        } catch {
+            self.logger.error("Cannot process a password reset request", metadata: ["error": "\(error)"])
+        }
+    }
+
+    private func failure(of order: PasswordResetRequest.Order) async -> String? {
+        let deadline = ContinuousClock.now + .seconds(15)
+        var isAudited = false
+        while true {
+            do {
+                try await self.reset(order, isAudited: &isAudited)
+                self.logger.notice("An operator reset a password", metadata: ["user": "\(order.username)"])
+                return nil
+            } catch let failure as NodeFailure {
+                return failure.description
+            } catch ServiceError.refused(let refusal) where refusal != .congested {
+                return "the cluster refused the reset (\(refusal))"
+            } catch {
+                guard ContinuousClock.now < deadline, (try? await Task.sleep(for: .milliseconds(250))) != nil else {
+                    return "the cluster did not confirm the reset (\(error)); check that a majority of its nodes is "
+                        + "running, and run the command again"
+                }
+            }
+        }
+    }
+
+    /// Every step can be repeated. The audit entry comes first, so that no reset goes unrecorded.
+    private func reset(_ order: PasswordResetRequest.Order, isAudited: inout Bool) async throws {
+        let name = UniqueName(kind: .user, name: order.username)
+        guard case .user(let id) = try await self.router.answer(GetNameOwner(name)) else {
+            throw NodeFailure("user '\(order.username)' not found")
+        }
+        guard self.router.directory.accounts.bot(id) == nil else {
+            throw NodeFailure("'\(order.username)' is a bot and has no password")
+        }
+        guard try await self.router.answer(GetUser(id)).deactivatedAt == nil else {
+            throw NodeFailure("'\(order.username)' is deactivated; an administrator must reactivate the account first")
+        }
+        if self.router.directory.registry.activeVersion < ChangePassword.introducedIn {
+            guard order.raisesDataVersion else {
+                throw NodeFailure(
+                    "data version 1 cannot change passwords; upgrade all nodes, then repeat the command with "
+                        + "--raise-data-version")
+            }
+            _ = try await self.router.perform(SetActiveVersion(ChangePassword.introducedIn))
+        }
+        if !isAudited {
+            let note = AuditNote(
+                actor: nil, action: "user.reset_password", target: id.description,
+                details: [AuditDetail(name: "node", value: self.identity.node.description)], at: .wallClock)
+            _ = try await self.router.perform(RecordAudit(note))
+            isAudited = true
+        }
+        _ = try await self.router.perform(ChangePassword(id, to: order.passwordHash, replacing: nil, keeping: nil))
+    }
+}
