@@ -5,8 +5,13 @@ import HTTPTypes
 /// same table gives the same bytes.
 struct OpenAPIDocument {
     private let operations: [RouteOperation]
+    private let basePath: String
 
-    init(_ operations: [RouteOperation]) { self.operations = operations }
+    /// - Parameter basePath: the prefix under which a proxy serves the API; empty without one.
+    init(_ operations: [RouteOperation], basePath: String) {
+        self.operations = operations
+        self.basePath = basePath
+    }
 
     /// The document as JSON.
     var bytes: [UInt8] {
@@ -17,7 +22,7 @@ struct OpenAPIDocument {
         writer.key("servers")
         writer.beginArray()
         writer.beginObject()
-        writer.field("url", "/")
+        writer.field("url", self.basePath.isEmpty ? "/" : self.basePath)
         writer.endObject()
         writer.endArray()
         Self.writeTags(&writer)

@@ -83,17 +83,21 @@ extension RestService {
     }
 
     /// `GET /openapi.json`: a document about `routes` and itself, made once.
-    static func contractRoute(beside routes: [RestRoute]) -> RestRoute {
+    func contractRoute(beside routes: [RestRoute]) -> RestRoute {
         let operation = RouteOperation(
             method: .get, path: "/openapi.json", access: .open, keying: .ignored, doc: .getContract)
         let operations = routes.map(\.operation) + [operation]
-        // Written for the first request: most nodes never get one.
-        let written = Mutex<RestAnswer?>(nil)
-        return RestRoute(operation) { _ in
-            written.withLock { written in
-                var answer = written ?? RestAnswer.json(.ok, OpenAPIDocument(operations).bytes)
+        // Written for the first request: most nodes never get one. The key is the path under which the client sees the API.
+        let written = Mutex<[String: RestAnswer]>([:])
+        return RestRoute(operation) { call in
+            let path = self.baseURL(call.request, call.context).path
+            return written.withLock { written in
+                if let answer = written[path] { return answer }
+                var answer = RestAnswer.json(.ok, OpenAPIDocument(operations, basePath: path).bytes)
                 answer.headers[.cacheControl] = Self.publicAndSteady
-                written = answer
+                // Only the empty path and that of the current `public_url` are asked for.
+                if written.count >= 2 { written = [:] }
+                written[path] = answer
                 return answer
             }
         }

@@ -114,7 +114,7 @@ extension RestService {
             self.accountRoutes, self.workspaceRoutes, self.auditRoutes, self.flagQueueRoutes, self.emojiRoutes,
             self.clusterRoutes,
         ].flatMap(\.self)
-        return routes + [Self.contractRoute(beside: routes)]
+        return routes + [self.contractRoute(beside: routes)]
     }
 
     fileprivate func respond(to request: Request, _ context: RestContext, by route: RestRoute) async throws -> Response
