@@ -10,9 +10,42 @@ struct OutgoingHookReport: Codable, Sendable {
     let disabledReason: String?
     let createdBy: String
     let createdAt: String
+    /// nil if the server is older or the caller does not manage all of the webhook's channels.
+    let queue: Queue?
+
+    struct Queue: Codable, Sendable {
+        let queued: Int
+        let inFlight: Int
+        let retrying: Int
+        let nextRetryAt: String?
+        let throttledUntil: String?
+        let throttleReason: String?
+        let complete: Bool
+
+        enum CodingKeys: String, CodingKey {
+            case queued, retrying, complete
+            case inFlight = "in_flight"
+            case nextRetryAt = "next_retry_at"
+            case throttledUntil = "throttled_until"
+            case throttleReason = "throttle_reason"
+        }
+
+        var summary: String {
+            var parts = [(self.queued, "queued"), (self.inFlight, "in flight"), (self.retrying, "retrying")]
+                .filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }
+            if let until = self.throttledUntil {
+                let reason = self.throttleReason == "rate_limited" ? "rate limited" : "backing off"
+                parts.append("\(reason) until \(LocalTime(until).time)")
+            } else if let next = self.nextRetryAt {
+                parts.append("next retry at \(LocalTime(next).time)")
+            }
+            if !self.complete { parts.append("a node did not report") }
+            return parts.isEmpty ? "idle" : parts.joined(separator: ", ")
+        }
+    }
 
     enum CodingKeys: String, CodingKey {
-        case id, name, url, events, enabled
+        case id, name, url, events, enabled, queue
         case channelIDs = "channel_ids"
         case disabledReason = "disabled_reason"
         case createdBy = "created_by"
@@ -24,10 +57,11 @@ struct OutgoingHookReport: Codable, Sendable {
 
     static func table(of hooks: [OutgoingHookReport], _ names: ChannelNames) -> TextTable {
         TextTable(
-            header: ["ID", "NAME", "ADDRESS", "CHANNELS", "ENABLED"],
+            header: ["ID", "NAME", "ADDRESS", "CHANNELS", "ENABLED", "QUEUE"],
             rows: hooks.map { hook in
                 let state = hook.enabled ? "yes" : "no: \(hook.disabledReason ?? "no reason given")"
-                return [hook.id, hook.name, hook.url, hook.channels(names), state].map(\.visible)
+                return [hook.id, hook.name, hook.url, hook.channels(names), state, hook.queue?.summary ?? "-"].map(
+                    \.visible)
             })
     }
 

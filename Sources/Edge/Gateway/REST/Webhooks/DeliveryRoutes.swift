@@ -26,6 +26,7 @@ extension RestService {
                 let known = try await self.event(event, for: hook)
                 try await self.performRepeatedly(
                     RedeliverEvent(event, known.body.kind, to: hook.id, by: try call.actor))
+                await self.settings.webhooks?.redeliver(event, to: hook.id)
                 return .json(.accepted) { writer in
                     writer.delivery(HookDelivery(event: event, kind: known.body.kind, attempts: [], next: self.now()))
                 }

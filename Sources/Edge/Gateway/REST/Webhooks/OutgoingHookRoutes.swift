@@ -18,7 +18,8 @@ extension RestService {
             RestRoute(.get, path, .bearer, doc: .listOutgoingHooks) { try await self.listOutgoingHooks($0) },
             RestRoute(.get, "\(path)/:id", .bearer, doc: .getOutgoingHook) { call in
                 let view = try await self.outgoingHookView(call)
-                return .json { $0.outgoingHook(view) }
+                let queue = await self.queues(of: [view])[view.hook.id]
+                return .json { $0.outgoingHook(view, queue: queue) }
             },
             RestRoute(.patch, "\(path)/:id", .bearer, doc: .updateOutgoingHook) { call in
                 try await self.updateOutgoingHook(call)
@@ -94,11 +95,12 @@ extension RestService {
             guard let channel else { return true }
             return hook.channels?.contains(channel.id) ?? (channel.type == .public)
         }
+        let queues = await self.queues(of: found)
         return .json { writer in
             writer.beginObject()
             writer.key("items")
             writer.beginArray()
-            for hook in found { writer.outgoingHook(hook) }
+            for view in found { writer.outgoingHook(view, queue: queues[view.hook.id]) }
             writer.endArray()
             // A person has a hundred at most, and a workspace a thousand: all of them are one page.
             writer.nullField("next_cursor")
@@ -182,27 +184,6 @@ extension RestService {
             } catch let problem as Problem where problem.code == .conflict && triesLeft > 0 {
                 triesLeft -= 1
             }
-        }
-    }
-
-    /// Posts at once, past all queues, and tells what came back.
-    private func pingOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
-        let hook = try await self.outgoingHook(call)
-        guard let posts = self.settings.posts else { throw Problem(.unavailable) }
-        let now = self.now()
-        let id: HookID = self.actions.newID()
-        let outcome = await posts.send(
-            OutgoingPost(
-                id: "ping_\(id.description.dropFirst(HookID.prefix.utf8.count))", url: hook.url,
-                secrets: hook.secrets(at: now), body: HookPayload.ping(of: hook.id, at: now)))
-        return .json { writer in
-            writer.beginObject()
-            writer.key("status")
-            if let status = outcome.status { writer.value(status) } else { writer.null() }
-            writer.field("error", outcome.failure)
-            writer.field("duration_ms", outcome.milliseconds)
-            writer.field("response", String(decoding: outcome.answer, as: UTF8.self))
-            writer.endObject()
         }
     }
 
@@ -297,7 +278,9 @@ extension OutgoingHook {
 }
 
 extension JSONWriter {
-    fileprivate mutating func outgoingHook(_ view: OutgoingHookView, showsSecret: Bool = false) {
+    fileprivate mutating func outgoingHook(
+        _ view: OutgoingHookView, queue: WebhookQueue? = nil, showsSecret: Bool = false
+    ) {
         let hook = view.hook
         self.beginObject()
         self.field("id", hook.id)
@@ -331,6 +314,7 @@ extension JSONWriter {
         self.field("can_edit", view.canEdit)
         self.field("created_by", hook.createdBy)
         self.field("created_at", hook.createdAt)
+        if let queue { self.queue(queue) }
         if showsSecret { self.field("secret", hook.secret) }
         self.endObject()
     }

@@ -1,4 +1,5 @@
 import ChatModel
+import ChatService
 import ClientProtocol
 
 // What the contract says of outgoing webhooks.
@@ -25,6 +26,15 @@ extension RouteDoc {
         .init("created_by", .described(.id(UserID.self), "The account whose rights the webhook uses.")),
         .init("created_at", .time),
     ]
+    private static let queue = Schema.object([
+        .init("queued", .described(.count, "An upper bound on the events that await their first attempt.")),
+        .init("in_flight", .count), .init("retrying", .count), .init("next_retry_at", .nullable(.time)),
+        .init("throttled_until", .described(.nullable(.time), "Nothing is sent before this time.")),
+        .init("throttle_reason", .nullable(.choice { (reason: WebhookQueue.Reason) in reason.name })),
+        .init("complete", .described(.bool, "False if a delivering node did not report, so the counts may be low.")),
+    ])
+    private static let liveHook = Schema.object(
+        hookFields + [.optional("queue", .described(queue, "The live state, if you manage all of its channels."))])
     private static let newHook = Schema.object(
         hookFields + [.init("secret", .described(.text, "The secret that signs deliveries. Shown only once."))])
     private static let deliveryFields: [Schema.Field] = [
@@ -57,11 +67,11 @@ extension RouteDoc {
         "listOutgoingHooks", .webhooks, "List the outgoing webhooks that you created or whose channels you manage.",
         [.query("channel_id", .id(ChannelID.self), "Only webhooks that receive this channel's events."), .consistency],
         answers: [
-            .ok(.object([.init("items", .array(.object(hookFields))), .init("next_cursor", .nullable(.text))]))
+            .ok(.object([.init("items", .array(liveHook)), .init("next_cursor", .nullable(.text))]))
         ], refusals: [.notFound])
 
     static let getOutgoingHook = RouteDoc(
-        "getOutgoingHook", .webhooks, "Get an outgoing webhook.", [hook], answers: [.ok(.object(hookFields))])
+        "getOutgoingHook", .webhooks, "Get an outgoing webhook.", [hook], answers: [.ok(liveHook)])
 
     static let updateOutgoingHook = RouteDoc(
         "updateOutgoingHook", .webhooks, "Update, pause or resume an outgoing webhook.", [hook],

@@ -1,0 +1,45 @@
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import UseCases
+
+// The parts of the webhook API that the delivering nodes answer.
+
+extension RestService {
+    /// The counts show the activity of all of a webhook's channels, so they are only for callers who manage them all.
+    func queues(of views: [OutgoingHookView]) async -> [HookID: WebhookQueue] {
+        let visible = views.filter { $0.canEdit && ($0.hook.channels ?? []).allSatisfy($0.managedChannels.contains) }
+        return await self.settings.webhooks?.queues(of: visible.map(\.hook)) ?? [:]
+    }
+
+    func pingOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
+        let hook = try await self.outgoingHook(call)
+        guard let webhooks = self.settings.webhooks else { throw Problem(.unavailable) }
+        let outcome = try await webhooks.ping(hook)
+        return .json { writer in
+            writer.beginObject()
+            writer.key("status")
+            if let status = outcome.status { writer.value(status) } else { writer.null() }
+            writer.field("error", outcome.failure)
+            writer.field("duration_ms", outcome.milliseconds)
+            writer.field("response", String(decoding: outcome.answer, as: UTF8.self))
+            writer.endObject()
+        }
+    }
+}
+
+extension JSONWriter {
+    mutating func queue(_ queue: WebhookQueue) {
+        self.key("queue")
+        self.beginObject()
+        self.field("queued", queue.queued)
+        self.field("in_flight", queue.inFlight)
+        self.field("retrying", queue.retrying)
+        self.field("next_retry_at", queue.nextRetry)
+        self.field("throttled_until", queue.throttle?.until)
+        self.field("throttle_reason", queue.throttle?.reason.name)
+        self.field("complete", queue.isComplete)
+        self.endObject()
+    }
+}
