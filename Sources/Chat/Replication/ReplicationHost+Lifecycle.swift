@@ -89,7 +89,9 @@ extension ReplicationHost {
                 let promise = loop.makePromise(of: Void.self)
                 let index = min(replica.appliedIndex, replica.syncedIndex)
                 replica.whenProjected(index, orElse: { promise.succeed() }) { promise.succeed() }
-                return promise.futureResult
+                // A full disk never takes the rows. They are in the log, and the next start applies them again.
+                let timeout = loop.scheduleTask(in: .seconds(5)) { promise.succeed() }
+                return promise.futureResult.always { _ in timeout.cancel() }
             }
         }.get()
         for write in writes ?? [] { try? await write.get() }

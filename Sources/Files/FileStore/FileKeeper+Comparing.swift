@@ -37,6 +37,7 @@ extension FileKeeper {
             state.missing = state.missing.filter { shards[$0.key] != nil }
         }
         for (shard, keepers, last) in due.sorted(by: { Self.comesBefore($0.last?.at, $1.last?.at) }) {
+            guard !Task.isCancelled else { throw CancellationError() }
             // After a start this node's replica lacks what was uploaded meanwhile, so the leader is asked. Uploads that were
             // under way then name their chunks later, which a second look finds.
             let isFirst = last.map { Set($0.keepers) != Set(keepers) } ?? true

@@ -52,7 +52,18 @@ final class FilePlaces: FileCatalogue {
     func files(
         of shard: ShardID, after: FileID?, consistency: Consistency
     ) async throws(ServiceError) -> [KeptFile] {
-        try await self.router.answer(ListKeptChunks(shard, after: after, limit: 200), consistency: consistency)
+        // Without a majority the read takes seconds and cannot be cancelled. A stopping node must not wait for it.
+        let (results, sink) = AsyncStream.makeStream(of: Result<[KeptFile], ServiceError>.self)
+        let query = ListKeptChunks(shard, after: after, limit: 200)
+        Task { [router] in
+            do throws(ServiceError) {
+                sink.yield(.success(try await router.answer(query, consistency: consistency)))
+            } catch {
+                sink.yield(.failure(error))
+            }
+        }
+        guard let result = await results.first(where: { _ in true }) else { throw .unavailable(retryAfterSeconds: 1) }
+        return try result.get()
     }
 
     /// As the leaders say; as the ring wants it where none does.
