@@ -1,6 +1,8 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
+// Roost builds and runs on Linux only: it uses Glibc, io_uring, Landlock and seccomp.
+//
 // Layers as folders; arrows point down only. `Core` imports the standard library and
 // swift-collections and nothing else; see ARCHITECTURE.md for the reading order.
 
@@ -56,14 +58,12 @@ let hummingbird = Target.Dependency.product(name: "Hummingbird", package: "hummi
 let hummingbirdHTTP2 = Target.Dependency.product(name: "HummingbirdHTTP2", package: "hummingbird")
 let httpClient = Target.Dependency.product(name: "AsyncHTTPClient", package: "async-http-client")
 let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
-let configuration = Target.Dependency.product(name: "Configuration", package: "swift-configuration")
 let signals = Target.Dependency.product(name: "UnixSignals", package: "swift-service-lifecycle")
 let system = Target.Dependency.product(name: "SystemPackage", package: "swift-system")
 let lifecycle = Target.Dependency.product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
 
 let package = Package(
     name: "roost",
-    platforms: [.macOS(.v15)],
     products: [
         .executable(name: "roost", targets: ["roost"]),
         .executable(name: "roost-simulate", targets: ["roost-simulate"]),
@@ -74,7 +74,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-asn1", from: "1.7.0"),
         .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-configuration", from: "1.4.0"),
         .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
@@ -217,7 +216,7 @@ let package = Package(
                 "WriteAheadLog", "ChatMachine", "OutgoingWebhooks",
                 "Failpoints", "Descriptors",
                 "Telemetry", hummingbird,
-                arguments, configuration, system, signals, log, httpClient, nioCore, nioPosix, nioWebSocket, nioHTTP1,
+                arguments, system, signals, log, httpClient, nioCore, nioPosix, nioWebSocket, nioHTTP1,
                 nioSSL,
             ]),
         program("roost-simulate", ["Simulation", "ClusterModel", arguments]),

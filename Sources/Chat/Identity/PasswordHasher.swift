@@ -1,4 +1,5 @@
 import ClientProtocol
+import ClusterModel
 import NIOPosix
 import Synchronization
 

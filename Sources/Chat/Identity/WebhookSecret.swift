@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// The secrets of outgoing webhooks, in the form of Standard Webhooks.
 package enum WebhookSecret {
     package static let prefix = "whsec_"

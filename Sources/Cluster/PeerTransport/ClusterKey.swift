@@ -1,5 +1,6 @@
 // The one secret that all nodes share, and its text form.
 
+import ClusterModel
 import Crypto
 
 /// The cluster key: 32 random bytes from which every node derives the cluster's certificate authority.
@@ -30,13 +31,13 @@ package struct ClusterKey: Sendable, Equatable {
     package init?(text: some StringProtocol) {
         let digits = text.utf8.drop(while: Self.isWhiteSpace).reversed().drop(while: Self.isWhiteSpace).reversed()
         guard digits.starts(with: Self.prefix.utf8) else { return nil }
-        guard let bytes = Base64URL.decode(digits.dropFirst(Self.prefix.utf8.count)) else { return nil }
+        guard let bytes = Base64.decode(digits.dropFirst(Self.prefix.utf8.count), .url) else { return nil }
         guard bytes.count == Self.byteCount else { return nil }
         self.bytes = bytes
     }
 
     /// What `init(text:)` reads. A secret.
-    package var text: String { Self.prefix + Base64URL.encode(self.bytes) }
+    package var text: String { Self.prefix + Base64.encode(self.bytes, .url) }
 
     /// 16 hexadecimal digits that tell two keys apart and say nothing of their bytes.
     package var fingerprint: String {
@@ -55,39 +56,4 @@ extension ClusterKey: CustomStringConvertible, CustomReflectable {
     /// The fingerprint: a key that slips into a log line must not be one.
     package var description: String { "cluster key \(self.fingerprint)" }
     package var customMirror: Mirror { Mirror(self, children: [:]) }
-}
-
-/// RFC 4648, section 5, without padding and with one spelling for each value.
-enum Base64URL {
-    private static let digits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
-
-    static func encode(_ bytes: [UInt8]) -> String {
-        var text: [UInt8] = []
-        for start in stride(from: 0, to: bytes.count, by: 3) {
-            let group = bytes[start..<min(start + 3, bytes.count)]
-            let word = group.reduce(UInt32(0)) { $0 << 8 | UInt32($1) } << (8 * UInt32(3 - group.count))
-            for digit in 0...group.count {
-                text.append(Self.digits[Int(word >> (18 - 6 * UInt32(digit)) & 63)])
-            }
-        }
-        return String(decoding: text, as: UTF8.self)
-    }
-
-    /// - Returns: nil for foreign digits, an impossible length, or unused bits that are not zero.
-    static func decode(_ text: some Sequence<UInt8>) -> [UInt8]? {
-        var bytes: [UInt8] = []
-        var word: UInt32 = 0
-        var bitCount: UInt32 = 0
-        for digit in text {
-            guard let value = Self.digits.firstIndex(of: digit) else { return nil }
-            word = word << 6 | UInt32(value)
-            bitCount += 6
-            guard bitCount >= 8 else { continue }
-            bitCount -= 8
-            bytes.append(UInt8(truncatingIfNeeded: word >> bitCount))
-            word &= (1 << bitCount) - 1
-        }
-        guard bitCount < 6, word == 0 else { return nil }
-        return bytes
-    }
 }

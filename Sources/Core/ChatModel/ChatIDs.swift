@@ -75,17 +75,6 @@ package struct SessionID: PrefixedID {
     }
 }
 
-/// One attempt at something that spans shards, so that its repetition is recognised.
-package struct OperationID: PrefixedID {
-    package static let prefix = "opr_"
-    package let high: UInt64
-    package let low: UInt64
-    package init(high: UInt64, low: UInt64) {
-        self.high = high
-        self.low = low
-    }
-}
-
 /// A message is named by its place: `<channel id>.<seq>`, so that any node can route it without a lookup.
 package struct MessageID: Hashable, Comparable, Sendable, CustomStringConvertible, Wire {
     package let channel: ChannelID

@@ -37,7 +37,6 @@ package enum FormLimits {
     package static let directPeopleMax = 9
     /// Theme and language of a person's settings.
     package static let tokenBytesMax = 64
-    package static let effectsMax = 256
     /// Higher ones are refused, so that counting on from them never overflows.
     package static let generationMax = UInt64(UInt32.max)
 }

@@ -182,10 +182,6 @@ package enum Change<Value> {
         case .clear: nil
         }
     }
-
-    package var isKeeping: Bool {
-        if case .keep = self { true } else { false }
-    }
 }
 
 extension Change: Equatable where Value: Equatable {}

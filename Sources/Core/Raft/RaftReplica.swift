@@ -192,7 +192,6 @@ extension RaftReplica {
     }
     /// Leads, and has committed an entry of its term: reads and configuration changes are possible.
     package var hasStartedTerm: Bool { self.role == .leader && self.commitIndex >= self.termStart }
-    package var isTransferring: Bool { self.transfer != nil }
     /// Whether this disk may lack what it has acknowledged; until `.repaired`.
     package var isDamaged: Bool { self.repair != nil }
     /// Just before the first entry that the log still holds.

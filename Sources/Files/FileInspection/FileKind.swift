@@ -6,10 +6,6 @@ package struct FileKind: Hashable, Sendable {
     /// nil for what is no picture, and for pictures whose size does not stand in these bytes.
     package let picture: PictureSize?
 
-    /// Enough for every type. Photographs may have more than this before their size, so give the first chunk where it is
-    /// at hand.
-    package static let bytesNeeded = 1 << 16
-
     package static let unknown = "application/octet-stream"
 
     /// Never fails: damaged and empty files are `unknown`, or what they begin as.

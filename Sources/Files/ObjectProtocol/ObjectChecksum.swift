@@ -1,3 +1,4 @@
+import ClusterModel
 import Crypto
 
 /// The checksums that S3's clients send with a body, in a header or behind the bytes.
@@ -56,11 +57,11 @@ package enum ObjectChecksum: Sendable {
     /// As it stands in a header.
     package var text: String {
         switch self {
-        case .crc32(let crc): PaddedBase64.text(crc.bytes)
-        case .crc64(let crc): PaddedBase64.text(crc.bytes)
-        case .sha1(let hash): PaddedBase64.text(Array(hash.finalize()))
-        case .sha256(let hash): PaddedBase64.text(Array(hash.finalize()))
-        case .md5(let hash): PaddedBase64.text(Array(hash.finalize()))
+        case .crc32(let crc): Base64.encode(crc.bytes, .standard, padded: true)
+        case .crc64(let crc): Base64.encode(crc.bytes, .standard, padded: true)
+        case .sha1(let hash): Base64.encode(Array(hash.finalize()), .standard, padded: true)
+        case .sha256(let hash): Base64.encode(Array(hash.finalize()), .standard, padded: true)
+        case .md5(let hash): Base64.encode(Array(hash.finalize()), .standard, padded: true)
         }
     }
 }

@@ -57,21 +57,3 @@ package enum PercentCode {
         Character(UnicodeScalar(byte)).hexDigitValue.map { UInt8($0) }
     }
 }
-
-/// Base 64 with padding (RFC 4648, section 4): how checksums stand in headers.
-package enum PaddedBase64 {
-    private static let letters = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-
-    package static func text(_ bytes: [UInt8]) -> String {
-        var text: [UInt8] = []
-        for start in stride(from: 0, to: bytes.count, by: 3) {
-            let group = bytes[start..<min(start + 3, bytes.count)]
-            let bits = group.reduce(UInt32(0)) { $0 << 8 | UInt32($1) } << UInt32(8 * (3 - group.count))
-            for place in 0..<4 {
-                text.append(
-                    place > group.count ? UInt8(ascii: "=") : Self.letters[Int(bits >> UInt32(18 - 6 * place)) & 63])
-            }
-        }
-        return String(decoding: text, as: UTF8.self)
-    }
-}

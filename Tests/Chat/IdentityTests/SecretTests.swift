@@ -43,22 +43,4 @@ import Testing
         #expect(id != ChannelID.derived(user: ada, idempotencyKey: "l"))
         #expect(id != ChannelID.derived(user: UserID(high: 1, low: 2), idempotencyKey: "k"))
     }
-
-    @Test(arguments: [("", ""), ("f", "Zg"), ("fo", "Zm8"), ("foo", "Zm9v"), ("foob", "Zm9vYg"), ("fooba", "Zm9vYmE")])
-    func `base 64 is that of RFC 4648 without padding`(plain: String, text: String) {
-        #expect(Base64.encode(Array(plain.utf8), .url) == text)
-        #expect(Base64.decode(text.utf8, .url) == Array(plain.utf8))
-    }
-
-    @Test(arguments: ["A", "AAAAA", "Zh", "Zm9=", "Zm 9", "+A", "é"])
-    func `base 64 has one text for each value`(text: String) {
-        #expect(Base64.decode(text.utf8, .url) == nil)
-    }
-
-    @Test func `all bytes survive both alphabets`() {
-        let bytes = (0...255).map { UInt8($0) }
-        for alphabet in [Base64.Alphabet.standard, .url] {
-            #expect(Base64.decode(Base64.encode(bytes, alphabet).utf8, alphabet) == bytes)
-        }
-    }
 }

@@ -37,17 +37,6 @@ import Testing
         #expect(ClusterKey(text: text.dropLast() + "B") == nil)
     }
 
-    @Test func `base64url agrees with the vectors of the standard`() {
-        let vectors = [
-            "": "", "f": "Zg", "fo": "Zm8", "foo": "Zm9v", "foob": "Zm9vYg", "fooba": "Zm9vYmE", "foobar": "Zm9vYmFy",
-        ]
-        for (plain, text) in vectors {
-            #expect(Base64URL.encode(Array(plain.utf8)) == text)
-            #expect(Base64URL.decode(text.utf8) == Array(plain.utf8))
-        }
-        #expect(Base64URL.decode("A".utf8) == nil)
-    }
-
     @Test func `a key never shows itself`() {
         let key = ClusterKey.generate()
         let digits = key.text.dropFirst(13)

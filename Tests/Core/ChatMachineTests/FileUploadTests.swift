@@ -100,8 +100,7 @@ import Testing
         #expect(rig.apply(SettleFile(file(3), .clean)) == .refused(.conflict))
         rig.upload(file(2))
         rig.upload(file(1))
-        let waiting = try [file(1), file(2)].map { try #require(rig.file($0)) }
-        #expect(try rig.read(ListWaitingFiles(ShardID(1), limit: 10)) == .files(waiting))
+        #expect(rig.machine.filesToInspect == [file(1), file(2)])
         let preview = FilePreview(
             contentType: "image/webp", picture: PictureSize(width: 1, height: 1), chunks: piece(9, [5]).chunks)
         let digest = Digest(words: (1, 2, 3, 4))
@@ -109,7 +108,7 @@ import Testing
         rig.apply(SettleFile(file(1), .clean, sha256: digest, preview: preview))
         #expect(rig.file(file(1))?.state == .clean && rig.file(file(1))?.preview == preview)
         #expect(rig.file(file(1))?.sha256 == digest)
-        #expect(try rig.read(ListWaitingFiles(ShardID(1), limit: 10)) == .files([waiting[1]]))
+        #expect(rig.machine.filesToInspect == [file(2)])
 
         let kept = [
             KeptFile(id: file(1), chunks: preview.chunks + piece(1, [10]).chunks),

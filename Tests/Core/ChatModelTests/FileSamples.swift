@@ -41,7 +41,9 @@ extension ValueGenerator {
         for kind in [CommandKind.createFile, .putFilePiece, .completeFile, .settleFile, .removeFile] {
             samples.append(Sample("\(kind)", values.command(kind)))
         }
-        for kind in [QueryKind.file, .filePieces, .files, .waitingFiles, .keptChunks, .fileUsage] {
+        for kind in [QueryKind.file, .filePieces, .files, .keptChunks, .fileUsage] {
+            // A removed query drew two numbers here. The golden bytes of the later samples depend on that.
+            if kind == .keptChunks { _ = (values.number(300), values.number(200)) }
             samples.append(Sample("\(kind)", values.query(kind)))
         }
         for state in FileState.allCases where state != .unscanned { samples.append(Sample("\(state)", state)) }

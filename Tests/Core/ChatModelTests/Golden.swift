@@ -401,7 +401,6 @@ enum Golden {
         Query.file 649d3e8ff0b60b45c9dc9741fac626317200
         Query.filePieces 65d5059866dd63492d5410091521d4fecf00
         Query.files 66ff6d502c5483427f6228d41994d786ffe46d8f61877de682125394d87bfe1b02019e2e84dff7a9b90117384dbc6ca3568b01f3e22893cc37fa093b201ddb4fc7d2c301066620e695b0784b000000
-        Query.waitingFiles 67e600af000000
         Query.keptChunks 68160101f0645978df772408c024bf9f1bdec9b9c1000000
         Query.fileUsage 6900db00
         FileState.pending 01

@@ -235,7 +235,7 @@ extension ValueGenerator {
     static let latestQueries: [QueryKind] = [
         .settled, .ownChannels, .followedThreads, .messages, .historyPage, .hooks, .hook, .bots,
         .outgoingHooks, .hookEvents, .deliveries, .offers,
-        .file, .filePieces, .files, .waitingFiles, .keptChunks, .fileUsage, .sidebarChannels,
+        .file, .filePieces, .files, .keptChunks, .fileUsage, .sidebarChannels,
     ]
 
     /// The kinds that the golden table began with.

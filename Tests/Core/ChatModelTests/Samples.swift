@@ -423,7 +423,6 @@ extension ValueGenerator {
             return ListFiles(
                 in: self.id(), for: self.actor(), before: self.optional(self.id()),
                 matching: self.optional(self.text()), limit: UInt32(self.number(200)))
-        case .waitingFiles: return ListWaitingFiles(ShardID(UInt16(self.number(300))), limit: UInt32(self.number(200)))
         case .keptChunks:
             return ListKeptChunks(
                 ShardID(UInt16(self.number(300))), after: self.optional(self.id()), limit: UInt32(self.number(200)))

@@ -38,11 +38,7 @@ extension ShardMachine {
         return found
     }
 
-    func waitingFiles(_ limit: UInt32) -> [FileRecord] {
-        self.files.scanning.prefix(Self.page(limit)).compactMap { self.files[$0] }
-    }
-
-    /// The same for the leader itself, all of them.
+    /// Complete files that have not been inspected yet, oldest first.
     package var filesToInspect: [FileID] { self.files.scanning }
 
     func fileBytes(of user: UserID?) -> UInt64 {

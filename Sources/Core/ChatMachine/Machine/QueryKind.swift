@@ -54,7 +54,7 @@ package enum QueryKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case file = 100
     case filePieces = 101
     case files = 102
-    case waitingFiles = 103
+    // 103 is reserved.
     case keptChunks = 104
     case fileUsage = 105
     case sidebarChannels = 115
@@ -114,7 +114,6 @@ package enum QueryKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .file: GetFile.self
         case .filePieces: GetFilePieces.self
         case .files: ListFiles.self
-        case .waitingFiles: ListWaitingFiles.self
         case .keptChunks: ListKeptChunks.self
         case .fileUsage: GetFileUsage.self
         case .sidebarChannels: GetSidebarChannels.self

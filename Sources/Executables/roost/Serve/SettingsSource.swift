@@ -1,9 +1,8 @@
-import Configuration
 import Foundation
 
 /// Environment and file behind the command line.
 struct SettingsSource {
-    private let environment: ConfigReader
+    private let environment = ProcessInfo.processInfo.environment
     private let file: SettingsFile?
     private let path: String?
     /// What does no harm but was probably meant otherwise.
@@ -15,14 +14,13 @@ struct SettingsSource {
     ]
 
     init(_ options: ServeOptions) throws {
-        self.environment = ConfigReader(provider: EnvironmentVariablesProvider().prefixKeys(with: "roost"))
-        self.path = options.config ?? self.environment.string(forKey: "config")
+        self.path = options.config ?? self.environment["ROOST_CONFIG"]
         self.file = try self.path.map { try SettingsFile(path: $0) }
-        self.warnings = Self.warnings(of: ProcessInfo.processInfo.environment.keys)
+        self.warnings = Self.warnings(of: self.environment.keys)
     }
 
     subscript(_ name: SettingName, _ given: String?) -> String? {
-        given ?? self.environment.string(forKey: ConfigKey([name.rawValue])) ?? self.file?[name]
+        given ?? self.environment[name.variable] ?? self.file?[name]
     }
 
     /// A file with a secret must be readable by its owner alone.
