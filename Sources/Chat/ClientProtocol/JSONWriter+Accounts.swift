@@ -94,10 +94,10 @@ extension JSONWriter {
     }
 
     /// The names that every workspace has: a field of an object that is open.
-    package mutating func standardEmoji() {
+    package mutating func standardEmoji(_ entries: [(emoji: String, names: [String])]) {
         self.key("standard")
         self.beginArray()
-        for entry in EmojiSpelling.names {
+        for entry in entries {
             self.beginObject()
             self.field("emoji", entry.emoji)
             self.key("names")

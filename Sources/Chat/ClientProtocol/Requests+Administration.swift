@@ -115,10 +115,14 @@ package struct EmojiRequest: Sendable, Hashable {
         // Reactions by such a name are shown as its character.
         let known = EmojiSpelling.shown(name)
         guard known == name || EmojiSpelling.key(name) == EmojiSpelling.key(alias) else {
-            throw Problem(.nameTaken, detail: "The name belongs to the standard emoji \(known).")
+            throw Self.nameTaken(by: known)
         }
         self.name = name
         self.alias = alias
+    }
+
+    package static func nameTaken(by emoji: String) -> Problem {
+        Problem(.nameTaken, detail: "The name belongs to the standard emoji \(emoji).")
     }
 
     package static func isName(_ text: String) -> Bool {

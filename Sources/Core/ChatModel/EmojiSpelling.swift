@@ -52,7 +52,8 @@ package enum EmojiSpelling {
 
     /// Emoji by their common short names, the usual one first.
     ///
-    /// The rules of version 2 compare reactions by this table: a name that joins it or leaves it needs a new version.
+    /// Log entries of data versions 2 and 3 compare reactions by this table, so it never changes. `EmojiTable` has
+    /// all of these names.
     package static let names: [(emoji: String, names: [String])] = [
         ("👍", ["+1", "thumbsup"]), ("👎", ["-1", "thumbsdown"]), ("❤️", ["heart", "red_heart"]),
         ("😂", ["joy"]), ("😄", ["smile"]), ("😃", ["smiley"]), ("😀", ["grinning"]), ("😁", ["grin"]),

@@ -34,6 +34,7 @@ extension ShardEffect: Wire {
         case leaveName = 17
         case hookChanged = 18
         case holdFiles = 25
+        case emojiNamesChanged = 30
         static var wireName: StaticStringName { "ShardEffect" }
     }
 
@@ -115,6 +116,9 @@ extension ShardEffect: Wire {
         case .hookChanged(let hook):
             writer.write(Kind.hookChanged)
             writer.write(hook)
+        case .emojiNamesChanged(let names):
+            writer.write(Kind.emojiNamesChanged)
+            writer.write(names)
         case .holdFiles(let files, let uploader, let until):
             writer.write(Kind.holdFiles)
             writer.write(files)
@@ -150,6 +154,7 @@ extension ShardEffect: Wire {
         case .keepName: self = .keepName(try reader.read(), try reader.read(), isListed: try reader.read())
         case .leaveName: self = .leaveName(try reader.read(), try reader.read(), epoch: try reader.readVariable())
         case .hookChanged: self = .hookChanged(try reader.read())
+        case .emojiNamesChanged: self = .emojiNamesChanged(try reader.read())
         case .holdFiles:
             self = .holdFiles(
                 try reader.readArray(bytesEach: 16), of: try reader.read(), until: try reader.readOptional())

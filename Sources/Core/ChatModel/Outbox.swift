@@ -45,6 +45,8 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case hookChanged(OutgoingHook)
     /// Files of this uploader, all of one channel, that a scheduled message needs until then; nil when it does no longer.
     indirect case holdFiles([FileID], of: UserID, until: Timestamp?)
+    /// Data version 4 is active, or a custom emoji with a standard name was added or removed since.
+    indirect case emojiNamesChanged(EmojiNames)
 }
 
 /// An effect on its way, kept in the source shard until the target has applied it.

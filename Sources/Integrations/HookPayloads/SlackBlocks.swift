@@ -103,7 +103,9 @@ enum SlackBlocks {
             case "link":
                 let url = element["url"]?.asString
                 text += MarkdownWriting.link(words.isEmpty ? url ?? "" : words, to: url)
-            case "emoji": text += element["name"]?.words.map { ":\($0):" } ?? ""
+            case "emoji":
+                let tone = element["skin_tone"]?.asInteger.flatMap { (2...6).contains($0) ? ":skin-tone-\($0):" : nil }
+                text += element["name"]?.words.map { ":\($0):\(tone ?? "")" } ?? ""
             case "user": text += element["user_id"]?.words.map { "@\(MarkdownWriting.plain($0))" } ?? ""
             case "channel": text += element["channel_id"]?.words.map { "#\(MarkdownWriting.plain($0))" } ?? ""
             case "broadcast":

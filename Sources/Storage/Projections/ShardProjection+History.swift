@@ -95,6 +95,11 @@ extension ShardProjection {
                 }
             }
         }
+        if overlay.hasReactions {
+            let select = try db.cachedStatement(sql: "SELECT value FROM record WHERE kind = ?")
+            overlay.emojiNames = try Row.fetchOne(select, arguments: [Int64(RecordKind.emojiNames.rawValue)])
+                .map { try EmojiNames(encoded: Self.bytes($0, 0)) }
+        }
         for seq in overlay.wantsEdits {
             let page = ItemPage(editsOf: MessageID(channel: channel, seq: seq))
             overlay.take(try ItemKey.edits(Self.items(page, db)), of: seq)

@@ -57,6 +57,9 @@ extension MemoryProjection {
                 }
             }
         }
+        if overlay.hasReactions, let names = self.records.first(where: { $0.key.kind == RecordKind.emojiNames.rawValue }) {
+            overlay.emojiNames = try EmojiNames(encoded: names.value)
+        }
         for seq in overlay.wantsEdits {
             let page = ItemPage(editsOf: MessageID(channel: channel, seq: seq))
             overlay.take(try ItemKey.edits(self.rows(page)), of: seq)

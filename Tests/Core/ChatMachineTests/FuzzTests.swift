@@ -64,12 +64,12 @@ struct CommandGenerator {
                 NodeStart(
                     node: self.machine(), boot: BootCounter(self.number()), nonce: self.below(3),
                     address: PeerAddress(host: "h", port: UInt16(self.below(6))), clientAddress: self.text(),
-                    versions: FeatureRange(.first, FeatureVersion(1 + UInt16(self.below(3)))) ?? .current))
+                    versions: FeatureRange(.first, FeatureVersion(1 + UInt16(self.below(4)))) ?? .current))
         case 41: return ActivateNodes([self.machine(), self.machine()])
         case 42: return DrainNode(self.machine())
         case 43: return RemoveNode(self.machine())
         case 44: return BuryNode(self.machine())
-        case 45: return SetActiveVersion(FeatureVersion(UInt16(self.below(4))))
+        case 45: return SetActiveVersion(FeatureVersion(UInt16(self.below(5))))
         case 0:
             let id = self.machine()
             return RegisterNode(

@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [FeatureVersion.first, .second, .third])
+    @Test(arguments: [FeatureVersion.first, .second, .third, .fourth])
     func `a command keeps the version that it is decided by`(rules: FeatureVersion) throws {
         var values = ValueGenerator(seed: 15)
         let logged = LoggedCommand(at: values.time(), command: values.command(.joinChannel), rules: rules)
@@ -58,8 +58,9 @@ import Testing
     @Test func `an entry of an unknown schema is not read`() {
         var values = ValueGenerator(seed: 14)
         var bytes = LoggedCommand(at: values.time(), command: values.command(.joinChannel)).encoded
-        bytes[0] = 4
-        #expect(throws: WireError.unknownKind(4, of: "LoggedCommand schema")) { try LoggedCommand(encoded: bytes) }
+        let unknown = UInt8(FeatureRange.current.highest.rawValue + 1)
+        bytes[0] = unknown
+        #expect(throws: WireError.unknownKind(UInt64(unknown), of: "LoggedCommand schema")) { try LoggedCommand(encoded: bytes) }
     }
 
     @Test func `an unknown command number is an error and not skipped`() {

@@ -91,6 +91,10 @@ import Testing
             #"{"type":"rich_text","elements":[{"type":"rich_text_section","elements":[{"type":"text","text":"hi "},{"type":"text","text":"you ","style":{"bold":true}},{"type":"emoji","name":"wave"}]},{"type":"rich_text_list","style":"bullet","elements":[{"type":"rich_text_section","elements":[{"type":"text","text":"one"}]}]}]}"#,
             "hi **you** :wave:\n- one"
         ),
+        (
+            #"{"type":"rich_text","elements":[{"type":"rich_text_section","elements":[{"type":"emoji","name":"+1","skin_tone":3},{"type":"emoji","name":"wave","skin_tone":9}]}]}"#,
+            ":+1::skin-tone-3::wave:"
+        ),
         (#"{"type":"video_call_of_2031"}"#, "the notification"),
     ])
     func `blocks are shown instead of the text`(block: String, expected: String) throws {

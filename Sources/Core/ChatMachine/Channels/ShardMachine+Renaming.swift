@@ -77,7 +77,7 @@ extension ShardMachine {
             case .setMembership, .revokeSession, .listAccount, .setStanding, .confirmName, .releaseName, .notify,
                 .audit,
                 .fileFlag, .postScheduled, .scheduledFailed, .setNameListed, .redactAuthor, .workspaceChanged,
-                .hookChanged, .holdFiles:
+                .hookChanged, .emojiNamesChanged, .holdFiles:
                 false
             }
         }

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import Placement
 
 // Names for emoji.
 
@@ -17,12 +18,15 @@ extension ShardMachine {
             guard known.alias.utf8.elementsEqual(emoji.alias.utf8) else { throw .nameTaken }
             return known
         }
+        let shadows = EmojiNames.shadows(name: emoji.name, alias: emoji.alias)
+        if shadows, self.rules >= .fourth { throw .nameTaken }
         guard self.directory.emoji.count < Self.emojiNamesMax else { throw .quota }
         if let picture = emoji.picture { try self.checkPicture(picture, of: .workspace, by: actor) }
         self.directory.emoji.insert(emoji, at: place)
         self.showPicture(emoji.picture, insteadOf: nil, &effects)
         self.record(.put(kind: .emoji, key: Array(emoji.name.utf8), value: emoji.encoded), &effects)
         effects.directoryChanged = true
+        if shadows { self.sendEmojiNames(&effects) }
         self.audit("emoji.put", emoji.name, [("alias", emoji.alias)], by: actor.user, &effects)
         return emoji
     }
@@ -41,7 +45,20 @@ extension ShardMachine {
         self.showPicture(nil, insteadOf: emoji.picture, &effects)
         self.record(.delete(kind: .emoji, key: Array(name.utf8)), &effects)
         effects.directoryChanged = true
+        if EmojiNames.shadows(name: emoji.name, alias: emoji.alias) { self.sendEmojiNames(&effects) }
         self.audit("emoji.remove", name, by: actor.user, &effects)
+    }
+
+    /// Tells every shard which standard names mean a custom emoji. Does nothing before data version 4.
+    mutating func sendEmojiNames(_ effects: inout ApplyEffects) {
+        guard self.registry.activeVersion >= .fourth else { return }
+        let names = EmojiNames(custom: self.directory.emoji)
+        for shard in self.map.shards { self.send(.emojiNamesChanged(names), to: .shard(shard), &effects) }
+    }
+
+    mutating func setEmojiNames(_ names: EmojiNames, _ effects: inout ApplyEffects) {
+        self.emojiNames = names
+        self.record(.put(kind: .emojiNames, key: [], value: names.encoded), &effects)
     }
 
     /// All of them, in the order of their names' bytes.

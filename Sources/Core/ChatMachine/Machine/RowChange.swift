@@ -66,6 +66,8 @@ package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
     case filePiece = 55
     /// Until when a scheduled message needs a file.
     case fileHold = 60
+    /// The shard's copy of what emoji names mean.
+    case emojiNames = 70
 }
 
 /// The number of an item's kind; docs/internals/schema.md says what stands in each.

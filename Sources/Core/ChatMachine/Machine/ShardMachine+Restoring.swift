@@ -184,6 +184,7 @@ extension ShardMachine {
         case .file: return try self.restoreFile(key, value)
         case .filePiece: return try self.restoreFilePiece(key, value)
         case .fileHold: return try self.restoreFileHold(key, value)
+        case .emojiNames: self.emojiNames = try EmojiNames(encoded: value)
         case .secondRules: self.secondRulesSince = try Timestamp(encoded: value)
         case .activeVersion: self.registry.activeVersion = try FeatureVersion(encoded: value)
         }

@@ -154,6 +154,9 @@ package struct MessageOverlay: Sendable {
     private var threads: [UInt64: ThreadSummary] = [:]
     /// The newest text at or before the head, of messages that were edited after it.
     private var earlier: [UInt64: MessageEdit] = [:]
+    /// The shard's record `.emojiNames`, if it has one. Only needed if `hasReactions`.
+    package var emojiNames: EmojiNames?
+    package var hasReactions: Bool { !self.reactions.isEmpty }
 
     package init(_ channel: ChannelID, head: UInt64) {
         self.channel = channel
@@ -249,7 +252,7 @@ package struct MessageOverlay: Sendable {
 
     private func groups(of seq: UInt64) -> [ReactionGroup] {
         guard let reactions = self.reactions[seq] else { return [] }
-        var folded = FoldedReactions()
+        var folded = FoldedReactions(self.emojiNames)
         for reaction in reactions.sorted(by: { ($0.since, $0.seq) < ($1.since, $1.seq) }) {
             folded.add(reaction.emoji, by: reaction.user)
         }

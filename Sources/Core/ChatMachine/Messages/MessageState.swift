@@ -159,8 +159,8 @@ struct MessageReactions: Sendable, Equatable {
     }
 
     /// - Parameter usersMax: how many people each group names; it counts all.
-    func views(usersMax: Int) -> [ReactionGroup] {
-        var folded = FoldedReactions()
+    func views(usersMax: Int, _ names: EmojiNames?) -> [ReactionGroup] {
+        var folded = FoldedReactions(names)
         for group in self.groups { for entry in group.entries { folded.add(group.emoji, by: entry.user) } }
         return folded.views(usersMax: usersMax)
     }
@@ -173,6 +173,13 @@ struct FoldedReactions {
     /// Of the last one, as neighbours are alike most often.
     private var last: (emoji: String, place: Int)?
 
+    private let names: EmojiNames?
+
+    /// - Parameter names: `ShardMachine.emojiNames`.
+    init(_ names: EmojiNames?) {
+        self.names = names
+    }
+
     /// In the order in which they show.
     mutating func add(_ emoji: String, by user: UserID) {
         let place = self.place(of: emoji)
@@ -181,11 +188,12 @@ struct FoldedReactions {
 
     private mutating func place(of emoji: String) -> Int {
         if let last, last.emoji.utf8.elementsEqual(emoji.utf8) { return last.place }
-        let key = EmojiSpelling.key(emoji)
+        let resolved = self.names?.resolve(emoji) ?? emoji
+        let key = EmojiSpelling.key(resolved)
         let place = self.places[key] ?? self.groups.count
         if place == self.groups.count {
             self.places[key] = place
-            self.groups.append((EmojiSpelling.shown(emoji), [], []))
+            self.groups.append((EmojiSpelling.shown(resolved), [], []))
         }
         self.last = (emoji, place)
         return place

@@ -90,7 +90,7 @@ extension ShardMachine {
         var view = MessageView(
             id: found.id, author: found.author, createdAt: found.mark.at, content: content, editedAt: editedAt,
             deletedAt: state?.deletedAt, version: state?.edits.last ?? 0, pinnedAt: state?.pinnedAt,
-            reactions: contents.reactions[seq]?.views(usersMax: MessageOverlay.usersShown) ?? [],
+            reactions: contents.reactions[seq]?.views(usersMax: MessageOverlay.usersShown, self.emojiNames) ?? [],
             thread: contents.threads[seq])
         guard view.deletedAt != nil else { return view }
         view.content = MessageContent(plain: "", clientID: nil, thread: content.thread)

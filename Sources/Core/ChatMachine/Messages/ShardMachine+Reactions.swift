@@ -16,6 +16,7 @@ extension ShardMachine {
         if key.earlier != nil { return self.reactions(message) }
         guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
         guard self.channels.values[found.index].member(actor.user) != nil else { throw .forbidden }
+        let emoji = self.resolve(emoji: emoji)
         let reactions = self.channels.values[found.index].content.reactions[message.seq] ?? MessageReactions()
         let spellings = self.spellings(of: emoji, in: reactions)
         guard !spellings.contains(where: { reactions.contains($0, by: actor.user) }) else {
@@ -47,6 +48,7 @@ extension ShardMachine {
         if key.earlier != nil { return self.reactions(message) }
         guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
         guard self.channels.values[found.index].member(actor.user) != nil else { throw .forbidden }
+        let emoji = self.resolve(emoji: emoji)
         let reactions = self.channels.values[found.index].content.reactions[message.seq] ?? MessageReactions()
         let own = self.spellings(of: emoji, in: reactions).filter { reactions.contains($0, by: actor.user) }
         guard !own.isEmpty else { return self.reactions(message) }
@@ -68,7 +70,12 @@ extension ShardMachine {
     private func spellings(of emoji: String, in reactions: MessageReactions) -> [String] {
         guard self.rules >= .second else { return reactions.contains(emoji) ? [emoji] : [] }
         let key = EmojiSpelling.key(emoji)
-        return reactions.groups.map(\.emoji).filter { EmojiSpelling.key($0) == key }
+        return reactions.groups.map(\.emoji).filter { EmojiSpelling.key(self.resolve(emoji: $0)) == key }
+    }
+
+    /// From data version 4 on, the character of a standard name. Older entries know only the names of `EmojiSpelling`.
+    private func resolve(emoji: String) -> String {
+        self.rules >= .fourth ? (self.emojiNames ?? .standard).resolve(emoji) : emoji
     }
 
     private func reactionKey(_ message: MessageID, _ user: UserID, _ emoji: String) -> [UInt8] {
@@ -77,7 +84,7 @@ extension ShardMachine {
 
     /// All of them, with all users.
     private func reactions(_ message: MessageID) -> [ReactionGroup] {
-        self.channels[message.channel]?.content.reactions[message.seq]?.views(usersMax: .max) ?? []
+        self.channels[message.channel]?.content.reactions[message.seq]?.views(usersMax: .max, self.emojiNames) ?? []
     }
 
     func reactionsAnswer(_ message: MessageID, _ viewer: Actor) throws(Refusal) -> Found<[ReactionGroup]> {

@@ -4,7 +4,6 @@ import ClusterModel
 /// Raises what leaders may propose; every member must support it.
 package struct SetActiveVersion: DirectoryCommand {
     package static let kind = CommandKind.setActiveVersion
-    package static var awaitsEffects: Bool { false }
 
     package let version: FeatureVersion
 

@@ -83,8 +83,11 @@ extension ShardMachine {
         guard self.registry.members.allSatisfy({ $0.life.nonce != 0 && $0.life.versions.contains(version) }) else {
             throw .unsupportedVersion
         }
+        // A new cluster raises its version before it has secrets, and has no reactions to merge.
+        let adoptsEmojiTable = self.registry.activeVersion < .fourth && self.secrets != nil
         self.registry.activeVersion = version
         self.record(.put(kind: .activeVersion, key: [], value: version.encoded), &effects)
+        if adoptsEmojiTable { self.sendEmojiNames(&effects) }
         effects.registryChanged = true
     }
 

@@ -16,6 +16,7 @@ extension RestService {
             RestRoute(.post, "/v1/emoji", .bearer, doc: .putEmoji) { call in
                 let actor = try call.actor
                 let request = try EmojiRequest(try await call.object())
+                try self.checkName(of: request)
                 if let picture = request.picture { try await self.checkPicture(picture, by: actor) }
                 let emoji = EmojiRecord(
                     name: request.name, alias: request.alias, createdBy: actor.user, createdAt: self.now())
@@ -56,11 +57,29 @@ extension RestService {
         }
     }
 
+    private var hasEmojiTable: Bool { self.chat.directory.registry.activeVersion >= .fourth }
+
+    /// The names that reactions follow now. Those that a custom emoji had first are left out.
+    private var standardEmoji: [(emoji: String, names: [String])] {
+        guard self.hasEmojiTable else { return EmojiSpelling.names }
+        let shadowed = Set(EmojiNames(custom: self.chat.directory.emoji).shadowed)
+        return EmojiTable.entries.map { ($0.emoji, $0.names.filter { !shadowed.contains($0) }) }
+    }
+
+    /// The state machine refuses a standard name too, but cannot say which emoji has it.
+    private func checkName(of request: EmojiRequest) throws(Problem) {
+        guard self.hasEmojiTable, EmojiNames.shadows(name: request.name, alias: request.alias),
+            !self.chat.directory.emoji.contains(where: { $0.name == request.name })
+        else { return }
+        throw EmojiRequest.nameTaken(by: EmojiNames.standard.resolve(request.name))
+    }
+
     private func listEmoji(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let limit = try call.limit()
         let page = ListPage(name: "emoji", reader: actor.user, cursors: SignedCursors(try self.secrets()))
         let after = try page.position(call.query["cursor"]) { $0 } ?? ""
+        let standard = try call.flag("custom_only") ? [] : self.standardEmoji
         let emoji = try await self.answer(ListEmoji(after: after, limit: limit), call.consistency)
         let next = emoji.count == Int(limit) ? emoji.last?.name : nil
         return .json { writer in
@@ -70,7 +89,7 @@ extension RestService {
             for entry in emoji { writer.emoji(entry) }
             writer.endArray()
             writer.field("next_cursor", next.map { page.cursors.cursor(at: $0, list: page.name, reader: page.reader) })
-            writer.standardEmoji()
+            writer.standardEmoji(standard)
             writer.endObject()
         }
     }

@@ -93,7 +93,8 @@ extension RouteDoc {
         answers: [.noContent], refusals: [.quota, .channelArchived])
 
     static let listEmoji = RouteDoc(
-        "listEmoji", .administration, "List custom emoji.", Parameter.page,
+        "listEmoji", .administration, "List custom emoji.",
+        Parameter.page + [.query("custom_only", .bool, "Leave `standard` empty, which saves about 80 kB.")],
         answers: [.ok(.object(Component.listFields(.ref(.emoji)) + [Self.standardEmoji]))])
 
     private static let standardEmoji = Schema.Field(
