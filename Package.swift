@@ -206,10 +206,11 @@ let package = Package(
 
         // Executables.
         .target(name: "CAllocator", path: "Sources/Executables/CAllocator"),
+        .target(name: "CBuildInfo", path: "Sources/Executables/CBuildInfo"),
         program(
             "roost",
             [
-                "CAllocator",
+                "CAllocator", "CBuildInfo",
                 "ClusterModel", "ChatModel", "Founding", "Placement", "PeerTransport", "ClusterActors", "Membership",
                 "Replication", "Routing", "Fanout", "ClientProtocol", "ChatService", "Identity", "Gateway", "Raft",
                 "HookDelivery", "FileChunks", "Persistence", "FileStore", "ObjectProtocol", "FileInspection", "SWIM",

@@ -12,7 +12,7 @@ struct Roost: AsyncParsableCommand {
             Start a node with 'roost serve' and chat with 'roost chat'. Start more nodes with '--seeds' to form a \
             cluster that shares the load and stores every message on three nodes.
             """,
-        version: "roost \(RoostVersion.text)",
+        version: RoostVersion.line,
         subcommands: [
             ServeCommand.self, NodeCommand.self, KeyCommand.self, CtlCommand.self, ChatCommand.self, ConfigCommand.self,
             VersionCommand.self,

@@ -57,7 +57,9 @@ extension MemoryProjection {
                 }
             }
         }
-        if overlay.hasReactions, let names = self.records.first(where: { $0.key.kind == RecordKind.emojiNames.rawValue }) {
+        if overlay.hasReactions,
+            let names = self.records.first(where: { $0.key.kind == RecordKind.emojiNames.rawValue })
+        {
             overlay.emojiNames = try EmojiNames(encoded: names.value)
         }
         for seq in overlay.wantsEdits {

@@ -60,7 +60,9 @@ import Testing
         var bytes = LoggedCommand(at: values.time(), command: values.command(.joinChannel)).encoded
         let unknown = UInt8(FeatureRange.current.highest.rawValue + 1)
         bytes[0] = unknown
-        #expect(throws: WireError.unknownKind(UInt64(unknown), of: "LoggedCommand schema")) { try LoggedCommand(encoded: bytes) }
+        #expect(throws: WireError.unknownKind(UInt64(unknown), of: "LoggedCommand schema")) {
+            try LoggedCommand(encoded: bytes)
+        }
     }
 
     @Test func `an unknown command number is an error and not skipped`() {

@@ -53,7 +53,7 @@ package struct BucketClient: Sendable {
     package func put(_ bytes: [UInt8], sha256: String, at key: String) async throws(BucketFailure) {
         let md5 = Array(Insecure.MD5.hash(data: bytes))
         // Buckets with Object Lock refuse a PUT without a checksum, and every store knows this one.
-        let checksum = SignedRequest.Item(ChecksumKind.md5.field, PaddedBase64.text(md5))
+        let checksum = SignedRequest.Item(ChecksumKind.md5.field, Base64.encode(md5, .standard, padded: true))
         try await self.retrying { () throws(BucketFailure) in
             let reply = try await self.send("PUT", key, headers: [checksum], body: bytes, sha256: sha256)
             guard reply.isSuccess else { throw self.failure(reply) }
