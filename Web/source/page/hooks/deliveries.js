@@ -24,13 +24,22 @@ export function deliveries(hook) {
     row: (delivery) => row(delivery, `${hook}/deliveries/${delivery.id}`),
     empty: phrases.noDeliveries,
   })
+  const live = element("p.queue", { role: "status", hidden: true })
+  async function showQueue() {
+    const queue = (await attempt(get(hook)))?.queue
+    live.hidden = !queue
+    if (queue) live.textContent = describe(queue)
+  }
   function look() {
     list.reload(query())
+    showQueue()
   }
+  showQueue()
   return element(
     "div.log",
     {},
     element("h2", {}, phrases.deliveries),
+    live,
     element(
       "div.fields.one-line",
       {},
@@ -45,6 +54,16 @@ export function deliveries(hook) {
     ),
     list,
   )
+}
+
+/** The live state that the delivering nodes report. */
+function describe({ queued, in_flight, retrying, next_retry_at, throttled_until, throttle_reason, complete }) {
+  const throttle = throttle_reason === "rate_limited" ? phrases.rateLimitedUntil : phrases.backingOffUntil
+  return [
+    phrases.queueCounts(numeral(queued), numeral(in_flight), numeral(retrying)),
+    throttled_until ? throttle(exactTime(throttled_until)) : next_retry_at && phrases.nextAttempt(exactTime(next_retry_at)),
+    !complete && phrases.queueIncomplete,
+  ].filter(Boolean).join(" · ")
 }
 
 function row(delivery, path) {
