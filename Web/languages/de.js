@@ -494,7 +494,8 @@ export default {
   pause: "Pausieren",
   resume: "Fortsetzen",
   deliveries: "Zustellungen",
-  queueCounts: (queued, inFlight, retrying) => `Wartend: ${queued} · Unterwegs: ${inFlight} · Zu wiederholen: ${retrying}`,
+  queueCounts: (queued, inFlight, retrying) =>
+    `Wartend: ${queued} · Unterwegs: ${inFlight} · Zu wiederholen: ${retrying}`,
   rateLimitedUntil: (time) => `Der Empfänger bittet um eine Pause bis ${time}`,
   backingOffUntil: (time) => `Nach wiederholten Fehlern pausiert bis ${time}`,
   queueIncomplete: "Ein Knoten hat nicht geantwortet; die Zahlen können zu niedrig sein",

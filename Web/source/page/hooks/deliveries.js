@@ -61,7 +61,9 @@ function describe({ queued, in_flight, retrying, next_retry_at, throttled_until,
   const throttle = throttle_reason === "rate_limited" ? phrases.rateLimitedUntil : phrases.backingOffUntil
   return [
     phrases.queueCounts(numeral(queued), numeral(in_flight), numeral(retrying)),
-    throttled_until ? throttle(exactTime(throttled_until)) : next_retry_at && phrases.nextAttempt(exactTime(next_retry_at)),
+    throttled_until
+      ? throttle(exactTime(throttled_until))
+      : next_retry_at && phrases.nextAttempt(exactTime(next_retry_at)),
     !complete && phrases.queueIncomplete,
   ].filter(Boolean).join(" · ")
 }
