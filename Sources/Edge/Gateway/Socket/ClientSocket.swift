@@ -1,3 +1,5 @@
+// Data's way, steps 1 and 12: a socket's bytes become frames, and events become its bytes.
+
 import ChatModel
 import ClientProtocol
 import ClusterModel

@@ -1,3 +1,5 @@
+// Data's way, step 2: a session's frame becomes a command.
+
 import ChatMachine
 import ChatModel
 import ChatService
