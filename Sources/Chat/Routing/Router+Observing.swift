@@ -117,11 +117,11 @@ extension Router: ReplicationObserver {
         switch registry[self.nodeID]?.state {
         case .active?: break
         case let state?: reasons.append("this node is \(state.name)")
-        case nil: reasons.append("this node has not joined")
+        case nil: reasons.append("this node has not joined the cluster")
         }
-        if self.directory.secrets == nil { reasons.append("the directory is not initialised") }
+        if self.directory.secrets == nil { reasons.append("the directory shard is not initialized") }
         let leaderless = self.host.shardsWithoutLeader
-        if leaderless > 0 { reasons.append("\(leaderless) shards here have no known leader") }
+        if leaderless > 0 { reasons.append("\(leaderless) shards on this node have no known leader") }
         if self.isDraining { reasons.append("this node is draining") }
         let readiness = Readiness(isReady: reasons.isEmpty, reasons: reasons, condition: self.condition())
         self.health.withLock { $0 = readiness }

@@ -92,7 +92,7 @@ package struct NamedPart: Sendable, Hashable {
             let hash = Self.unescaped(tag).filter { $0 != "\"" && !$0.isWhitespace }
             parts.append(NamedPart(number: number, tag: "\"\(hash)\""))
         }
-        guard !parts.isEmpty else { throw ObjectError(.malformedXML, "The document names no part.") }
+        guard !parts.isEmpty else { throw ObjectError(.malformedXML, "The document lists no parts.") }
         return parts
     }
 

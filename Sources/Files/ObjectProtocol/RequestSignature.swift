@@ -101,7 +101,7 @@ package struct RequestSignature: Sendable {
                 "The signature must have a credential KEY/DATE/REGION/s3/aws4_request and a date.")
         }
         guard let kind = Payload(payload) else {
-            throw ObjectError(.invalidRequest, "The value of X-Amz-Content-Sha256 is not known.")
+            throw ObjectError(.invalidRequest, "Unsupported X-Amz-Content-Sha256 value.")
         }
         let names = signedHeaders.split(separator: ";").map(String.init)
         guard names.contains("host") else {

@@ -32,7 +32,7 @@ extension FileActions {
             let used = try await self.fileBytes(of: file.uploader)
             if !Self.hasRoom(for: file.size, used, quota) {
                 return Self.problem(
-                    "Your files take \(used) of the \(quota) bytes allowed per user", file.size,
+                    "Your files use \(used) of the \(quota) bytes allowed per user", file.size,
                     "Delete files that you no longer need, or ask an administrator for a larger quota.")
             }
         }
@@ -40,7 +40,7 @@ extension FileActions {
             let used = try await self.fileBytes(of: nil)
             if !Self.hasRoom(for: file.size, used, quota) {
                 return Self.problem(
-                    "All files of this workspace take \(used) of the \(quota) bytes allowed", file.size,
+                    "All files in this workspace use \(used) of the \(quota) bytes allowed", file.size,
                     "Delete files that nobody needs, or ask an administrator for a larger quota.")
             }
         }

@@ -49,7 +49,7 @@ package struct FileActions: Sendable {
         _ = try self.chunks()
         let sizeMax = min(file.place.sizeMax ?? .max, self.limits.fileSize)
         guard file.size <= sizeMax else {
-            throw Problem(.tooLarge, detail: "The file has \(file.size) bytes; \(sizeMax) are allowed.")
+            throw Problem(.tooLarge, detail: "The file has \(file.size) bytes; the limit is \(sizeMax).")
         }
         let (home, shard) = self.home(of: file.place, actor.user)
         let record = FileRecord(

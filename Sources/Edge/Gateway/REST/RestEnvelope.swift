@@ -72,7 +72,7 @@ struct RestEnvelope: RouterMiddleware {
         case let error as ServiceError: return Problem(error)
         case let error as HTTPError where error.status == .notFound: return Problem(.notFound)
         case let error as HTTPError where error.status == .contentTooLarge: return Problem(.tooLarge)
-        case is NIOTooManyBytesError: return Problem(.tooLarge)
+        case is NIOTooManyBytesError: return RestBody.tooLarge
         case is HTTPParserError: return Problem(.malformed, detail: "The request body is incomplete or not valid HTTP.")
         default:
             logger.error("Request failed", metadata: ["error.type": "\(type(of: error))", "error": "\(error)"])

@@ -28,7 +28,7 @@ enum ChaosControl {
                 ChaosDisk.turnOn()
                 try self.listen(at: socket, ChaosSession(dataDirectory: dataDirectory, logger: logger))
             }
-            logger.warning("Chaos is in control of this process")
+            logger.warning("Chaos control is enabled for this process")
         #else
             throw UsageError(
                 "this build has no chaos control: unset \(self.socketVariable) and \(self.failpointVariable)")

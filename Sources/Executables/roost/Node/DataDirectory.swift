@@ -24,7 +24,7 @@ enum DataDirectory {
         guard lock >= 0 else { throw NodeFailure("\(path)/lock: \(String(cString: strerror(errno)))") }
         guard flock(lock, LOCK_EX | LOCK_NB) == 0 else {
             close(lock)
-            throw NodeFailure("another process is running with the data directory \(path)")
+            throw NodeFailure("another process is using the data directory \(path)")
         }
         return path
     }

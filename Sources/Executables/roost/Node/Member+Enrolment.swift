@@ -116,8 +116,10 @@ extension Member {
         case .staleBoot: throw IdentityRefusal.outdated
         case .unsupportedVersion:
             throw NodeFailure(
-                "this program does not support the cluster's active version; run one that does "
-                    + "(roost ctl upgrade status)")
+                """
+                this version of roost does not support the cluster's active data version; run one that does (see \
+                'roost ctl upgrade status')
+                """)
         case .notFound, .forbidden, .nameTaken, .inviteRequired, .registrationClosed, .channelArchived,
             .idempotencyKeyReused, .sessionEnded, .alreadyExists, .invalid, .quota, .userDeactivated, .aborted,
             .lastOwner, .conflict, .inviteInvalid, .editWindowOver, .tooFarBehind, .congested,

@@ -23,92 +23,104 @@ extension Member {
         }
         onLoop("roost_raft_replicas", "Shard replicas on this node.") { Double($0.replicaCount) }
         onLoop("roost_raft_leaders", "Shards that this node leads.") { Double($0.leaderCount) }
-        onLoop("roost_raft_replicas_quiet", "Replicas here in whose groups nothing happens.") {
+        onLoop("roost_raft_replicas_quiet", "Replicas on this node whose Raft group is idle.") {
             Double($0.quietReplicaCount)
         }
-        onLoop("roost_raft_shards_without_leader", "Replicas here that know no leader.") {
+        onLoop("roost_raft_shards_without_leader", "Replicas on this node with no known leader.") {
             Double($0.shardsWithoutLeader)
         }
-        onLoop("roost_raft_entries_applied_total", "Log entries applied since the start.") {
+        onLoop("roost_raft_entries_applied_total", "Log entries applied.") {
             Double($0.statistics.entriesApplied)
         }
-        onLoop("roost_raft_commands_applied_total", "Commands applied since the start; an entry may hold several.") {
+        onLoop("roost_raft_commands_applied_total", "Commands applied. One log entry can contain several commands.") {
             Double($0.statistics.commandsApplied)
         }
-        onLoop("roost_raft_elections_won_total", "Elections won since the start.") {
+        onLoop("roost_raft_elections_won_total", "Leader elections won by this node.") {
             Double($0.statistics.electionsWon)
         }
-        onLoop("roost_raft_learners_added_total", "Replicas that leaders here have begun to make.") {
+        onLoop("roost_raft_learners_added_total", "Learner replicas added by shard leaders on this node.") {
             Double($0.reconcilingStatistics.learnersAdded)
         }
-        onLoop("roost_raft_voters_replaced_total", "Changes of voters that leaders here have begun.") {
+        onLoop("roost_raft_voters_replaced_total", "Voter changes started by shard leaders on this node.") {
             Double($0.reconcilingStatistics.votersReplaced)
         }
-        onLoop("roost_raft_leaderships_given_total", "Leaderships given to preferred or staying nodes.") {
+        onLoop(
+            "roost_raft_leaderships_given_total",
+            "Leadership transfers to a preferred node or away from a departing node."
+        ) {
             Double($0.reconcilingStatistics.leadershipsGiven)
         }
-        onLoop("roost_projection_backlog_rows", "Rows on their way to SQLite.") { Double($0.projectionBacklogRows) }
-        onLoop("roost_search_lag_rows", "Messages that the index of texts has yet to look at.") {
+        onLoop("roost_projection_backlog_rows", "Rows waiting to be written to SQLite.") {
+            Double($0.projectionBacklogRows)
+        }
+        onLoop("roost_search_lag_rows", "Messages waiting to be added to the search index.") {
             Double($0.indexLagRows)
         }
-        onLoop("roost_search_lag_seconds", "How long the index of some shard here has not had everything.") {
+        onLoop(
+            "roost_search_lag_seconds", "The longest time that any shard's search index on this node has been behind."
+        ) {
             $0.indexLagSeconds
         }
-        onLoop("roost_search_deferring", "1 while the index of texts leaves processors that are short to messages.") {
+        onLoop("roost_search_deferring", "1 while search indexing is deferred because the node is CPU-starved.") {
             $0.isIndexDeferred ? 1 : 0
         }
         onLoop("roost_log_syncs_total", "Group commits of the write-ahead log.") {
             Double($0.logStatistics?.syncs ?? 0)
         }
-        onLoop("roost_log_written_bytes_total", "Bytes written to the log.") { Double($0.logStatistics?.bytes ?? 0) }
-        onLoop("roost_log_queued_bytes", "Bytes submitted and not yet durable.") {
+        onLoop("roost_log_written_bytes_total", "Bytes written to the write-ahead log.") {
+            Double($0.logStatistics?.bytes ?? 0)
+        }
+        onLoop("roost_log_queued_bytes", "Bytes queued for the write-ahead log and not yet durable.") {
             Double($0.logStatistics?.queuedBytes ?? 0)
         }
         for disk in NodeCondition.Disk.allCases {
             metrics.reading(
-                "roost_disk_state", "1 for the state that the log's disk is in.", labels: ["state": disk.rawValue]
+                "roost_disk_state", "1 for the current state of the write-ahead log's disk, 0 for the other states.",
+                labels: ["state": disk.rawValue]
             ) { router.readiness.condition.disk == disk ? 1 : 0 }
         }
-        onLoop("roost_disk_setbacks_total", "Times that leaderships were given away because of the disk.") {
+        onLoop("roost_disk_setbacks_total", "Disk faults that made this node transfer its shard leaderships.") {
             Double($0.statistics.diskSetbacks)
         }
-        onLoop("roost_snapshots_sending", "Copies of shards on their way from here.") {
+        onLoop("roost_snapshots_sending", "Shard snapshots being sent.") {
             Double($0.condition.snapshotsSending)
         }
-        onLoop("roost_snapshots_receiving", "Copies of shards on their way to here.") {
+        onLoop("roost_snapshots_receiving", "Shard snapshots being received.") {
             Double($0.condition.snapshotsReceiving)
         }
-        onLoop("roost_snapshots_made_total", "Copies of shards made to be sent.") {
+        onLoop("roost_snapshots_made_total", "Shard snapshots created for other nodes.") {
             Double($0.statistics.snapshotsMade)
         }
-        onLoop("roost_snapshots_sent_total", "Copies of shards that were sent whole.") {
+        onLoop("roost_snapshots_sent_total", "Shard snapshots sent successfully.") {
             Double($0.statistics.snapshotsSent)
         }
-        onLoop("roost_snapshot_sent_bytes_total", "Bytes of copies of shards that were sent.") {
+        onLoop("roost_snapshot_sent_bytes_total", "Bytes of shard snapshots sent.") {
             Double($0.statistics.snapshotBytesSent)
         }
-        onLoop("roost_snapshots_installed_total", "Copies of shards that took a projection's place here.") {
+        onLoop("roost_snapshots_installed_total", "Shard snapshots installed on this node.") {
             Double($0.statistics.snapshotsInstalled)
         }
-        onLoop("roost_snapshot_received_bytes_total", "Bytes of copies of shards that arrived.") {
+        onLoop("roost_snapshot_received_bytes_total", "Bytes of shard snapshots received.") {
             Double($0.statistics.snapshotBytesReceived)
         }
-        onLoop("roost_shards_refused", "Shards not served with what this disk has of them; an operator decides.") {
+        onLoop(
+            "roost_shards_refused", "Shards that are offline on this node because of data loss and need an operator."
+        ) {
             Double($0.condition.shardsRefused.count)
         }
-        onLoop("roost_shards_damaged", "Replicas whose log has lost entries that are not given back yet.") {
+        onLoop("roost_shards_damaged", "Replicas with lost log entries that have not been repaired yet.") {
             Double($0.condition.shardsDamaged)
         }
-        onLoop("roost_shards_behind", "Replicas that wait for a copy of their shard's state.") {
+        onLoop("roost_shards_behind", "Replicas waiting for a snapshot.") {
             Double($0.condition.shardsBehind)
         }
-        onLoop("roost_reads_vouched_total", "Reads of other nodes that needed no round of heartbeats here.") {
+        onLoop("roost_reads_vouched_total", "Reads from other nodes confirmed without an extra heartbeat round.") {
             Double($0.statistics.readsVouched)
         }
-        onLoop("roost_replicas_repaired_total", "Damaged replicas that were made whole again.") {
+        onLoop("roost_replicas_repaired_total", "Damaged replicas that were repaired.") {
             Double($0.statistics.replicasRepaired)
         }
-        onLoop("roost_projections_rebuilt_total", "Damaged projections that were deleted and built anew.") {
+        onLoop("roost_projections_rebuilt_total", "Damaged projections that were deleted and rebuilt.") {
             Double($0.statistics.projectionsRebuilt)
         }
         metrics.readings(of: "replication") { [gauges] in
@@ -118,8 +130,8 @@ extension Member {
         metrics.readings(of: "duties") { await router.dutyMetrics() }
         self.registerFileMetrics()
         self.registerBucketMetrics()
-        metrics.reading("roost_ready", "1 when the node serves.") { router.readiness.isReady ? 1 : 0 }
-        metrics.reading("roost_ring_epoch", "The registry epoch that this node has.") {
+        metrics.reading("roost_ready", "1 if the node is ready to serve requests.") { router.readiness.isReady ? 1 : 0 }
+        metrics.reading("roost_ring_epoch", "The placement epoch known to this node.") {
             Double(router.directory.registry.epoch.rawValue)
         }
     }
@@ -130,21 +142,24 @@ extension Member {
         Metrics.shared.readings(of: "files") {
             let (held, work) = (files.chunks.tally, files.keeper.statistics)
             return [
-                .init("roost_files_chunks", "Chunks of files on this disk.", Double(held.chunks)),
-                .init("roost_files_bytes", "Bytes of files on this disk.", Double(held.bytes)),
+                .init("roost_files_chunks", "File chunks on this node's disk.", Double(held.chunks)),
+                .init("roost_files_bytes", "Bytes of file chunks on this node's disk.", Double(held.bytes)),
                 .init(
-                    "roost_files_chunks_missing", "Chunks that this disk should have and that no node could give.",
+                    "roost_files_chunks_missing",
+                    "Chunks that are missing on this node and that no other node could provide.",
                     Double(work.missing)),
                 .init(
-                    "roost_files_chunks_repaired_total", "Missing or rotten chunks that came from other nodes.",
+                    "roost_files_chunks_repaired_total", "Missing or corrupt chunks restored from other nodes.",
                     Double(work.repaired)),
                 .init(
-                    "roost_files_chunks_rotten_total", "Chunks whose bytes had changed on this disk.",
+                    "roost_files_chunks_rotten_total", "Corrupt chunks found on this node's disk.",
                     Double(held.rotten)),
                 .init(
-                    "roost_files_chunks_removed_total", "Chunks that no file named any more.", Double(work.removed)),
+                    "roost_files_chunks_removed_total", "Chunks deleted because no file referenced them.",
+                    Double(work.removed)),
                 .init(
-                    "roost_files_chunks_handed_over_total", "Chunks removed here, whose shard other nodes keep now.",
+                    "roost_files_chunks_handed_over_total",
+                    "Chunks deleted from this node after their shard moved to other nodes.",
                     Double(work.handedOver)),
             ]
         }
@@ -154,19 +169,19 @@ extension Member {
     private func registerBucketMetrics() {
         guard let bucket = self.files.bucket else { return }
         let keeper = self.files.keeper
-        Metrics.shared.readings(of: "bucket of files") {
+        Metrics.shared.readings(of: "S3 bucket") {
             let work = keeper.statistics
             var readings: [Metrics.Reading] = [
                 .init(
-                    "roost_files_bucket_down", "1 while the bucket of files does not do its work.",
+                    "roost_files_bucket_down", "1 while the S3 bucket is unavailable.",
                     bucket.failure == nil ? 0 : 1),
                 .init(
-                    "roost_files_chunks_moved_total", "Chunks that went from this disk to the bucket, or back.",
+                    "roost_files_chunks_moved_total", "Chunks moved between this node's disk and the S3 bucket.",
                     Double(work.moved)),
             ]
             if let toMove = work.toMove {
                 readings.append(
-                    .init("roost_files_chunks_to_move", "Chunks that this node has yet to move.", Double(toMove)))
+                    .init("roost_files_chunks_to_move", "Chunks that this node still has to move.", Double(toMove)))
             }
             return readings
         }

@@ -70,6 +70,6 @@ extension Member {
                 shards.members(of: host.shardMap).count { host.acceptDataLoss(of: $0, at: .wallClock) }
             }
         }.get()
-        return "\(count ?? 0) groups go on from this node alone"
+        return "\(count ?? 0) groups resumed with this node as their only voter"
     }
 }

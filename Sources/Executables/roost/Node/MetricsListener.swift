@@ -27,7 +27,7 @@ enum MetricsListener {
             } catch is CancellationError {
                 return
             } catch {
-                logger.error("The metrics port failed", metadata: ["error": "\(error)"])
+                logger.error("The metrics listener failed", metadata: ["error": "\(error)"])
             }
         }
     }

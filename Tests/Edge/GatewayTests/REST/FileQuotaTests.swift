@@ -32,7 +32,7 @@ import Testing
         #expect(try await self.avatar(400, of: world.ben.access, in: world).status == 201)
         let refused = try await self.avatar(1, of: world.ben.access, in: world)
         #expect(refused.status == 403 && refused.code == "quota")
-        #expect(refused.text.contains("All files of this workspace take 1000 of the 1000 bytes"))
+        #expect(refused.text.contains("All files in this workspace use 1000 of the 1000 bytes"))
         let removed = try await world.node.send(.delete, "/v1/files/\(upload.id)", token: world.ada.access)
         #expect(removed.status == 204)
         #expect(try await self.avatar(600, of: world.ben.access, in: world).status == 201)

@@ -109,7 +109,9 @@ import Testing
         #expect(signed.status == 400 && signed.text.contains("XAmzContentSHA256Mismatch"))
         let crc = try #require(HTTPField.Name("x-amz-checksum-crc32"))
         let wrong = try await world.ask(.put, upload, [], Array("hello".utf8), headers: [crc: "AAAAAA=="])
-        #expect(wrong.status == 400 && wrong.text.contains("x-amz-checksum-crc32 is AAAAAA==, the bytes have NhCmhg=="))
+        #expect(
+            wrong.status == 400
+                && wrong.text.contains("x-amz-checksum-crc32 is AAAAAA==, but the received bytes have NhCmhg=="))
         let right = try await world.ask(.put, upload, [], Array("hello".utf8), headers: [crc: "NhCmhg=="])
         #expect(right.status == 200 && right.headers[crc] == "NhCmhg==")
     }

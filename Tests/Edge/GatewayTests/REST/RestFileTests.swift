@@ -75,7 +75,9 @@ import Testing
     @Test func `other bytes than were announced are refused with what came`() async throws {
         let world = try await FileWorld()
         let upload = try await world.create(size: 10)
-        for (bytes, text) in [("short", "10 bytes were announced, and 5 came"), ("much too long", "More than the 10")] {
+        for (bytes, text) in [
+            ("short", "Received 5 of the declared 10 bytes"), ("much too long", "exceeds the declared size of 10"),
+        ] {
             let reply = try await world.put(Array(bytes.utf8), to: upload.path)
             #expect(reply.status == 400 && reply.text.contains(text), "\(reply.text)")
             #expect(reply.headers[.connection] == "close")

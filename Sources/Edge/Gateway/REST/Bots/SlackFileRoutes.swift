@@ -25,7 +25,7 @@ extension RestService {
         let length = request.arguments["length"]
         guard let name = request.arguments["filename"]?.asString,
             let size = length?.asInteger ?? length?.asString.flatMap({ Int64($0) }), size >= 0
-        else { throw SlackRefusal("invalid_arguments", "'filename' and 'length', the number of bytes, are needed.") }
+        else { throw SlackRefusal("invalid_arguments", "'filename' and 'length' (in bytes) are required.") }
         let own = try await self.actions.openDirect(with: [], by: request.actor).channel.id
         let asked = try NewFile(
             JSONObject([
@@ -86,13 +86,14 @@ extension RestService {
         _ id: FileID, by actor: Actor
     ) async throws -> (file: FileRecord, pieces: [FilePiece]) {
         let refusal = SlackRefusal(
-            "file_not_found", "'\(id)' is no file that this bot has begun to send and that waits for a channel.")
+            "file_not_found", "'\(id)' is not a pending upload of this bot.")
         guard id.shard == .directory || self.chat.channelShards.contains(id.shard) else { throw refusal }
         do {
             let (file, pieces) = try await self.answer(GetFilePieces(id, for: actor))
             guard file.uploader == actor.user, file.state == .pending else { throw refusal }
             guard let whole = ArrivedPieces(size: file.size, pieces: pieces).whole else {
-                throw SlackRefusal("file_not_found", "Bytes of '\(id)' are missing: send all \(file.size).")
+                throw SlackRefusal(
+                    "file_not_found", "The upload of '\(id)' is incomplete. Send all \(file.size) bytes.")
             }
             return (file, whole)
         } catch let problem as Problem where problem.code == .notFound {
@@ -148,7 +149,7 @@ extension SlackRequest {
         guard (1...MessageContent.filesMax).contains(files.count), Set(known).count == files.count else {
             throw SlackRefusal(
                 "invalid_arguments",
-                "'files' must be a list of 1 to \(MessageContent.filesMax) objects, each with the 'id' of another file."
+                "'files' must be a list of 1 to \(MessageContent.filesMax) objects, each with a distinct file 'id'."
             )
         }
         return known

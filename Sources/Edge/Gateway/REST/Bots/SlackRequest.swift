@@ -34,9 +34,12 @@ struct SlackRefusal: Error {
 
     static let noChannel = SlackRefusal(
         "channel_not_found",
-        "'channel' must be the id or the name of a channel that the bot may see, and 'thread_ts' be in it.")
+        """
+        'channel' must be the id or name of a channel that the bot can access, and 'thread_ts' must be a message \
+        in it.
+        """)
     static let noMessage = SlackRefusal(
-        "message_not_found", "'channel' and 'ts' must be those of a message that the bot may see.")
+        "message_not_found", "'channel' and 'ts' must identify a message that the bot can access.")
 
     init(_ word: String, _ detail: String) {
         self.word = word

@@ -57,10 +57,10 @@ extension RestService {
         let arguments = hasBody ? try await RestBody.formOrObject(call.request) : JSONObject()
         let header = call.request.headers[.authorization].flatMap(Authenticator.bearerToken)
         guard let token = header ?? arguments["token"]?.asString else {
-            throw SlackRefusal("not_authed", "Send the bot's token as the bearer or as 'token'.")
+            throw SlackRefusal("not_authed", "Send the bot's token in the Authorization header or as 'token'.")
         }
         switch await self.authenticator.authenticate(token: token) {
-        case .failure(.revoked): throw SlackRefusal("token_revoked", "The token has ended.")
+        case .failure(.revoked): throw SlackRefusal("token_revoked", "The token was revoked.")
         case .failure(.expired): throw SlackRefusal("token_expired", "The token has expired.")
         case .failure(.notReady): throw Problem(.notReady)
         case .failure(.missing), .failure(.invalid): throw SlackRefusal("invalid_auth", "The token is not valid.")
@@ -112,7 +112,7 @@ extension RestService {
         do {
             return try await self.postJoining(PostMessage(channel, content, by: actor))
         } catch let problem as Problem where problem.code == .invalid {
-            throw SlackRefusal("thread_not_found", "A reply can not be replied to.")
+            throw SlackRefusal("thread_not_found", "'thread_ts' must be a top-level message, not a reply.")
         }
     }
 

@@ -193,7 +193,7 @@ extension FileIntake {
         func checkEnd(_ chunked: ChunkedBody?) throws {
             // A connection that was cut ends the body as its regular end does.
             guard self.received == self.size, chunked?.isComplete ?? true else {
-                throw ObjectError(.incompleteBody, "\(self.size) bytes were announced, and \(self.received) came.")
+                throw ObjectError(.incompleteBody, "Received \(self.received) of the declared \(self.size) bytes.")
             }
         }
 

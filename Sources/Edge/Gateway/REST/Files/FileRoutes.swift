@@ -25,7 +25,9 @@ extension RestService {
             // Each request makes another address.
             RestRoute(.post, "/v1/files/:id/upload", .bearer, keying: .ignored, doc: .resumeFile) { call in
                 let (file, pieces) = try await self.ownFile(call)
-                guard file.state == .pending else { throw Problem(.conflict, detail: "The file is complete.") }
+                guard file.state == .pending else {
+                    throw Problem(.conflict, detail: "The upload is already complete.")
+                }
                 return try self.answer(.ok, with: file, received: Self.received(file, pieces), call)
             },
             RestRoute(.post, "/v1/files/:id/complete", .bearer, doc: .completeFile) { call in
@@ -139,7 +141,7 @@ extension RestService {
         FileAddresses(base: self.baseURL(call.request, call.context), try self.secrets(), at: self.now())
     }
 
-    static let unscannedAdvice = "Upload it again, or ask an administrator to have it checked again."
+    static let unscannedAdvice = "Upload it again, or ask an administrator to rescan it."
 
     /// 302 to the bytes, or their address as JSON for pages, which can not send a token with a picture's.
     private func address(_ purpose: FileGrant.Purpose, _ call: RestCall) async throws -> RestAnswer {

@@ -87,9 +87,9 @@ extension RestService {
         switch file.state {
         case .clean: return
         case .pending: throw ObjectError(.noSuchKey, "The upload is not complete.")
-        case .scanning: throw ObjectError(.operationAborted, "The file is being checked; try again in a moment.")
+        case .scanning: throw ObjectError(.operationAborted, "The file is still being scanned. Try again shortly.")
         case .infected: throw ObjectError(.accessDenied, "The file is infected.")
-        case .unscanned: throw ObjectError(.accessDenied, "The virus scanner could not check the file.")
+        case .unscanned: throw ObjectError(.accessDenied, "The virus scanner could not scan the file.")
         }
     }
 

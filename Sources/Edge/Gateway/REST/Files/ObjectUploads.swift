@@ -16,14 +16,14 @@ extension RestService {
         guard call.grant.purpose == .write else { throw ObjectError(.accessDenied) }
         guard call.request.headers[.copySource] == nil else { throw ObjectError(.notImplemented) }
         let (file, pieces) = try await self.answer(GetFilePieces(call.file, for: call.actor))
-        guard file.state == .pending else { throw ObjectError(.invalidState, "The file is complete.") }
+        guard file.state == .pending else { throw ObjectError(.invalidState, "The upload is already complete.") }
         let isChunked = if case .chunked = call.payload { true } else { false }
         let length = call.request.headers[isChunked ? .decodedLength : .contentLength].flatMap { UInt64($0) }
         if call.uploadID != nil {
             try Self.checkUpload(call)
             let number = UInt16(try call.number("partNumber", in: 1...Int(FilePiece.numberMax)))
             guard let length, length > 0 else {
-                throw ObjectError(.incompleteBody, "A part must have a length above 0.")
+                throw ObjectError(.incompleteBody, "A part must not be empty.")
             }
             guard length <= file.size else { throw Self.wrongSize(file.size, length) }
             return try await self.takeIn(.one(number), length, nil, call)
@@ -40,7 +40,7 @@ extension RestService {
     private static func wrongSize(_ expected: UInt64, _ size: UInt64) -> ObjectError {
         ObjectError(
             size > expected ? .entityTooLarge : .incompleteBody,
-            "\(expected) bytes are expected here, and the request has \(size).")
+            "Expected \(expected) bytes, but the request has \(size).")
     }
 
     /// What a PUT carries of the file: all, or what `Content-Range` says. It begins where a piece begins.
@@ -50,7 +50,7 @@ extension RestService {
         guard let field else { return 0..<file.size }
         guard let (range, size) = ByteRange.content(field), size == file.size else {
             throw ObjectError(
-                .invalidRange, "Content-Range must be as in 'bytes 0-\(max(file.size, 1) - 1)/\(file.size)'.")
+                .invalidRange, "Content-Range must have the form 'bytes 0-\(max(file.size, 1) - 1)/\(file.size)'.")
         }
         let received = ArrivedPieces(size: file.size, pieces: pieces).received
         guard range.lowerBound % Self.step == 0, range.lowerBound <= received else {
@@ -58,7 +58,7 @@ extension RestService {
         }
         guard range.upperBound % Self.step == 0 || range.upperBound == size else {
             throw ObjectError(
-                .invalidRange, "The range must end with the file, or at a multiple of \(Self.step) bytes.")
+                .invalidRange, "The range must end at the end of the file or at a multiple of \(Self.step) bytes.")
         }
         return range
     }
@@ -87,17 +87,19 @@ extension RestService {
         let taken = try await withTaskExecutorPreference(globalConcurrentExecutor) { [chunked] in
             try await intake.take(call.request.body, chunked) { taken in
                 if let signedHash, let found = taken.sha256?.description, found != signedHash {
-                    throw ObjectError(.contentMismatch, "The signed SHA-256 is \(signedHash), the bytes have \(found).")
+                    throw ObjectError(
+                        .contentMismatch, "The signed SHA-256 is \(signedHash), but the received bytes have \(found).")
                 }
                 if let sha256, let found = taken.sha256, found != sha256 {
                     throw ObjectError(
-                        .badDigest, "The file was announced with the SHA-256 \(sha256), the bytes have \(found).")
+                        .badDigest, "The declared SHA-256 is \(sha256), but the received bytes have \(found).")
                 }
                 guard let checksum, let found = taken.checksum else { return }
                 let expected = call.signed.header(checksum.field) ?? taken.trailer[checksum.field]
                 guard expected == found else {
                     throw ObjectError(
-                        .badDigest, "\(checksum.field) is \(expected ?? "missing"), the bytes have \(found).")
+                        .badDigest,
+                        "\(checksum.field) is \(expected ?? "missing"), but the received bytes have \(found).")
                 }
             } keep: { piece in
                 _ = try await self.performRepeatedly(PutFilePiece(call.file, piece, by: call.actor))
@@ -122,7 +124,7 @@ extension RestService {
         let (file, pieces) = try await self.answer(GetFilePieces(call.file, for: call.actor))
         let key = file.id.description
         if call.signed.parameter("uploads") != nil {
-            guard file.state == .pending else { throw ObjectError(.invalidState, "The file is complete.") }
+            guard file.state == .pending else { throw ObjectError(.invalidState, "The upload is already complete.") }
             return ObjectAnswer.xml(MultipartUpload.begun(bucket: FileAddresses.bucket, key: key, id: key))
         }
         guard call.uploadID != nil else {

@@ -240,7 +240,7 @@ extension FieldReader {
             }
             kinds.insert(EventKinds(kind))
         }
-        if kinds.isEmpty { self.refuse("events", "must name at least one event") }
+        if kinds.isEmpty { self.refuse("events", "must contain at least one event type") }
         return kinds
     }
 
