@@ -76,6 +76,15 @@ import Testing
         #expect(report.violation == nil)
     }
 
+    @Test func `a node from a snapshot of its machine is refused, and its real disk is accepted`() {
+        let report = NodeSimulation.run(.rollback, seed: 1) { swarm in
+            swarm.heal()
+            swarm.rollbackPerMille = 500
+        }
+        #expect(report.violation == nil)
+        #expect(report.counts.first { $0.name == "refused starts" }?.count ?? 0 > 0)
+    }
+
     // MARK: Bugs that were found
 
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
@@ -121,7 +130,7 @@ import Testing
 }
 
 @Suite struct NodeMutantTests {
-    @Test(arguments: ["M16", "M26"])
+    @Test(arguments: ["M16", "M26", "M27"])
     func `a planted bug is seen within a few seeds`(id: String) throws {
         let mutant = try #require(Mutant.all.first { $0.id == id })
         let verdict = MutantVerdict.of(mutant, seedsMax: 20)

@@ -10,6 +10,12 @@ final class NodeDisk: LogDisk, @unchecked Sendable {
     /// Handed to the disk and not synced yet.
     fileprivate var pending: (segment: SegmentNumber, bytes: [UInt8], offset: Int)?
 
+    func copy() -> NodeDisk {
+        let copy = NodeDisk()
+        (copy.segments, copy.pending) = (self.segments, self.pending)
+        return copy
+    }
+
     /// The power fails: of the write that was on its way, any sectors may have arrived.
     func losePower(_ chance: inout Chance) {
         guard let pending = self.pending else { return }

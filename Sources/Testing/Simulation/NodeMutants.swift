@@ -46,5 +46,8 @@ package enum NodeMutants {
         Case(
             id: "M26", name: "apply follows the order of a dictionary", profile: .effects, faults: .unorderedApply
         ) { _ in },
+        Case(
+            id: "M27", name: "only the boot counter tells an old copy", profile: .rollback, faults: .bootCounterOnly
+        ) { _ in },
     ]
 }

@@ -125,6 +125,7 @@ final class NodeNetwork: @unchecked Sendable {
             if second.isRunning, !first.isRunning { second.refused(by: first) }
             return
         }
+        guard self.world.shakeHands(first, second) else { return }
         let place = self.place(one, other)
         self.connections[place].isUp = true
         self.connections[place].number += 1

@@ -6,10 +6,17 @@ import WriteAheadLog
 
 /// What a simulated node's disk keeps when its process is gone.
 final class NodeStorage: @unchecked Sendable {
-    let disk = NodeDisk()
+    let disk: NodeDisk
     let shards: NodeShards
 
-    init(forgetsKeys: Bool) { self.shards = NodeShards(forgetsKeys: forgetsKeys) }
+    convenience init(forgetsKeys: Bool) { self.init(NodeDisk(), NodeShards(forgetsKeys: forgetsKeys)) }
+
+    private init(_ disk: NodeDisk, _ shards: NodeShards) {
+        self.disk = disk
+        self.shards = shards
+    }
+
+    func copy() -> NodeStorage { NodeStorage(self.disk.copy(), self.shards.copy()) }
 
     /// - Parameter isPower: false when only the process dies, and the page cache lives on.
     func crash(isPower: Bool, _ chance: inout Chance) {

@@ -37,6 +37,13 @@ final class NodeProjection: ReplicaProjection, @unchecked Sendable {
         try self.begin(from: bytes)
     }
 
+    func copy() -> NodeProjection {
+        let copy = NodeProjection(self.shard)
+        (copy.journal, copy.checkpointed, copy.base) = (self.journal, self.checkpointed, self.base)
+        (copy.rows, copy.appliedIndex, copy.stateHash) = (self.rows, self.appliedIndex, self.stateHash)
+        return copy
+    }
+
     /// The last transactions may be gone, each as a whole.
     func losePower(_ chance: inout Chance) {
         guard self.checkpointed < self.journal.count else { return }

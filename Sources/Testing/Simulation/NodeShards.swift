@@ -18,6 +18,13 @@ final class NodeShards: ShardStore, @unchecked Sendable {
 
     init(forgetsKeys: Bool) { self.forgetsKeys = forgetsKeys }
 
+    func copy() -> NodeShards {
+        let copy = NodeShards(forgetsKeys: self.forgetsKeys)
+        copy.files = self.files
+        for (shard, files) in self.files { copy.files[shard]?.projection = files.projection?.copy() }
+        return copy
+    }
+
     func openProjection(of shard: ShardID) -> NodeProjection {
         if let projection = self.files[shard]?.projection { return projection }
         let projection = NodeProjection(shard)

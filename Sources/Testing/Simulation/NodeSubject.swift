@@ -22,6 +22,14 @@ package enum EffectsSubject: SimulationSubject {
     }
 }
 
+/// Whole nodes that return from snapshots of their machines.
+package enum RollbackSubject: SimulationSubject {
+    package static let name = "rollback"
+    package static func run(seed: UInt64, narrate: ((String) -> Void)?) -> SimulationReport {
+        NodeSimulation.run(.rollback, seed: seed, narrate: narrate)
+    }
+}
+
 package enum NodeSimulation {
     /// - Parameters:
     ///   - faults: bugs to plant.

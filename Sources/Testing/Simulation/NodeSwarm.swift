@@ -16,6 +16,8 @@ package struct NodeFaults: OptionSet, Sendable, Hashable {
     package static let effectsDeliveredUnheard = NodeFaults(rawValue: 8)
     /// M26: apply follows the order of a dictionary.
     package static let unorderedApply = NodeFaults(rawValue: 16)
+    /// M27: only the boot counter tells an old copy of a data directory.
+    package static let bootCounterOnly = NodeFaults(rawValue: 32)
 }
 
 /// What a seed is about.
@@ -26,6 +28,8 @@ package enum NodeProfile: String, Sendable, CaseIterable {
     case delivery
     /// Effects on other shards, memberships, names.
     case effects
+    /// Nodes return from snapshots of their machines.
+    case rollback
 }
 
 /// The swarm configuration of a world of whole nodes: which faults there are, how often, how small the bounds.
@@ -72,6 +76,7 @@ package struct NodeSwarm: Sendable {
     var isPowerLoss = false
     var pausePerMille = 0
     var clockJumpPerMille = 0
+    var rollbackPerMille = 0
 
     /// When all is well, all nodes but the first are lost, and an operator goes on from that one.
     var losesMajority = false
@@ -118,6 +123,7 @@ package struct NodeSwarm: Sendable {
         self.faultyPhase = chance.milliseconds(6_000...(chance.percent(15) ? 30_000 : 12_000))
         switch profile {
         case .node: break
+        case .rollback: self.rollbackPerMille = chance.number(100...500)
         case .delivery:
             self.readers = chance.number(6...16)
             self.resumePerMille = max(self.resumePerMille, 5)
@@ -167,6 +173,7 @@ package struct NodeSwarm: Sendable {
         self.crashPerMille = 0
         self.pausePerMille = 0
         self.clockJumpPerMille = 0
+        self.rollbackPerMille = 0
         self.resumePerMille = 0
         self.slowReadersPercent = 0
     }

@@ -37,6 +37,7 @@ extension NodeWorld {
             node.clockError = Int64(self.chance.number(-86_400_000...86_400_000))
             self.say(node, "clock", "off by \(node.clockError) ms")
         }
+        self.disturbMachine(of: node)
         if self.swarm.resumePerMille > 0 {
             for reader in self.readers where self.chance.perMille(self.swarm.resumePerMille) { reader.disconnect() }
         }
@@ -70,6 +71,7 @@ extension NodeWorld {
         self.network.cuts.heal()
         if let node = self.nodes.first { self.say(node, "heals", "everything") }
         for node in self.nodes {
+            self.endRollback(of: node)
             if !node.isRunning { node.start() }
             node.loop.resume()
             node.clockError = 0

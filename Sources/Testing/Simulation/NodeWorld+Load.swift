@@ -91,7 +91,20 @@ extension NodeWorld {
         self.scheduler.schedule(after: .seconds(5)) { end() }  // Its node may die.
     }
 
+    private func beginSignUp() {
+        let name = UniqueName(kind: .user, name: "person\(self.chance.number(0...self.swarm.users))")
+        let user = UserID(high: 0xFFFF << 48 | UInt64(self.sagas.count), low: self.chance.generator.next())
+        let record = UserRecord(
+            id: user, username: name.name, displayName: "", email: nil, role: .member, passwordHash: "x",
+            createdAt: Timestamp(milliseconds: 1))
+        let saga = NameSaga(
+            self, name, .user(user), CreateUser(record), stopsAfter: self.chance.pick([1, 2, 3, 3, 3, 3]) ?? 3)
+        self.sagas.append(saga)
+        saga.begin()
+    }
+
     private func beginSaga(_ actor: Actor) {
+        guard self.sagas.count % 4 != 3 else { return self.beginSignUp() }
         // Few names, so that people want the same one.
         let name = UniqueName(kind: .channel, name: "name\(self.chance.number(0...self.swarm.channels * 2))")
         let channel = ChannelID(high: 0xFFFF << 48 | UInt64(self.sagas.count), low: self.chance.generator.next())

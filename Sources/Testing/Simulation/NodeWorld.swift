@@ -32,7 +32,7 @@ final class NodeWorld: @unchecked Sendable {
     var readsOpen = 0
     var reads = 0
     var texts = 0
-    var counts = (crashes: 0, pauses: 0, cuts: 0, quieted: 0)
+    var counts = (crashes: 0, pauses: 0, cuts: 0, quieted: 0, rollbacks: 0, refusals: 0)
 
     var isHealed = false
     var isOver = false
@@ -56,6 +56,7 @@ final class NodeWorld: @unchecked Sendable {
         self.nodes[0].start(isFounding: true)
         for node in self.nodes.dropFirst() { node.start() }
         self.every(.milliseconds(100)) { $0.disturb() }
+        if self.swarm.rollbackPerMille > 0 { self.every(.milliseconds(500)) { $0.announceProgress() } }
         self.settle()
         for node in self.nodes { self.admit(node) }
         self.scheduler.schedule(after: self.swarm.faultyPhase) { [unowned self] in self.heal() }
@@ -87,6 +88,7 @@ final class NodeWorld: @unchecked Sendable {
                 ),
                 ("snapshots", self.oracle.snapshotsAdopted),
                 ("crashes", self.counts.crashes), ("pauses", self.counts.pauses), ("cuts", self.counts.cuts),
+                ("machine rollbacks", self.counts.rollbacks), ("refused starts", self.counts.refusals),
             ])
     }
 
@@ -169,10 +171,8 @@ final class NodeWorld: @unchecked Sendable {
         for (number, channel) in self.channelIDs.enumerated() {
             let type: ChannelType = number % 3 == 0 ? .public : .private
             if type == .public { self.oracle.publicChannels.insert(channel) }
-            ClientRequest(
-                self,
-                CreateChannel(channel, name: "room\(number)", type: type, topic: "", by: self.owner(of: channel), nil)
-            ) { [unowned self] _ in
+            let room = NewChannel(id: channel, name: "room\(number)", folded: "room\(number)", type: type, topic: "")
+            ClientRequest(self, CreateNamedChannel(room, by: self.owner(of: channel))) { [unowned self] _ in
                 for actor in self.users where actor != self.owner(of: channel) && self.chance.percent(70) {
                     ClientRequest(self, AddMember(channel, actor.user, by: self.owner(of: channel))).begin()
                 }
@@ -195,9 +195,10 @@ final class NodeWorld: @unchecked Sendable {
             node: node.id, boot: record.boot, nonce: node.id.low | 1, address: record.address, clientAddress: "",
             versions: .current)
         // The first founds the cluster, which begins with the newest rules.
+        let secrets = ClusterSecrets(tokenSigningKey: [1], tokenKeyID: "simulated", macKey: [1])
+        let bootstrap: [any Command] = [SetActiveVersion(FeatureRange.current.highest), Initialise(secrets, .open)]
         let steps: [any Command] =
-            [RegisterNode(record), StartNode(start)]
-            + (node.number == 0 ? [SetActiveVersion(FeatureRange.current.highest)] : []) + [ActivateNodes([node.id])]
+            [RegisterNode(record), StartNode(start)] + (node.number == 0 ? bootstrap : []) + [ActivateNodes([node.id])]
         self.request(steps[...]) { node.hasJoined = true }
     }
 

@@ -97,7 +97,7 @@ final class NameSaga: @unchecked Sendable {
         let reservation: any Command =
             switch self.owner {
             case .channel(let channel): ClaimName(self.name, channel, listed: true, epoch: 0)
-            case .user: ReserveName(self.name, self.owner, listed: true)
+            case .user(let user): ReserveAccount(self.name, user, displayName: "", invite: nil)
             }
         ClientRequest(self.world, reservation) { result in
             if case .refused = result { return }

@@ -13,7 +13,14 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
     let number: Int
     let id: NodeID
     let loop: VirtualLoop
-    private let storage: NodeStorage
+    private(set) var storage: NodeStorage
+    /// On the disk, like the refusal. Nil before the first start.
+    var history: RunHistory?
+    var isRefused = false
+    var hasLogAdvanced = false
+    var snapshot: MachineImage?
+    /// Set aside while the node runs from a snapshot.
+    var realMachine: MachineImage?
     private(set) var platform: NodePlatform?
     private(set) var host: ReplicationHost?
     private(set) var router: Router?
@@ -45,8 +52,12 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
 
     /// - Parameter isFounding: the first start of the first node.
     func start(isFounding: Bool = false) {
+        guard !self.isRefused else { return }
         self.boot += 1
         let boot = self.boot
+        let counter = self.history?.current.boot.next() ?? BootCounter(1)
+        self.history = self.history ?? RunHistory(node: self.id, boot: counter, nonce: boot)
+        self.history?.begin(boot: counter, nonce: boot)
         let platform = NodePlatform(
             loop: self.loop, storage: self.storage, swarm: self.world.swarm,
             chance: Chance(seed: self.world.chance.generator.next()))
@@ -74,6 +85,7 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
         self.world.scheduler.enter(self.loop) {
             host.observer = router
             host.witness = self
+            host.onLogSynced = { [weak self] in self?.hasLogAdvanced = true }
             do throws(ReplicationFailure) {
                 try host.resume(host.openLog(), founding: isFounding).get()
             } catch {
@@ -104,6 +116,14 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
         self.readers = []
         self.world.network.died(self.number)
         for reader in readers { reader.lostNode() }
+    }
+
+    /// While no process runs.
+    ///
+    /// - Returns: What the machine held until now.
+    func replaceMachine(with image: MachineImage) -> MachineImage? {
+        defer { (self.storage, self.history, self.isRefused) = (image.storage, image.history, false) }
+        return self.history.map { MachineImage(storage: self.storage, history: $0) }
     }
 
     private func end(_ host: ReplicationHost) {
