@@ -27,7 +27,8 @@ enum Subjects {
     /// What a seed of `--subject all` runs: the dear subjects less often than the cheap ones.
     private static let mix: [Subject] = [
         RaftSimulation.self, NodeSubject.self, RaftSimulation.self, DeliverySubject.self, RaftSimulation.self,
-        EffectsSubject.self, LogSubject.self, RollbackSubject.self, LogSubject.self, SWIMSubject.self, ClusterSubject.self,
+        EffectsSubject.self, LogSubject.self, RollbackSubject.self, LogSubject.self, SWIMSubject.self,
+        ClusterSubject.self,
     ]
 
     static func named(_ name: String) throws -> @Sendable (UInt64) -> Subject {

@@ -302,6 +302,7 @@ import Testing
     private struct Registry: PeerDirectory {
         var boots: [NodeID: BootCounter] = [:]
         var removed: Set<NodeID> = []
+        var runHistory: RunHistory?
         func registeredMark(of node: NodeID) -> RunMark? { self.boots[node].map { RunMark(boot: $0, nonce: 0) } }
         func isRemoved(_ node: NodeID) -> Bool { self.removed.contains(node) }
     }
@@ -314,6 +315,32 @@ import Testing
         let remembering = try await Node.start(3, directory: Registry(boots: [ada.id: BootCounter(4)]))
         #expect(await self.rejection(of: ada, dialling: remembering) == .staleBoot)
         for node in [ada, removing, remembering] { await node.transport.shutdown() }
+    }
+
+    @Test func `an old copy with a higher boot counter opens no connection and locks nobody out`() async throws {
+        func history(of node: NodeID, boots: ClosedRange<UInt64>, nonce: UInt64) -> RunHistory {
+            var history = RunHistory(node: node, boot: BootCounter(boots.lowerBound), nonce: nonce)
+            for boot in boots { history.begin(boot: BootCounter(boot), nonce: nonce) }
+            return history
+        }
+        let ada = try await Node.start(1, boot: 2)
+        let copy = try await Node.start(1, boot: 9, nonce: 999)
+        let grace = try await Node.start(2)
+        let real = history(of: ada.id, boots: 1...2, nonce: ada.transport.nonce)
+        var witness = history(of: grace.id, boots: 1...1, nonce: grace.transport.nonce)
+        witness.note(real.current, of: ada.id)
+        ada.transport.attach(directory: Registry(runHistory: real))
+        copy.transport.attach(directory: Registry(runHistory: history(of: ada.id, boots: 1...9, nonce: 999)))
+        grace.transport.attach(directory: Registry(runHistory: witness))
+
+        #expect(try await copy.transport.probe(grace.address).get().remembered == real.current)
+        copy.connect(to: grace)
+        await copy.recorder.wait { $0.events.contains(.outdated(knownTo: grace.id)) }
+        #expect(copy.transport.openKinds(to: grace.id).isEmpty)
+        await copy.transport.shutdown()
+        ada.connect(to: grace)
+        await ada.isConnected(to: grace)
+        for node in [ada, grace] { await node.transport.shutdown() }
     }
 
     @Test func `a probe sees who is there, also itself`() async throws {

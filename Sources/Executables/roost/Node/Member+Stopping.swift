@@ -1,6 +1,7 @@
 import ChatService
 import ClusterActors
 import ClusterModel
+import Logging
 import Membership
 import NIOCore
 import Replication
@@ -26,7 +27,8 @@ extension Member {
                 if round.isMultiple(of: 10) { self.host.transferLeaderships(among: isConnected) }
                 return self.host.hasTransferableLeadership(among: isConnected)
             }.get()
-            guard isPending == true, ContinuousClock.now < deadline else { return }
+            guard isPending == true else { return }
+            guard ContinuousClock.now < deadline else { return self.logger.warning("Leadership transfer timed out") }
             try? await Task.sleep(for: .milliseconds(50))
         }
     }
