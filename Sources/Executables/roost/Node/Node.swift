@@ -105,7 +105,8 @@ final class Node: Sendable {
             settings: HookSenderSettings(allowed: settings.webhookAllow, ports: settings.webhookPorts),
             eventLoopGroup: postLoop,
             executor: LoopExecutor(postLoop), logger: Logger(label: "roost.webhooks"))
-        var linkSettings = HookSenderSettings(allowed: settings.webhookAllow)
+        var linkSettings = HookSenderSettings(
+            allowed: settings.previewAllow ?? settings.webhookAllow, ports: settings.webhookPorts)
         linkSettings.timeout = .seconds(5)
         let links =
             settings.linkPreviews

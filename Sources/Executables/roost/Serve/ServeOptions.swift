@@ -85,7 +85,7 @@ struct ServeOptions: ParsableArguments {
     var webhookAllow: String?
     @Option(
         help: ArgumentHelp(
-            "Restrict outgoing webhooks to these ports on public addresses (default: all ports).", valueName: "port,…"))
+            "Restrict outgoing webhooks and link previews to these ports on public addresses (default: all ports).", valueName: "port,…"))
     var webhookPorts: String?
     @Option(help: ArgumentHelp("The maximum size of an uploaded file (default: 1G).", valueName: "size"))
     var fileSizeMax: String?
@@ -127,6 +127,11 @@ struct ServeOptions: ParsableArguments {
             "Fetch linked pages to show link previews: on or off (default: on).",
             valueName: "on|off"))
     var linkPreviews: String?
+    @Option(
+        help: ArgumentHelp(
+            "Private addresses that link previews may fetch for members, or none (default: those of --webhook-allow).",
+            valueName: "ip:port,…"))
+    var previewAllow: String?
     @Option(
         help: ArgumentHelp(
             "Override the data versions that this node advertises, to test an upgrade.", valueName: "low-high",

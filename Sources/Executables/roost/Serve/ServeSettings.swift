@@ -41,6 +41,8 @@ struct ServeSettings: Sendable {
     /// Who looks for viruses in files.
     var scanner: ScannerAddress?
     var linkPreviews = true
+    /// nil: the same as `webhookAllow`.
+    var previewAllow: [AllowedAddress]?
     /// Where files are, or were, beside the disks.
     var bucket: BucketSettings?
 
@@ -119,13 +121,10 @@ struct ServeSettings: Sendable {
         }
         settings.trustedProxies = try Self.proxies(source[.trustedProxies, options.trustedProxies] ?? "")
         if let text = source[.webhookAllow, options.webhookAllow] {
-            settings.webhookAllow = try text.split(separator: ",", omittingEmptySubsequences: false).map { item in
-                let item = item.trimmingCharacters(in: .whitespaces)
-                guard let address = AllowedAddress(item) else {
-                    throw UsageError("--webhook-allow: '\(item)' is not IP:PORT")
-                }
-                return address
-            }
+            settings.webhookAllow = try Self.allowedAddresses(text, .webhookAllow)
+        }
+        if let text = source[.previewAllow, options.previewAllow] {
+            settings.previewAllow = text == "none" ? [] : try Self.allowedAddresses(text, .previewAllow)
         }
         if let text = source[.webhookPorts, options.webhookPorts] {
             settings.webhookPorts = try text.split(separator: ",", omittingEmptySubsequences: false).map { item in
@@ -250,6 +249,7 @@ struct ServeSettings: Sendable {
             ("workspace-file-quota", self.workspaceFileQuota.map { "\($0)" } ?? ""),
             ("clamd", self.scanner?.description ?? ""),
             ("link-previews", self.linkPreviews ? "on" : "off"),
+            ("preview-allow", self.previewAllow == [] ? "none" : (self.previewAllow ?? []).map(\.description).joined(separator: ",")),
         ]
         return rows + (self.bucket?.rows ?? [])
     }

@@ -34,6 +34,7 @@ enum SettingName: String, CaseIterable {
     case s3SecretAccessKey = "s3-secret-access-key"
     case s3SessionToken = "s3-session-token"
     case linkPreviews = "link-previews"
+    case previewAllow = "preview-allow"
     case featureVersions = "feature-versions"
 
     var variable: String { "ROOST_" + self.rawValue.uppercased().replacing("-", with: "_") }
