@@ -54,6 +54,17 @@ final class HookErrand: Sendable {
         }
     }
 
+    /// The webhook and its creator's rights at this moment. Call it on the loop.
+    ///
+    /// - Returns: nil if the webhook is gone or paused, and while this node's directory does not know the creator yet.
+    func hearing() -> HookHearing? {
+        guard let hearing = self.router.host.hearing(of: self.hook, in: self.channel, self.shard) else { return nil }
+        return self.router.directory.accounts.creator(hearing.hook.createdBy).map(hearing.checkingRights)
+    }
+
+    /// False only if the creator is known to have lost the channel. After a change of leader the log decides.
+    var hasAccess: Bool { self.hearing()?.isHeard != false }
+
     func pause(_ reason: String) {
         self.router.perform(PauseOutgoingHook(self.hook, reason: reason)) { result in
             // The next post is answered 410 again.

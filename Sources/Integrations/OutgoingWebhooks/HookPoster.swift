@@ -85,6 +85,10 @@ struct HookPoster: Sendable {
         guard await errand.onLoop({ !$0.host.isHookAnswer(event, in: shard) }) else {
             return "The response was not posted: the event is itself a webhook's response."
         }
+        // The creator may have lost a right while the receiver was responding.
+        guard await errand.onLoop({ _ in errand.hasAccess }) else {
+            return "The response was not posted: \(ServiceError.refused(.notFound).reason)."
+        }
         do throws(ServiceError) {
             _ = try await errand.router.perform(PostHookAnswer(content, of: hookID, to: event.messageID))
             return nil

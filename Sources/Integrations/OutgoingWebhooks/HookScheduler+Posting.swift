@@ -96,6 +96,6 @@ extension HookScheduler {
     /// nil once this node should post no more for the webhook.
     private func hearing(_ errand: HookErrand) -> HookHearing? {
         guard self.works[errand.shard]?.life == errand.life else { return nil }
-        return errand.router.host.hearing(of: errand.hook, in: errand.channel, errand.shard)
+        return errand.hearing()
     }
 }
