@@ -188,6 +188,12 @@ let package = Package(
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "ClusterActors",
                 "Placement", "Replication", "Routing", "Telemetry", nioCore, log,
             ]),
+        module(
+            "Integrations", "BotRights",
+            [
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement", "Replication", "Routing",
+                "UseCases", nioCore, log,
+            ]),
 
         // Edge: HTTP and WebSocket.
         .target(name: "CPage", path: "Sources/Edge/CPage", linkerSettings: [.linkedLibrary("z")]),
@@ -214,7 +220,7 @@ let package = Package(
                 "ClusterModel", "ChatModel", "Founding", "Placement", "PeerTransport", "ClusterActors", "Membership",
                 "Replication", "Routing", "Fanout", "ClientProtocol", "ChatService", "Identity", "Gateway", "Raft",
                 "HookDelivery", "FileChunks", "Persistence", "FileStore", "ObjectProtocol", "FileInspection", "SWIM",
-                "WriteAheadLog", "ChatMachine", "OutgoingWebhooks",
+                "WriteAheadLog", "ChatMachine", "OutgoingWebhooks", "BotRights",
                 "Failpoints", "Descriptors",
                 "Telemetry", hummingbird,
                 arguments, system, signals, log, httpClient, nioCore, nioPosix, nioWebSocket, nioHTTP1,

@@ -117,6 +117,11 @@ extension ReplicationHost {
         self.serving(shard)?.machine.isHookAnswer(event) ?? false
     }
 
+    /// As `ShardMachine.departures(of:)`, from this node's replica.
+    package func departures(of user: UserID, in shard: ShardID) -> [ChannelID: UInt64]? {
+        self.serving(shard)?.machine.departures(of: user)
+    }
+
     /// Complete files of a shard that is led here, which nobody has looked through.
     package func filesToInspect(in shard: ShardID) -> [FileID] {
         guard let replica = self.serving(shard), replica.isLeader else { return [] }

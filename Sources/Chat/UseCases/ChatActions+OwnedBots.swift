@@ -68,6 +68,9 @@ extension ChatActions {
     ) async throws {
         let bots = self.chat.directory.accounts.bots(of: user)
         guard !bots.isEmpty else { return try await alone() }
+        guard !self.hasFourthVersion else {
+            return try await self.perform(DemoteMemberAndBots(channel, user, bots: bots, removes: removes, by: actor))
+        }
         let before = try await self.channels([channel], viewer: Actor(user, as: .member), .linearizable).first
         try await alone()
         guard let before, let member = before.member, removes || member.role == .owner else { return }

@@ -229,7 +229,7 @@ extension ValueGenerator {
         .putOutgoingHook, .removeOutgoingHook, .pauseOutgoingHook, .redeliverEvent, .hooksDelivered, .tellUser,
         .putBotCommands,
         .createFile, .putFilePiece, .completeFile, .settleFile, .removeFile, .rescanFile,
-        .postHookAnswer, .changeSettings,
+        .postHookAnswer, .changeSettings, .demoteMemberAndBots,
     ]
 
     static let latestQueries: [QueryKind] = [

@@ -26,6 +26,10 @@ extension ValueGenerator {
             Sample(
                 "sidebarChannels",
                 QueryAnswer.sidebarChannels([view], unreadThreads: [MessageID(channel: channel, seq: 4)])),
+            Sample(
+                "demoteMemberAndBots",
+                DemoteMemberAndBots(
+                    channel, person, bots: [UserID(high: half(4), low: half(4))], removes: true, by: viewer)),
         ]
     }
 }

@@ -160,6 +160,9 @@ extension ValueGenerator {
         case .reserveName: return ReserveName(self.name(), self.owner(), listed: self.chance())
         case .confirmName: return ConfirmName(self.name(), self.owner())
         case .releaseName: return ReleaseName(self.name(), self.owner())
+        case .demoteMemberAndBots:
+            return DemoteMemberAndBots(
+                self.id(), self.id(), bots: [self.id(), self.id()], removes: self.chance(), by: self.actor(), self.key())
         case .changeMember:
             return ChangeMember(self.id(), self.id(), isMember: self.chance(), by: self.actor(), self.key())
         case .claimName:

@@ -90,19 +90,34 @@ extension ShardMachine {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
         let key = try self.recall(key, as: .setChannelRole, in: channel)
         if let earlier = key.earlier { return (self.channels.values[index].record, seq: earlier.seq) }
+        return try self.setChannelRole(channel, user, role, actor, key: key.stored, &effects)
+    }
+
+    mutating func setChannelRole(
+        _ channel: ChannelID, _ user: UserID, _ role: ChannelRole, _ actor: Actor, key: StoredKey?,
+        _ effects: inout ApplyEffects
+    ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
+        guard let index = self.visible(channel, to: actor) else { throw .notFound }
         let entry = self.channels.values[index]
         guard !entry.isDirectOrGroup, entry.isModerated(by: actor) else { throw .forbidden }
-        guard var member = entry.member(user) else { throw .notFound }
+        guard let member = entry.member(user) else { throw .notFound }
         guard member.role != role else { return (entry.record, seq: member.joinedSeq) }
         guard entry.record.archivedAt == nil else { throw .channelArchived }
         guard !entry.isFull else { throw .quota }
-        if member.role == .owner, entry.members.count(where: { $0.role == .owner }) == 1 {
-            throw .lastOwner
-        }
+        guard !entry.isLastOwner(member) else { throw .lastOwner }
+        let event = self.give(role, to: member, in: index, by: actor.user, key: key, &effects)
+        return (self.channels.values[index].record, seq: event.seq)
+    }
+
+    @discardableResult
+    mutating func give(
+        _ role: ChannelRole, to member: MemberRecord, in index: ChannelPlace, by actor: UserID, key: StoredKey?,
+        _ effects: inout ApplyEffects
+    ) -> DurableEvent {
+        var member = member
         member.role = role
         self.replace(member, in: index, &effects)
-        let event = self.emitKeyed(.memberUpdated(user, role), in: index, by: actor.user, key: key.stored, &effects)
-        return (self.channels.values[index].record, seq: event.seq)
+        return self.emitKeyed(.memberUpdated(member.user, role), in: index, by: actor, key: key, &effects)
     }
 
     /// As `createChannel`, with the folded name.

@@ -4,8 +4,6 @@ import ClusterModel
 // Who is in a channel. The channel's shard is the authority; the user's shard is told.
 
 extension ShardMachine {
-    private typealias ChannelIndex = Dictionary<ChannelID, ChannelEntry>.Index
-
     /// The four commands below in one, recognised by the key when it comes again: also by who has left a private channel
     /// with it.
     mutating func changeMember(
@@ -111,8 +109,8 @@ extension ShardMachine {
             &effects)
     }
 
-    private mutating func dismiss(
-        _ member: MemberRecord, at index: ChannelIndex, by actor: UserID, key: StoredKey?,
+    mutating func dismiss(
+        _ member: MemberRecord, at index: ChannelPlace, by actor: UserID, key: StoredKey?,
         _ effects: inout ApplyEffects
     ) -> (channel: ChannelRecord, seq: UInt64) {
         let event = self.emitKeyed(.memberLeft(member.user, member.role), in: index, by: actor, key: key, &effects)

@@ -49,6 +49,7 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case updateSettings = 39
     case startSessionOn = 40
     case endSessions = 41
+    case demoteMemberAndBots = 42
     case claimKey = 43
     case completeKey = 44
     case putDraft = 45
@@ -160,6 +161,7 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .updateSettings: UpdateSettings.self
         case .startSessionOn: StartSessionOn.self
         case .endSessions: EndSessions.self
+        case .demoteMemberAndBots: DemoteMemberAndBots.self
         case .claimKey: ClaimKey.self
         case .completeKey: CompleteKey.self
         case .putDraft: PutDraft.self

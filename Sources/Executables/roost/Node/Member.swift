@@ -1,3 +1,4 @@
+import BotRights
 import ChatMachine
 import ChatModel
 import ChatService
@@ -74,6 +75,7 @@ final class Member: Sendable {
             [
                 WebhookActor.host(on: system, router: router, posts: posts, readAnswer: HookAnswers.read),
                 FileDuty(inspector: inspector),
+                BotRightsDuty(),
             ]
         }
         let gossip = GossipShell(

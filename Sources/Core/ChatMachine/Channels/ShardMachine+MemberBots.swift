@@ -1,0 +1,43 @@
+import ChatModel
+import ClusterModel
+
+// A member's bots lose in a channel what the member loses.
+
+extension ShardMachine {
+    mutating func demote(_ command: DemoteMemberAndBots, _ effects: inout ApplyEffects) throws(Refusal) {
+        let (channel, user, actor) = (command.channel, command.user, command.actor)
+        let key = try self.recall(command.key, as: .demoteMemberAndBots, in: channel)
+        guard key.earlier == nil else { return }
+        guard let index = self.channels.index(forKey: channel) else { throw .notFound }
+        let head = self.channels.values[index].record.seq
+        if command.removes {
+            _ = try self.remove(user, from: channel, actor, key: key.stored, &effects)
+        } else {
+            _ = try self.setChannelRole(channel, user, .member, actor, key: key.stored, &effects)
+        }
+        // Without an event the member has lost nothing.
+        guard self.channels.values[index].record.seq > head else { return }
+        let removesBots = command.removes && self.channels.values[index].record.type == .private
+        for id in command.bots {
+            guard let bot = self.channels.values[index].member(id), !self.channels.values[index].isFull,
+                !self.channels.values[index].isLastOwner(bot)
+            else { continue }
+            if removesBots {
+                _ = self.dismiss(bot, at: index, by: actor.user, key: nil, &effects)
+            } else if bot.role == .owner {
+                self.give(.member, to: bot, in: index, by: actor.user, key: nil, &effects)
+            }
+        }
+    }
+
+    /// The channels that a user has left, each with the seq of its `member.left` event; nil for a user of another shard.
+    package func departures(of user: UserID) -> [ChannelID: UInt64]? {
+        self.users[user]?.memberships.reduce(into: [:]) { if !$1.isMember { $0[$1.channel] = $1.seq } }
+    }
+}
+
+extension ChannelEntry {
+    func isLastOwner(_ member: MemberRecord) -> Bool {
+        member.role == .owner && self.members.count { $0.role == .owner } == 1
+    }
+}

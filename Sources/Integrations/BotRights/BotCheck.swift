@@ -1,0 +1,82 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClusterModel
+import Logging
+import Routing
+import UseCases
+
+struct BotMembership: Hashable, Sendable {
+    let bot: UserID
+    let channel: ChannelID
+}
+
+/// Compares one bot's rights with its owner's. It reads local replicas until it finds something, so that idle shards
+/// stay idle.
+struct BotCheck: Sendable {
+    let bot: BotRecord
+    /// The seq at which the owner left each channel that they are no longer in.
+    let departures: [ChannelID: UInt64]
+    let router: Router
+
+    private var actions: ChatActions { ChatActions(self.router) { self.router.now } }
+    private var actor: Actor { Actor(self.bot.id, as: .member) }
+
+    /// - Returns: the memberships that should have ended and could not.
+    func run(skipping stuck: Set<BotMembership>) async throws -> [BotMembership] {
+        // An account is listed only once its user exists.
+        guard self.router.directory.accounts[self.bot.id] != nil else { return [] }
+        try await self.cancelScheduledMessages()
+        let owners = Set(try await self.actions.answer(ListMemberships(self.bot.owner), .local))
+        let suspects = try await self.actions.answer(ListMemberships(self.bot.id), .local).filter {
+            !owners.contains($0) && !stuck.contains(BotMembership(bot: self.bot.id, channel: $0))
+        }
+        var failed: [BotMembership] = []
+        for view in try await self.actions.channels(suspects, viewer: self.actor, .local) {
+            let channel = view.channel.id
+            guard try await self.mustLeave(view), try await self.confirmLeaving(channel) else { continue }
+            let metadata: Logger.Metadata = [
+                "bot": "\(self.bot.id)", "owner": "\(self.bot.owner)", "channel": "\(channel)",
+            ]
+            if try await self.actions.dismiss(bot: self.bot.id, from: channel) {
+                self.router.logger.notice(
+                    "Removed a bot from a private channel that its owner cannot read", metadata: metadata)
+            } else {
+                self.router.logger.warning(
+                    "Cannot remove a bot from a private channel that is archived or has no other owner",
+                    metadata: metadata)
+                failed.append(BotMembership(bot: self.bot.id, channel: channel))
+            }
+        }
+        return failed
+    }
+
+    private func cancelScheduledMessages() async throws {
+        guard self.router.directory.accounts[self.bot.owner]?.mayOwnBots == false,
+            try await !self.actions.answer(ListScheduled(self.bot.id), .local).isEmpty,
+            let current = self.router.directory.accounts.bot(self.bot.id),
+            try await !self.actions.answer(GetAccount(current.owner)).mayOwnBots
+        else { return }
+        try await self.actions.cancelScheduledMessages(of: self.bot.id)
+    }
+
+    /// A bot may be in a private channel without its owner if a member added it knowing that, or if it created the channel.
+    private func mustLeave(_ view: ChannelView) async throws -> Bool {
+        guard view.channel.type == .private, let member = view.member else { return false }
+        if let left = self.departures[view.channel.id], left > member.joinedSeq { return true }
+        guard view.channel.createdBy != self.bot.id else { return false }
+        // A bot that joined by itself did so while the channel was public.
+        let query = GetEvents(view.channel.id, viewer: self.actor, after: member.joinedSeq - 1, limit: 1)
+        let event = try await self.actions.answer(query, .local).events.first
+        return event?.seq == member.joinedSeq && event?.actor == self.bot.id
+    }
+
+    /// Repeats the check on the leader's state: a local replica may be behind.
+    private func confirmLeaving(_ channel: ChannelID) async throws -> Bool {
+        let owner = Actor(self.bot.owner, as: .member)
+        guard try await self.actions.channels([channel], viewer: owner, .linearizable).isEmpty,
+            let view = try await self.actions.channels([channel], viewer: self.actor, .linearizable).first
+        else { return false }
+        return try await self.mustLeave(view)
+    }
+}
