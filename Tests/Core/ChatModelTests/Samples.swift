@@ -162,7 +162,8 @@ extension ValueGenerator {
         case .releaseName: return ReleaseName(self.name(), self.owner())
         case .demoteMemberAndBots:
             return DemoteMemberAndBots(
-                self.id(), self.id(), bots: [self.id(), self.id()], removes: self.chance(), by: self.actor(), self.key())
+                self.id(), self.id(), bots: [self.id(), self.id()], removes: self.chance(), by: self.actor(), self.key()
+            )
         case .changeMember:
             return ChangeMember(self.id(), self.id(), isMember: self.chance(), by: self.actor(), self.key())
         case .claimName:

@@ -85,7 +85,8 @@ struct ServeOptions: ParsableArguments {
     var webhookAllow: String?
     @Option(
         help: ArgumentHelp(
-            "Restrict outgoing webhooks and link previews to these ports on public addresses (default: all ports).", valueName: "port,…"))
+            "Restrict outgoing webhooks and link previews to these ports on public addresses (default: all ports).",
+            valueName: "port,…"))
     var webhookPorts: String?
     @Option(help: ArgumentHelp("The maximum size of an uploaded file (default: 1G).", valueName: "size"))
     var fileSizeMax: String?

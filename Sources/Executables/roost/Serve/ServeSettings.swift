@@ -249,7 +249,10 @@ struct ServeSettings: Sendable {
             ("workspace-file-quota", self.workspaceFileQuota.map { "\($0)" } ?? ""),
             ("clamd", self.scanner?.description ?? ""),
             ("link-previews", self.linkPreviews ? "on" : "off"),
-            ("preview-allow", self.previewAllow == [] ? "none" : (self.previewAllow ?? []).map(\.description).joined(separator: ",")),
+            (
+                "preview-allow",
+                self.previewAllow == [] ? "none" : (self.previewAllow ?? []).map(\.description).joined(separator: ",")
+            ),
         ]
         return rows + (self.bucket?.rows ?? [])
     }
