@@ -27,6 +27,7 @@ private let clamd: String? = {
         try "Test.Worm-1:0:*:\(digits)\n".write(toFile: folder + "/db/local.ndb", atomically: true, encoding: .utf8)
         let settings = [
             "LocalSocket \(folder)/socket", "DatabaseDirectory \(folder)/db", "Foreground yes", "StreamMaxLength 1M",
+            "MaxFileSize 100K", "AlertExceedsMax yes",
         ]
         try settings.joined(separator: "\n").write(toFile: folder + "/conf", atomically: true, encoding: .utf8)
         let process = Process()
@@ -53,6 +54,8 @@ private let clamd: String? = {
             let found = VirusScanner.Outcome.infected(signature: "Test.Worm-1.UNOFFICIAL")
             var expected: [(String, VirusScanner.Outcome)] = [("an apple", .clean), ("", .clean)]
             expected.append(("There is \(Self.worm).", found))
+            // Over MaxFileSize, but not over StreamMaxLength.
+            expected.append((String(large.prefix(200_000)), .tooLarge))
             // A refusal comes while the file is being sent.
             for _ in 0..<10 { expected.append((large, .tooLarge)) }
             for (text, outcome) in expected {
