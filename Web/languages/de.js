@@ -148,6 +148,7 @@ export default {
   readOn: (place) => ["Weiterlesen in ", place],
   emoji: "Emoji",
   findEmoji: "Emoji suchen",
+  skinTone: "Hautfarbe",
   emojiFound: "Gefunden",
   emojiLately: "Zuletzt verwendet",
   noSuchEmoji: "Nichts gefunden",
@@ -538,14 +539,15 @@ export default {
   endBot: "Das Programm kann sich nicht mehr anmelden. Was der Bot geschrieben hat, bleibt.",
 
   // Groups of emoji
-  emojiFaces: "Gesichter",
-  emojiHands: "Hände",
-  emojiHearts: "Herzen",
-  emojiBeasts: "Vögel und andere Tiere",
-  emojiNature: "Natur",
-  emojiFood: "Essen",
-  emojiWork: "Arbeit",
-  emojiSigns: "Zeichen",
+  emojiSmileys: "Smileys",
+  emojiPeople: "Menschen",
+  emojiNature: "Tiere und Natur",
+  emojiFood: "Essen und Trinken",
+  emojiTravel: "Reisen und Orte",
+  emojiActivities: "Aktivitäten",
+  emojiObjects: "Objekte",
+  emojiSymbols: "Symbole",
+  emojiFlags: "Flaggen",
 
   // Refusals of the server, by their codes
   refusals: {

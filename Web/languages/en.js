@@ -146,6 +146,7 @@ export default {
   readOn: (place) => ["Next unread: ", place],
   emoji: "Emoji",
   findEmoji: "Find an emoji",
+  skinTone: "Skin tone",
   emojiFound: "Results",
   emojiLately: "Recently used",
   noSuchEmoji: "No emoji found",
@@ -527,14 +528,15 @@ export default {
   endBot: "The program can no longer sign in. The bot’s messages are kept.",
 
   // Groups of emoji
-  emojiFaces: "Faces",
-  emojiHands: "Hands",
-  emojiHearts: "Hearts",
-  emojiBeasts: "Animals",
-  emojiNature: "Nature",
-  emojiFood: "Food",
-  emojiWork: "Work",
-  emojiSigns: "Signs",
+  emojiSmileys: "Smileys",
+  emojiPeople: "People",
+  emojiNature: "Animals and nature",
+  emojiFood: "Food and drink",
+  emojiTravel: "Travel and places",
+  emojiActivities: "Activities",
+  emojiObjects: "Objects",
+  emojiSymbols: "Symbols",
+  emojiFlags: "Flags",
 
   // Refusals of the server, by their codes
   refusals: {

@@ -142,6 +142,7 @@ export default {
   readOn: (place) => [place, " の続きを読む"],
   emoji: "絵文字",
   findEmoji: "絵文字を探す",
+  skinTone: "肌の色",
   emojiFound: "検索結果",
   emojiLately: "最近使用",
   noSuchEmoji: "見つかりません",
@@ -522,14 +523,15 @@ export default {
   endBot: "プログラムはサインインできなくなります。ボットが書いたメッセージは残ります。",
 
   // Groups of emoji
-  emojiFaces: "顔",
-  emojiHands: "手",
-  emojiHearts: "ハート",
-  emojiBeasts: "鳥と動物",
-  emojiNature: "自然",
-  emojiFood: "食べ物",
-  emojiWork: "仕事",
-  emojiSigns: "記号",
+  emojiSmileys: "スマイリー",
+  emojiPeople: "人",
+  emojiNature: "動物と自然",
+  emojiFood: "食べ物と飲み物",
+  emojiTravel: "旅行と場所",
+  emojiActivities: "アクティビティ",
+  emojiObjects: "物",
+  emojiSymbols: "記号",
+  emojiFlags: "旗",
 
   // Refusals of the server, by their codes
   refusals: {

@@ -39,7 +39,11 @@ class CustomEmoji {
     const turn = (this.#turn += 1)
     const read = []
     for (let cursor = null, isFirst = true; cursor || isFirst; isFirst = false) {
-      const { items, next_cursor } = await get("/v1/emoji", { limit: pageSize, ...(cursor && { cursor }) })
+      const { items, next_cursor } = await get("/v1/emoji", {
+        limit: pageSize,
+        custom_only: true,
+        ...(cursor && { cursor }),
+      })
       read.push(...items)
       cursor = next_cursor
     }

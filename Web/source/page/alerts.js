@@ -5,6 +5,7 @@ import { watch } from "../log/changes.js"
 import { inbox } from "../log/inbox.js"
 import { people } from "../log/people.js"
 import { get } from "../log/rest.js"
+import { standardEmoji } from "../log/standard-emoji.js"
 import { phrases } from "../phrases.js"
 import { offer } from "./notice.js"
 import { plainText } from "./rich-text.js"
@@ -33,6 +34,8 @@ async function alert({ id, actor_id, message_id, message: told, text }) {
   const message = told ?? (message_id && (await get(`/v1/messages/${message_id}`).catch(() => null)))
   if (message) people.meetSender(message)
   await people.know([actor_id].filter(Boolean))
+  // A notification cannot be redrawn when the table arrives.
+  if (message?.parsed?.entities.some(({ type }) => type === "emoji")) await standardEmoji.load()
   const shown = new Notification(actor_id ? people.name(actor_id) : "Roost", {
     body: message ? plainText(message) : (text ?? ""),
     icon: document.querySelector("link[rel=icon]").href,

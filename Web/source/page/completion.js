@@ -5,6 +5,7 @@ import { channels } from "../log/channel.js"
 import { commands } from "../log/commands.js"
 import { people } from "../log/people.js"
 import { get } from "../log/rest.js"
+import { standardEmoji } from "../log/standard-emoji.js"
 import { phrases } from "../phrases.js"
 import { avatar } from "./avatar.js"
 import { element, named } from "./element.js"
@@ -39,6 +40,9 @@ export function complete(field, { withCommands = false } = {}) {
   function look() {
     const before = field.value.slice(0, field.selectionStart)
     const [, sign, part] = before.match(trigger) ?? (withCommands ? before.match(commandTrigger) : null) ?? []
+    if (sign === ":" && ["absent", "loading"].includes(standardEmoji.state)) {
+      standardEmoji.load().then(() => document.activeElement === field && look())
+    }
     if (!sign || (sign === ":" && part.length < 2)) return close()
     options = sources[sign](part.toLowerCase()).slice(0, 8)
     chosen = 0
@@ -157,7 +161,7 @@ const sources = {
         reference: isResolved(channel) ? null : `<#${channel.id}>`,
       })),
   ":": (part) =>
-    findEmoji(part, 8).map(([name, emoji]) => ({
+    findEmoji(part, 8).map(({ name, emoji }) => ({
       picture: element("span.emoji", { "aria-hidden": "true" }, emojiSign(emoji)),
       name,
       insert: emojiText(emoji),

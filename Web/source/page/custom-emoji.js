@@ -31,6 +31,7 @@ export function emojiPage() {
 
 export function emojiSection() {
   const list = pagedList("/v1/emoji", {
+    query: { custom_only: true },
     row: (emoji) => row(emoji, renew),
     peopleOf: ({ created_by }) => [created_by],
     empty: phrases.noCustomEmoji,

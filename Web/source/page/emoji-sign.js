@@ -3,25 +3,39 @@
 import { watch } from "../log/changes.js"
 import { customEmoji } from "../log/custom-emoji.js"
 import { here } from "../log/nodes.js"
+import { splitTone, standardEmoji } from "../log/standard-emoji.js"
 import { element } from "./element.js"
-import { characterOf, emojiIn, isEmojiName } from "./emoji.js"
+import { isEmojiName, withoutColons } from "./emoji.js"
 
-/** Of a character or a name without colons: a text, or an element. */
-export const emojiSign = (emoji) => (isEmojiName(emoji) ? (characterOf(emoji) ?? custom(emoji)) : emoji)
-
-function custom(name) {
-  const sign = element("span.custom-emoji", { title: `:${name}:`, "data-name": name })
+/** A text or an element for a character, or for a name without colons. */
+export function emojiSign(emoji) {
+  if (!isEmojiName(emoji)) return emoji
+  // A name stays an element: the table may arrive later, and so may a custom emoji that had the name first.
+  const sign = element("span.custom-emoji", { title: `:${emoji}:`, "data-name": emoji })
   fill(sign)
   return sign
 }
 
-/** The name stays in the text, for screen readers and for who copies it. It is seen while there is no picture. */
+/** `kind` is "image", "character", "loading" or "unknown". Custom emoji come before standard ones. */
+function meaningOf(name) {
+  const [base] = splitTone(name)
+  const { url, alias } = customEmoji.get(base) ?? {}
+  if (url) return { kind: "image", url }
+  if (alias && !isEmojiName(withoutColons(alias))) return { kind: "character", text: alias }
+  if (standardEmoji.state === "absent") standardEmoji.load()
+  if (standardEmoji.state === "loading") return { kind: "loading" }
+  const text = standardEmoji.character(alias ? withoutColons(alias) : name) ?? alias
+  if (text) return { kind: "character", text }
+  customEmoji.miss(base)
+  return { kind: "unknown" }
+}
+
+/** Beside an image the name stays in the text, for screen readers and for copying. */
 function fill(sign) {
   const { name } = sign.dataset
-  const { url, alias } = customEmoji.get(name) ?? {}
-  if (!url && !alias) customEmoji.miss(name)
-  const text = alias && !url ? (emojiIn(alias) ?? alias) : `:${name}:`
+  const { kind, url, text = `:${name}:` } = meaningOf(name)
   const shown = `${text} ${url ?? ""}`
+  sign.dataset.kind = kind
   if (sign.dataset.shown === shown) return
   sign.dataset.shown = shown
   sign.replaceChildren(element("span", {}, text), ...(url ? [picture(here() + url)] : []))
@@ -36,5 +50,5 @@ const picture = (address) =>
     onerror: ({ target }) => target.remove(),
   })
 
-// Those that are in the page follow the list. A watcher for each would outlive its message.
-watch(customEmoji, document.body, () => document.querySelectorAll(".custom-emoji").forEach(fill))
+// Those that are in the page follow the lists. A watcher for each would outlive its message.
+watch([customEmoji, standardEmoji], document.body, () => document.querySelectorAll(".custom-emoji").forEach(fill))

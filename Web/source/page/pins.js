@@ -7,7 +7,7 @@ import { attempt } from "./actions.js"
 import { faceOf } from "./avatar.js"
 import { openDialog } from "./dialog.js"
 import { element } from "./element.js"
-import { plainText } from "./rich-text.js"
+import { plainLine } from "./rich-text.js"
 import { addressOf } from "./route.js"
 import { signed } from "./signed.js"
 import { briefTime } from "./times.js"
@@ -36,6 +36,6 @@ const row = (message, close) =>
       faceOf(people.authorOf(message)),
       element("span.by", {}, element("strong", {}, signed(people.authorOf(message)))),
       element("time.quiet", { datetime: message.created_at }, briefTime(message.created_at)),
-      element("p", { dir: "auto" }, plainText(message)),
+      element("p", { dir: "auto" }, plainLine(message)),
     ),
   )

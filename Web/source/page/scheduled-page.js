@@ -6,7 +6,7 @@ import { phrases } from "../phrases.js"
 import { attempt } from "./actions.js"
 import { pagedList } from "./admin/paged-list.js"
 import { element, iconButton, named } from "./element.js"
-import { plainText } from "./rich-text.js"
+import { plainLine, plainText } from "./rich-text.js"
 import { addressOf, go } from "./route.js"
 import { changeScheduled, newReminder } from "./scheduling.js"
 import { fullTime } from "./times.js"
@@ -80,7 +80,8 @@ const reminderParts = ({ message_id, text, at }) =>
 
 function quoted(id) {
   const made = element("div.words", { dir: "auto" }, "…")
-  const link = (message) => element("a", { href: addressOf(message) }, plainText(message) || phrases.message)
+  const link = (message) =>
+    element("a", { href: addressOf(message) }, plainText(message) ? plainLine(message) : phrases.message)
   get(`/v1/messages/${id}`).then(
     (message) => made.replaceChildren(message.deleted_at ? phrases.deletedMessage : link(message)),
     (problem) => made.replaceChildren(problem.message),

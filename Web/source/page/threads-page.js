@@ -9,7 +9,7 @@ import { attempt } from "./actions.js"
 import { pagedList } from "./admin/paged-list.js"
 import { faceOf } from "./avatar.js"
 import { element, iconButton } from "./element.js"
-import { plainText } from "./rich-text.js"
+import { plainLine } from "./rich-text.js"
 import { go } from "./route.js"
 import { byline } from "./signed.js"
 import { briefTime, fullTime } from "./times.js"
@@ -48,7 +48,7 @@ function row({ root, unread }) {
       faceOf(people.authorOf(root)),
       byline(root),
       element("time.quiet", { datetime: at, title: fullTime(at) }, briefTime(at)),
-      element("p", { dir: "auto" }, root.deleted_at ? phrases.deletedMessage : plainText(root)),
+      element("p", { dir: "auto" }, root.deleted_at ? phrases.deletedMessage : plainLine(root)),
       element("small.quiet", {}, phrases.replies(reply_count)),
     ),
     iconButton("close", phrases.unfollowThread, () => unfollow(id, made)),

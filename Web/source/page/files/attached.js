@@ -3,9 +3,11 @@
 import { phrases } from "../../phrases.js"
 import { element } from "../element.js"
 import { icon } from "../icons.js"
+import { onDemand } from "../on-demand.js"
 import { download, whenNear } from "./arriving.js"
 import { badge, isPicture, sizeOf } from "./naming.js"
-import { openViewer } from "../later.js"
+
+const openViewer = onDemand(() => import("./viewer.js"), "openViewer")
 
 const largest = { width: 400, height: 300 } // Pixels of a single picture.
 const rowHeight = 160 // Several stand side by side.
