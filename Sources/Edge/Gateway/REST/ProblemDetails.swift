@@ -77,7 +77,7 @@ enum ProblemDetails {
             "postMessage": "\(join) post in it.",
             "postReply": "\(join) post in it.",
             "schedule": "\(join) schedule a message in it.",
-            "editMessage": "Only the author can edit a message, while a member of its channel.",
+            "editMessage": "You can edit only your own messages, in channels that you belong to.",
             "deleteMessage": "Only the author and the channel's owners and moderators can delete a message.",
             "addReaction": "\(join) react to its messages.",
             "removeReaction": "\(join) remove a reaction.",
