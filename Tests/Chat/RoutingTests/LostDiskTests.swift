@@ -22,7 +22,7 @@ import Testing
         for number in 1...count {
             if number > 1 { try await cluster.start(number) }
             #expect(try await first.router.result(RegisterNode(cluster.record(number))) == .done)
-            #expect(try await first.router.result(ActivateNode(InProcessCluster.id(number))) == .done)
+            #expect(try await first.router.result(ActivateNodes([InProcessCluster.id(number)])) == .done)
         }
         #expect(await cluster.eventually(30) { await cluster.isAlike(count) })
         _ = try await first.router.perform(
@@ -128,7 +128,7 @@ import Testing
         let cluster = try await self.grown(to: 4, settings, voters: 3)
         let first = try #require(cluster.member(InProcessCluster.id(1)))
         try await self.post(30, "m", first.router)
-        #expect(try await first.router.result(SetNodeState(InProcessCluster.id(2), .draining)) == .done)
+        #expect(try await first.router.result(DrainNode(InProcessCluster.id(2))) == .done)
         let second = try #require(cluster.member(InProcessCluster.id(2)))
         // The directory keeps a learner on every member; once all else has gone the node is none any more, and that goes, too.
         let isEmpty = await cluster.eventually(40) {
@@ -152,7 +152,7 @@ import Testing
         for number in 1...count {
             if number > 1 { try await cluster.start(number) }
             #expect(try await first.router.result(RegisterNode(cluster.record(number))) == .done)
-            #expect(try await first.router.result(ActivateNode(InProcessCluster.id(number))) == .done)
+            #expect(try await first.router.result(ActivateNodes([InProcessCluster.id(number)])) == .done)
         }
         #expect(
             await cluster.eventually(40) {

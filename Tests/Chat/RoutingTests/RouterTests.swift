@@ -19,7 +19,7 @@ import Testing
         let first = try await cluster.start(1, founding: true)
         #expect(await cluster.eventually { first.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
         #expect(try await first.router.result(RegisterNode(cluster.record(1))) == .done)
-        #expect(try await first.router.result(ActivateNode(InProcessCluster.id(1))) == .done)
+        #expect(try await first.router.result(ActivateNodes([InProcessCluster.id(1)])) == .done)
         return cluster
     }
 
@@ -31,7 +31,7 @@ import Testing
         for number in 2...count {
             try await cluster.start(number)
             #expect(try await first.router.result(RegisterNode(cluster.record(number))) == .done)
-            #expect(try await first.router.result(ActivateNode(InProcessCluster.id(number))) == .done)
+            #expect(try await first.router.result(ActivateNodes([InProcessCluster.id(number)])) == .done)
         }
         #expect(
             await cluster.eventually(30) {

@@ -25,7 +25,7 @@ import Testing
         for number in 1...3 {
             if number > 1 { members.append(try await cluster.start(number)) }
             #expect(try await first.router.result(RegisterNode(cluster.record(number))) == .done)
-            #expect(try await first.router.result(ActivateNode(InProcessCluster.id(number))) == .done)
+            #expect(try await first.router.result(ActivateNodes([InProcessCluster.id(number)])) == .done)
         }
         #expect(
             await cluster.eventually(30) {

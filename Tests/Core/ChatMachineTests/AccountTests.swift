@@ -164,15 +164,17 @@ extension Rig {
 
     @Test func `of two changes of a listing the newer version stays`() throws {
         var rig = Rig.directory()
-        rig.apply(ListAccount(user(2), displayName: "Zoe", avatar: nil, version: 7))
-        rig.apply(ListAccount(user(2), displayName: "Ann", avatar: nil, version: 6))
+        rig.receive(.listAccount(user(2), displayName: "Zoe", avatar: nil, version: 7), for: .directory)
+        rig.receive(.listAccount(user(2), displayName: "Ann", avatar: nil, version: 6), for: .directory)
         #expect(rig.listed(2)?.displayName == "Zoe")
         #expect(try rig.restored() == rig.machine)
         // A change of role after it does not forget the version.
         rig.apply(SetStanding(user(2), role: .guest, isDeactivated: nil, policy: nil, by: actor(1)))
-        rig.apply(ListAccount(user(2), displayName: "Ann", avatar: nil, version: 7))
+        rig.receive(.listAccount(user(2), displayName: "Ann", avatar: nil, version: 7), for: .directory)
         #expect(rig.listed(2)?.displayName == "Zoe" && rig.listed(2)?.role == .guest)
-        #expect(rig.apply(ListAccount(user(9), displayName: "", avatar: nil, version: 1)) == .refused(.notFound))
+        #expect(
+            rig.receive(.listAccount(user(9), displayName: "", avatar: nil, version: 1), for: .directory)
+                == .refused(.notFound))
     }
 
     @Test func `people are found by user name and by words of the display name, in pages`() throws {
@@ -201,7 +203,7 @@ extension Rig {
         #expect(find("person") == ["user1x"] && find("", after: "zzz") == [])
         rig.apply(SetStanding(user(10), role: nil, isDeactivated: true, policy: nil, by: actor(1)))
         #expect(find("an") == ["anton", "bert"] && find("an", all: true) == ["anna", "anton", "bert"])
-        rig.apply(ListAccount(user(11), displayName: "Bo", avatar: nil, version: 1))
+        rig.receive(.listAccount(user(11), displayName: "Bo", avatar: nil, version: 1), for: .directory)
         #expect(find("an") == ["anton"] && find("bo") == ["bert"])
     }
 
@@ -237,7 +239,7 @@ extension Rig {
     @Test func `the channels' directory follows a change of listing`() throws {
         var rig = Rig.directory()
         let name = UniqueName(kind: .channel, name: "general")
-        rig.apply(ReserveName(name, .channel(general), listed: true))
+        rig.apply(ClaimName(name, general, listed: true, epoch: 0))
         rig.apply(ConfirmName(name, .channel(general)))
         func listed() -> Int {
             guard

@@ -17,7 +17,7 @@ import Testing
         var rig = Rig.withRooms()
         for (name, id) in [("general", general), ("secret", secret)] {
             let unique = UniqueName(kind: .channel, name: name)
-            rig.apply(ReserveName(unique, .channel(id), listed: id == general))
+            rig.apply(ClaimName(unique, id, listed: id == general, epoch: 0))
             rig.apply(ConfirmName(unique, .channel(id)))
         }
         return rig

@@ -42,12 +42,15 @@ import Testing
 
     @Test func `an aborted channel can not be created and a created one not be aborted`() {
         var rig = Rig.withRooms()
-        #expect(rig.apply(AbortChannel(channel(9))) == .done)
-        #expect(rig.apply(AbortChannel(channel(9))) == .done)
+        #expect(rig.apply(SettleChannelName(channel(9), folded: "x")) == .done)
+        #expect(rig.apply(SettleChannelName(channel(9), folded: "x")) == .done)
         #expect(
             rig.apply(CreateChannel(channel(9), name: "x", type: .public, topic: "", by: actor(ada), nil))
                 == .refused(.aborted))
-        #expect(rig.apply(AbortChannel(general)) == .refused(.alreadyExists))
+        rig.apply(
+            CreateNamedChannel(
+                NewChannel(id: channel(8), name: "y", folded: "y", type: .public, topic: ""), by: actor(ada)))
+        #expect(rig.apply(SettleChannelName(channel(8), folded: "y")) == .refused(.alreadyExists))
     }
 
     @Test func `a guest creates nothing and direct channels have no way in yet`() {

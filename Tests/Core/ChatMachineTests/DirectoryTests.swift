@@ -19,40 +19,24 @@ import Testing
         var rig = Self.directory()
         #expect(rig.apply(RegisterNode(Self.record(1))) == .done)
         #expect(rig.machine.registry[node(1)]?.state == .joining && rig.machine.registry.epoch == .zero)
-        #expect(rig.apply(ActivateNode(node(1))) == .done)
+        #expect(rig.apply(ActivateNodes([node(1)])) == .done)
         #expect(rig.machine.registry.active == [node(1)] && rig.machine.registry.epoch == RingEpoch(1))
         #expect(rig.effects.registryChanged)
         #expect(rig.apply(RegisterNode(Self.record(1))) == .done)
-        #expect(rig.apply(ActivateNode(node(1))) == .done)
+        #expect(rig.apply(ActivateNodes([node(1)])) == .done)
         #expect(rig.machine.registry.epoch == RingEpoch(1) && !rig.effects.registryChanged)
     }
 
     @Test func `a wiped node under its old address replaces the old one at once`() {
         var rig = Self.directory()
         rig.apply(RegisterNode(Self.record(1)))
-        rig.apply(ActivateNode(node(1)))
+        rig.apply(ActivateNodes([node(1)]))
         #expect(rig.apply(RegisterNode(Self.record(7, port: 1))) == .done)
         #expect(rig.machine.registry[node(1)]?.state == .removed)
         #expect(rig.machine.registry[node(7)]?.state == .joining && rig.machine.registry.epoch == RingEpoch(2))
         #expect(rig.apply(RegisterNode(Self.record(1))) == .refused(.forbidden))
-        #expect(rig.apply(ActivateNode(node(1))) == .refused(.forbidden))
-        #expect(rig.apply(SetNodeState(node(1), .active)) == .refused(.forbidden))
-    }
-
-    @Test func `a boot counter that falls is refused and a dead node joins again`() {
-        var rig = Self.directory()
-        rig.apply(RegisterNode(Self.record(1, boot: 5)))
-        rig.apply(ActivateNode(node(1)))
-        let moved = PeerAddress(host: "10.0.0.9", port: 9)
-        #expect(
-            rig.apply(BootNode(node(1), boot: BootCounter(4), address: moved, clientAddress: ""))
-                == .refused(.forbidden))
-        #expect(rig.apply(BootNode(node(1), boot: BootCounter(6), address: moved, clientAddress: "c")) == .done)
-        #expect(rig.machine.registry[node(1)]?.address == moved && rig.machine.registry.epoch == RingEpoch(1))
-        rig.apply(SetNodeState(node(1), .dead))
-        #expect(rig.machine.registry.epoch == RingEpoch(2) && rig.machine.registry.active.isEmpty)
-        rig.apply(BootNode(node(1), boot: BootCounter(7), address: moved, clientAddress: "c"))
-        #expect(rig.machine.registry[node(1)]?.state == .joining)
+        rig.apply(ActivateNodes([node(1)]))
+        #expect(rig.machine.registry[node(1)]?.state == .removed)
     }
 
     @Test func `a node that has moved is not replaced by the next at its old address`() {
@@ -64,7 +48,11 @@ import Testing
                 id: node(number), name: "\(old)", address: old, clientAddress: "", state: .joining, boot: .zero)
         }
         rig.apply(RegisterNode(record(1)))
-        rig.apply(BootNode(node(1), boot: BootCounter(1), address: new, clientAddress: ""))
+        rig.apply(
+            StartNode(
+                NodeStart(
+                    node: node(1), boot: BootCounter(1), nonce: 1, address: new, clientAddress: "", versions: .current))
+        )
         rig.apply(RegisterNode(record(2)))
         #expect(rig.machine.registry.nodes.map(\.state) == [.joining, .joining])
     }
@@ -84,39 +72,42 @@ import Testing
         ] {
             var rig = Self.directory()
             rig.apply(Initialise(Self.secrets, registration))
-            #expect(rig.apply(ReserveName(Self.name("ada"), .user(user(1)), listed: false)) == .reserved(.admin))
-            #expect(rig.apply(ReserveName(Self.name("grace"), .user(user(2)), listed: false)) == expected)
-            #expect(rig.apply(ReserveName(Self.name("ada"), .user(user(1)), listed: false)) == .reserved(.admin))
+            #expect(
+                rig.apply(ReserveAccount(Self.name("ada"), user(1), displayName: "", invite: nil)) == .reserved(.admin))
+            #expect(rig.apply(ReserveAccount(Self.name("grace"), user(2), displayName: "", invite: nil)) == expected)
+            #expect(
+                rig.apply(ReserveAccount(Self.name("ada"), user(1), displayName: "", invite: nil)) == .reserved(.admin))
         }
     }
 
     @Test func `a first account that was given up leaves its place to the next`() {
         var rig = Self.directory()
         rig.apply(Initialise(Self.secrets, .closed))
-        rig.apply(ReserveName(Self.name("ada"), .user(user(1)), listed: false))
+        rig.apply(ReserveAccount(Self.name("ada"), user(1), displayName: "", invite: nil))
         rig.apply(ReleaseName(Self.name("ada"), .user(user(1))))
-        #expect(rig.apply(ReserveName(Self.name("grace"), .user(user(2)), listed: false)) == .reserved(.admin))
+        #expect(
+            rig.apply(ReserveAccount(Self.name("grace"), user(2), displayName: "", invite: nil)) == .reserved(.admin))
     }
 
     @Test func `a name has one owner`() {
         var rig = Self.directory()
         rig.apply(Initialise(Self.secrets, .open))
         let name = Self.name("general", .channel)
-        #expect(rig.apply(ReserveName(name, .channel(general), listed: true)) == .done)
-        #expect(rig.apply(ReserveName(name, .channel(secret), listed: true)) == .refused(.nameTaken))
+        #expect(rig.apply(ClaimName(name, general, listed: true, epoch: 0)) == .done)
+        #expect(rig.apply(ClaimName(name, secret, listed: true, epoch: 0)) == .refused(.nameTaken))
         #expect(rig.answer(GetNameOwner(name)) == .answer(.nameOwner(nil)))
         #expect(rig.apply(ConfirmName(name, .channel(secret))) == .refused(.notFound))
         #expect(rig.apply(ReleaseName(name, .channel(secret))) == .refused(.notFound))
         #expect(rig.apply(ConfirmName(name, .channel(general))) == .done)
         #expect(rig.answer(GetNameOwner(name)) == .answer(.nameOwner(.channel(general))))
-        #expect(rig.apply(ReserveName(name, .user(user(1)), listed: false)) == .refused(.invalid))
+        #expect(rig.apply(ReserveAccount(name, user(1), displayName: "", invite: nil)) == .refused(.invalid))
     }
 
     @Test func `confirmed public channels are listed by name and page`() {
         var rig = Self.directory()
         for (number, text) in ["cats", "bats", "café", "dogs", "catalog"].enumerated() {
             let owner = NameOwner.channel(channel(UInt64(number)))
-            rig.apply(ReserveName(Self.name(text, .channel), owner, listed: text != "dogs"))
+            rig.apply(ClaimName(Self.name(text, .channel), channel(UInt64(number)), listed: text != "dogs", epoch: 0))
             if text != "bats" { rig.apply(ConfirmName(Self.name(text, .channel), owner)) }
         }
         func list(_ prefix: String, _ after: String, _ limit: UInt32) -> [String] {
@@ -137,9 +128,9 @@ import Testing
 
     @Test func `names that stay reserved can be found`() {
         var rig = Self.directory()
-        rig.apply(ReserveName(Self.name("b", .channel), .channel(channel(1)), listed: false))
+        rig.apply(ClaimName(Self.name("b", .channel), channel(1), listed: false, epoch: 0))
         rig.pass(milliseconds: 10)
-        rig.apply(ReserveName(Self.name("a", .channel), .channel(channel(2)), listed: false))
+        rig.apply(ClaimName(Self.name("a", .channel), channel(2), listed: false, epoch: 0))
         let later = rig.now.advanced(byMilliseconds: 1)
         #expect(rig.machine.stalePendingNames(olderThan: later).map(\.0.name) == ["b", "a"])
         #expect(rig.machine.stalePendingNames(olderThan: rig.now).map(\.0.name) == ["b"])
@@ -152,14 +143,14 @@ import Testing
         var rig = Self.directory()
         rig.apply(Initialise(Self.secrets, .open))
         let until = rig.now.advanced(byMilliseconds: 1000)
-        rig.apply(RevokeSession(session(1), user(1), until: until))
-        rig.apply(RevokeSession(session(2), user(1), until: Timestamp(milliseconds: .max)))
+        rig.receive(.revokeSession(session(1), user(1), until: until), for: .directory)
+        rig.receive(.revokeSession(session(2), user(1), until: Timestamp(milliseconds: .max)), for: .directory)
         #expect(rig.machine.revokedSessions == [session(1), session(2)])
         rig.pass(milliseconds: 1000)
-        rig.apply(ActivateNode(node(1)))
+        rig.apply(ActivateNodes([node(1)]))
         #expect(rig.machine.revokedSessions == [session(2)] && rig.effects.directoryChanged)
         rig.pass(milliseconds: 24 * 3600 * 1000)
-        rig.apply(ActivateNode(node(1)))
+        rig.apply(ActivateNodes([node(1)]))
         #expect(rig.machine.revokedSessions.isEmpty)
     }
 }

@@ -77,24 +77,22 @@ struct CommandGenerator {
                     id: id, name: self.text(),
                     address: PeerAddress(host: "h", port: UInt16(self.below(6))), clientAddress: self.text(),
                     state: .active, boot: BootCounter(self.number())))
-        case 1: return ActivateNode(self.machine())
-        case 2: return SetNodeState(self.machine(), NodeState.allCases[Int(self.below(5))])
-        case 3:
-            return BootNode(
-                self.machine(), boot: BootCounter(self.number()), address: PeerAddress(host: "h", port: 1),
-                clientAddress: self.text())
+        case 1, 2, 3: return ActivateNodes([self.machine()])
         case 4:
             return Initialise(
                 ClusterSecrets(tokenSigningKey: [1], tokenKeyID: self.text(), macKey: [2]),
                 Registration.allCases[Int(self.below(3))])
         case 5, 6:
             let owner = self.owner()
-            return ReserveName(UniqueName(kind: owner.nameKind, name: self.text()), owner, listed: self.chance(50))
+            let name = UniqueName(kind: owner.nameKind, name: self.text())
+            switch owner {
+            case .user(let user): return ReserveAccount(name, user, displayName: "", invite: nil)
+            case .channel(let channel): return ClaimName(name, channel, listed: self.chance(50), epoch: 0)
+            }
         case 7, 8:
             let owner = self.owner()
             return ConfirmName(UniqueName(kind: owner.nameKind, name: self.text()), owner)
         case 9: return ReleaseName(UniqueName(kind: .user, name: self.text()), self.owner())
-        case 10: return RevokeSession(self.device(), self.person(), until: self.time(now))
         case 11, 12:
             let person = self.person()
             return CreateUser(
@@ -103,24 +101,22 @@ struct CommandGenerator {
                     passwordHash: "p", createdAt: .zero, deactivatedAt: self.chance(5) ? now : nil))
         case 13: return self.chance(20) ? AbortUser(self.person()) : AbortUser(user(self.below(50)))
         case 14, 15:
-            return StartSession(
+            return StartSessionOn(
                 SessionRecord(
                     id: self.device(), user: self.person(), generation: self.number(), rotatedAt: self.time(now),
-                    createdAt: self.time(now), expiresAt: self.time(now)))
+                    createdAt: self.time(now), expiresAt: self.time(now)), browser)
         case 16, 17: return RotateSession(self.person(), self.device(), generation: self.number())
         case 18: return EndSession(self.person(), self.device())
-        case 19:
-            return SetMembership(self.person(), self.room(), isMember: self.chance(50), version: self.number())
         case 20, 21:
             return CreateChannel(
                 self.room(), name: self.text(), type: ChannelType.allCases[Int(self.below(4))], topic: self.text(),
                 by: who, self.key(who))
-        case 22: return self.chance(4) ? AbortChannel(self.room()) : AbortChannel(channel(self.below(50)))
+        case 22: return SettleChannelName(self.chance(4) ? self.room() : channel(self.below(50)), folded: "a")
         case 23, 24: return JoinChannel(self.room(), by: who)
         case 25: return LeaveChannel(self.room(), by: who)
         case 26, 27: return AddMember(self.room(), self.person(), by: who)
         case 28: return RemoveMember(self.room(), self.person(), by: who)
-        case 29, 30:
+        case 10, 19, 29, 30:
             return ApplyEffect(
                 OutboxEntry(
                     source: ShardID(UInt16(self.below(3))),

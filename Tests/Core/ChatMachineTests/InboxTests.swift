@@ -67,8 +67,9 @@ import Testing
     @Test func `nobody is told of its own doing, or after it was deactivated`() throws {
         var rig = Self.rig()
         Self.tell(&rig, [ada], by: ada)
-        rig.apply(
-            SetStandingCopy(user(ada), Standing(role: .member, deactivatedAt: rig.now, version: 1, policy: .keep)))
+        rig.receive(
+            .setStanding(user(ada), Standing(role: .member, deactivatedAt: rig.now, version: 1, policy: .keep)),
+            for: .user(user(ada)))
         Self.tell(&rig, [ada])
         #expect(try Self.list(rig).views.isEmpty)
     }

@@ -61,7 +61,7 @@ import Testing
 
     @Test func `no leap ends a session, and a month of silence does`() {
         var rig = Rig.withRooms()
-        rig.apply(StartSession(device(1, of: ada, at: rig.now)))
+        rig.apply(StartSessionOn(device(1, of: ada, at: rig.now), browser))
         func isLive() -> Bool {
             if case .session = rig.apply(RotateSession(user(ada), session(1), generation: .max)) { return true }
             if case .answer(.refused) = rig.answer(GetSession(user(ada), session(1))) { return false }
@@ -79,7 +79,7 @@ import Testing
 
     @Test func `a session that was renewed ahead of time has its own life again`() throws {
         var rig = Rig.withRooms()
-        rig.apply(StartSession(device(1, of: ada, at: rig.now)))
+        rig.apply(StartSessionOn(device(1, of: ada, at: rig.now), browser))
         rig.pass(milliseconds: Self.year)
         rig.apply(RotateSession(user(ada), session(1), generation: 1))
         rig.pass(milliseconds: -Self.year)

@@ -19,8 +19,8 @@ import Testing
         }
         rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
         rig.apply(JoinChannel(general, by: actor(grace)))
-        rig.apply(StartSession(device(ada, of: ada, at: rig.now)))
-        rig.apply(StartSession(device(grace, of: ada, at: rig.now)))
+        rig.apply(StartSessionOn(device(ada, of: ada, at: rig.now), browser))
+        rig.apply(StartSessionOn(device(grace, of: ada, at: rig.now), browser))
         rig.apply(RotateSession(user(ada), session(grace), generation: 1))
         rig.tick(milliseconds: ShardMachine.rotationGraceMilliseconds + 1)
         return rig
@@ -85,7 +85,8 @@ import Testing
         let patch = ProfilePatch(displayName: nil, email: .keep, statusText: "busy", statusUntil: .keep, avatar: .keep)
         let commands: [any Command] = [
             PostMessage(general, content("hello"), by: actor(ada), nil), JoinChannel(general, by: actor(grace)),
-            StartSession(device(linus, of: ada, at: rig.now)), UpdateProfile(user(ada), patch, by: actor(ada)),
+            StartSessionOn(device(linus, of: ada, at: rig.now), browser),
+            UpdateProfile(user(ada), patch, by: actor(ada)),
             EndSession(user(ada), session(999)), RotateSession(user(ada), session(grace), generation: 2),
         ]
         for command in commands {

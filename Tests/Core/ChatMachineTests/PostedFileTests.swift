@@ -172,7 +172,7 @@ import Testing
         rig.upload(file(1), by: grace, home: .person(user(grace)))
         rig.apply(UpdateProfile(user(grace), ProfilePatch(avatar: .set(file(1))), by: actor(grace)))
         let standing = Standing(role: .member, deactivatedAt: rig.now, version: 9, policy: .anonymise)
-        rig.apply(SetStandingCopy(user(grace), standing))
+        rig.receive(.setStanding(user(grace), standing), for: .user(user(grace)))
         #expect(rig.file(file(1)) == nil)
         #expect(try rig.restored() == rig.machine)
     }

@@ -9,7 +9,7 @@ import Testing
     static func rig() -> Rig {
         var rig = Rig()
         for person in [ada, grace] { rig.apply(CreateUser(account(person))) }
-        rig.apply(StartSession(device(1, of: ada, at: rig.now)))
+        rig.apply(StartSessionOn(device(1, of: ada, at: rig.now), browser))
         return rig
     }
 
@@ -87,7 +87,7 @@ import Testing
         #expect(rig.effects.notices.map(\.1) == [.settingsUpdated])
         #expect(rig.apply(UpdateSettings(user(ada), settings)) == .settings(settings))
         #expect(rig.effects.changes.isEmpty)
-        rig.apply(SetMembership(user(ada), general, isMember: true, version: 3))
+        rig.receive(.setMembership(user(ada), general, isMember: true, version: 3), for: .user(user(ada)))
         #expect(rig.answer(GetSidebar(user(ada))) == .answer(.sidebar([general], settings)))
         #expect(rig.apply(UpdateSettings(user(9), settings)) == .refused(.notFound))
         #expect(try rig.restored() == rig.machine)
@@ -95,8 +95,8 @@ import Testing
 
     @Test func `the newest standing wins in whatever order they come`() throws {
         var rig = Self.rig()
-        rig.apply(SetStandingCopy(user(ada), Self.standing(5, role: .admin, .keep)))
-        rig.apply(SetStandingCopy(user(ada), Self.standing(4, role: .guest, .keep)))
+        rig.receive(.setStanding(user(ada), Self.standing(5, role: .admin, .keep)), for: .user(user(ada)))
+        rig.receive(.setStanding(user(ada), Self.standing(4, role: .guest, .keep)), for: .user(user(ada)))
         #expect(rig.machine.users[user(ada)]?.record.role == .admin)
         #expect(try rig.restored() == rig.machine)
     }
@@ -112,15 +112,15 @@ import Testing
             id: ScheduledID(high: 1, low: 1), channel: general, content: content("later"), sendAt: soon, createdAt: now)
         rig.apply(ScheduleMessage(user(ada), message, by: actor(ada)))
         rig.apply(ChoosePresence(user(ada), PresenceChoice(status: .dnd, until: soon)))
-        rig.apply(SetStandingCopy(user(ada), Self.standing(9, leftAt: now, .keep)))
+        rig.receive(.setStanding(user(ada), Self.standing(9, leftAt: now, .keep)), for: .user(user(ada)))
         let entry = try #require(rig.machine.users[user(ada)])
         #expect(entry.sessions.isEmpty && entry.record.deactivatedAt == now && entry.record.displayName == "Ada")
         #expect(entry.extras.drafts.isEmpty && entry.extras.reminders.isEmpty && entry.extras.scheduled.isEmpty)
         #expect(entry.extras.presenceChoice == nil && rig.machine.nextTimer == nil)
         #expect(rig.effects.notices.map(\.1).contains(.sessionRevoked(session(1))))
-        #expect(rig.apply(StartSession(device(2, of: ada, at: now))) == .refused(.userDeactivated))
+        #expect(rig.apply(StartSessionOn(device(2, of: ada, at: now), browser)) == .refused(.userDeactivated))
         #expect(rig.apply(UpdateProfile(user(ada), ProfilePatch(), by: actor(ada))) == .refused(.userDeactivated))
-        rig.apply(SetStandingCopy(user(ada), Self.standing(10, .keep)))
+        rig.receive(.setStanding(user(ada), Self.standing(10, .keep)), for: .user(user(ada)))
         #expect(rig.machine.users[user(ada)]?.record.deactivatedAt == nil)
         #expect(try rig.restored() == rig.machine)
     }
@@ -130,7 +130,7 @@ import Testing
         rig.apply(
             UpdateProfile(
                 user(ada), ProfilePatch(displayName: "Ada", email: .set("a@b"), statusText: "x"), by: actor(ada)))
-        rig.apply(SetStandingCopy(user(ada), Self.standing(9, leftAt: rig.now, .anonymise)))
+        rig.receive(.setStanding(user(ada), Self.standing(9, leftAt: rig.now, .anonymise)), for: .user(user(ada)))
         let (record, extra) = try #require(rig.machine.profile(of: user(ada)))
         #expect(record.displayName.isEmpty && record.email == nil && extra.statusText.isEmpty)
         guard case .listAccount(_, let name, _, _)? = rig.machine.outbox.map(\.effect).dropFirst().first else {
@@ -144,9 +144,9 @@ import Testing
     @Test func `redaction goes to every channel that the person ever was in`() {
         var rig = Rig(shard: ShardID(1), map: ShardMap(shardCount: 128))
         rig.apply(CreateUser(account(ada)))
-        rig.apply(SetMembership(user(ada), general, isMember: true, version: 1))
-        rig.apply(SetMembership(user(ada), secret, isMember: false, version: 2))
-        rig.apply(SetStandingCopy(user(ada), Self.standing(9, leftAt: rig.now, .redact)))
+        rig.receive(.setMembership(user(ada), general, isMember: true, version: 1), for: .user(user(ada)))
+        rig.receive(.setMembership(user(ada), secret, isMember: false, version: 2), for: .user(user(ada)))
+        rig.receive(.setStanding(user(ada), Self.standing(9, leftAt: rig.now, .redact)), for: .user(user(ada)))
         let effects = rig.machine.outbox.map(\.effect).filter { if case .redactAuthor = $0 { true } else { false } }
         #expect(effects == [.redactAuthor(general, user(ada)), .redactAuthor(secret, user(ada))])
     }

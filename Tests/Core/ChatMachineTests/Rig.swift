@@ -31,6 +31,14 @@ struct Rig {
         return result
     }
 
+    /// Applies an effect as if another shard had sent it.
+    @discardableResult
+    mutating func receive(_ effect: ShardEffect, for target: ShardKey) -> CommandResult {
+        let position = OutboxPosition(index: self.index.next(), ordinal: 0)
+        return self.apply(
+            ApplyEffect(OutboxEntry(source: ShardID(999), position: position, target: target, effect: effect)))
+    }
+
     mutating func pass(milliseconds: Int64) { self.now = self.now.advanced(byMilliseconds: milliseconds) }
 
     /// Time passes, and the log hears of it: of a command that is refused.
@@ -78,6 +86,7 @@ func device(_ number: UInt64, of owner: UInt64, at now: Timestamp) -> SessionRec
         expiresAt: now.advanced(byMilliseconds: 30 * 24 * 3600 * 1000))
 }
 
+let browser = SessionDetail(userAgent: "browser", address: "127.0.0.1")
 let ada: UInt64 = 1
 let grace: UInt64 = 2
 let linus: UInt64 = 3

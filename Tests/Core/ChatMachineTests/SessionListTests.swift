@@ -18,13 +18,13 @@ import Testing
 
     @Test func `a session is listed with where it was begun`() throws {
         var rig = Self.rig()
-        rig.apply(StartSession(device(4, of: ada, at: rig.now)))
+        rig.apply(StartSessionOn(device(4, of: ada, at: rig.now), browser))
         guard case .answer(.sessions(let views)) = rig.answer(ListSessions(user(ada))) else {
             Issue.record("no list")
             return
         }
         #expect(views.map(\.session.id) == [session(1), session(2), session(3), session(4)])
-        #expect(views.map(\.detail) == [Self.laptop, Self.laptop, Self.laptop, nil])
+        #expect(views.map(\.detail) == [Self.laptop, Self.laptop, Self.laptop, browser])
         #expect(try rig.restored() == rig.machine)
     }
 

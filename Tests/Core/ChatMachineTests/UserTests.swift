@@ -9,7 +9,7 @@ import Testing
     static func rig() -> Rig {
         var rig = Rig()
         rig.apply(CreateUser(account(ada)))
-        rig.apply(StartSession(device(1, of: ada, at: rig.now)))
+        rig.apply(StartSessionOn(device(1, of: ada, at: rig.now), browser))
         return rig
     }
 
@@ -89,7 +89,7 @@ import Testing
         var rig = Self.rig()
         for number in 2...101 as ClosedRange<UInt64> {
             rig.pass(milliseconds: 1)
-            rig.apply(StartSession(device(number, of: ada, at: rig.now)))
+            rig.apply(StartSessionOn(device(number, of: ada, at: rig.now), browser))
         }
         #expect(rig.machine.users[user(ada)]?.sessions.count == 100)
         #expect(rig.answer(GetSession(user(ada), session(1))) == .answer(.refused(.sessionEnded)))
@@ -106,7 +106,7 @@ import Testing
     @Test func `the newest membership wins in whatever order they come`() {
         var rig = Self.rig()
         func set(_ isMember: Bool, _ version: UInt64) {
-            rig.apply(SetMembership(user(ada), general, isMember: isMember, version: version))
+            rig.receive(.setMembership(user(ada), general, isMember: isMember, version: version), for: .user(user(ada)))
         }
         set(false, 5)
         #expect(rig.effects.notices.isEmpty)

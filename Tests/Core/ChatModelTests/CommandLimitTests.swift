@@ -131,7 +131,7 @@ import Testing
             let keyed = ChangeMember(channel, user, isMember: isMember, by: actor, key)
             #expect(AnyCommand(move.settingKey { _ in key }) == AnyCommand(keyed))
         }
-        let abort = AbortChannel(channel)
+        let abort = SettleChannelName(channel, folded: "a")
         #expect(AnyCommand(abort.settingKey { _ in key }) == AnyCommand(abort))
     }
 

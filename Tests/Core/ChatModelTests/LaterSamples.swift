@@ -257,6 +257,7 @@ extension ValueGenerator {
         var samples: [Sample] = []
         for kind in CommandKind.allCases where !Self.isEarly(kind) && !Self.latest.contains(kind) {
             samples.append(Sample("\(kind)", self.command(kind)))
+            self.skipReservedNumbers(after: kind)
         }
         // Number 99 stood here, which no node ever sent. The values behind it follow from what it drew.
         _ = [self.entry(), self.entry()]

@@ -150,14 +150,7 @@ extension ValueGenerator {
             ? NodeID(high: self.generator.next(), low: self.generator.next()) : NodeID(high: 0, low: 0)
         switch kind {
         case .registerNode: return RegisterNode(self.node())
-        case .activateNode: return ActivateNode(node)
-        case .setNodeState: return SetNodeState(node, self.pick(NodeState.allCases))
-        case .bootNode:
-            return BootNode(
-                node, boot: BootCounter(self.number()), address: PeerAddress(host: "h", port: 1),
-                clientAddress: self.text())
         case .initialise: return Initialise(self.secrets(), self.pick(Registration.allCases))
-        case .reserveName: return ReserveName(self.name(), self.owner(), listed: self.chance())
         case .confirmName: return ConfirmName(self.name(), self.owner())
         case .releaseName: return ReleaseName(self.name(), self.owner())
         case .demoteMemberAndBots:
@@ -175,19 +168,14 @@ extension ValueGenerator {
                 self.id(), self.pick([.commandInvoked(self.invocation()), .commandAnswered(self.commandAnswer())]))
         case .putBotCommands: return PutBotCommands(self.id(), [self.botCommand()], by: self.actor())
         case .changeBot: return ChangeBot(self.id(), to: self.optional(self.number()), by: self.actor())
-        case .revokeSession: return RevokeSession(self.id(), self.id(), until: self.time())
         case .createUser: return CreateUser(self.user())
         case .abortUser: return AbortUser(self.id())
-        case .startSession: return StartSession(self.session())
         case .rotateSession: return RotateSession(self.id(), self.id(), generation: self.number())
         case .endSession: return EndSession(self.id(), self.id())
-        case .setMembership:
-            return SetMembership(self.id(), self.id(), isMember: self.chance(), version: self.number())
         case .createChannel:
             return CreateChannel(
                 self.id(), name: self.text(), type: self.pick(ChannelType.allCases), topic: self.text(),
                 by: self.actor(), self.optional(self.key()))
-        case .abortChannel: return AbortChannel(self.id())
         case .joinChannel: return JoinChannel(self.id(), by: self.actor())
         case .leaveChannel: return LeaveChannel(self.id(), by: self.actor())
         case .addMember: return AddMember(self.id(), self.id(), by: self.actor())
@@ -216,9 +204,6 @@ extension ValueGenerator {
             return SetStanding(
                 self.id(), role: self.optional(self.pick(Role.allCases)), isDeactivated: self.optional(self.chance()),
                 policy: self.optional(self.pick(ContentPolicy.allCases)), by: self.actor())
-        case .listAccount:
-            return ListAccount(
-                self.id(), displayName: self.text(), avatar: self.optional(self.id()), version: self.number())
         case .createInvite: return CreateInvite(self.inviteRecord(), by: self.actor())
         case .revokeInvite: return RevokeInvite(self.id(), by: self.actor())
         case .updateWorkspace: return UpdateWorkspace(self.workspacePatch(), by: self.actor())
@@ -251,7 +236,6 @@ extension ValueGenerator {
         case .readNotifications:
             return ReadNotifications(self.id(), [self.number(), self.number()], through: self.optional(self.number()))
         case .choosePresence: return ChoosePresence(self.id(), self.presenceChoice())
-        case .setStandingCopy: return SetStandingCopy(self.id(), self.standing())
         case .editMessage:
             return EditMessage(
                 MessageID(channel: self.id(), seq: self.number()), text: self.text(),
@@ -446,6 +430,7 @@ extension ValueGenerator {
         ]
         for kind in CommandKind.allCases where !late.contains(kind) && Self.isEarly(kind) {
             samples.append(Sample("\(kind)", self.command(kind)))
+            self.skipReservedNumbers(after: kind)
         }
         for kind in QueryKind.allCases where Self.isEarly(kind) { samples.append(Sample("\(kind)", self.query(kind))) }
         samples.append(

@@ -1,7 +1,7 @@
 import ChatModel
 import ClusterModel
 
-/// As `reserveName` for people: counts the invite's use and promises its role. Given back by `releaseName`.
+/// Reserves a username, counts the invite's use and promises its role. `releaseName` undoes it.
 package struct ReserveAccount: DirectoryCommand {
     package static let kind = CommandKind.reserveAccount
     package static var result: ResultCase<Role> { .reserved }

@@ -21,7 +21,7 @@ extension ShardMachine {
 
     // MARK: Opening
 
-    /// As `reserveName` for people: counts the invite's use and promises its role. Given back by `releaseName`.
+    /// Reserves a username, counts the invite's use and promises its role. `releaseName` undoes it.
     mutating func reserveAccount(
         _ name: UniqueName, _ user: UserID, _ displayName: String, _ invite: InviteID?, _ effects: inout ApplyEffects
     ) throws(Refusal) -> Role {

@@ -5,17 +5,14 @@ import ClusterModel
 ///
 /// They are for ever: changed semantics are a new number, and an unknown one stops a node instead of being skipped.
 /// docs/internals/schema.md lists them with their layouts.
+///
+/// Reserved, never written by a released version: 2, 3, 4, 6, 9, 18, 34, 37, 53, 65.
 package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     // Directory.
     case registerNode = 1
-    case activateNode = 2
-    case setNodeState = 3
-    case bootNode = 4
     case initialise = 5
-    case reserveName = 6
     case confirmName = 7
     case releaseName = 8
-    case revokeSession = 9
     case startNode = 10
     case activateNodes = 11
     case drainNode = 12
@@ -24,7 +21,6 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case setActiveVersion = 15
     case reserveAccount = 16
     case setStanding = 17
-    case listAccount = 18
     case createInvite = 19
     case revokeInvite = 20
     case updateWorkspace = 21
@@ -41,10 +37,8 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     // A user's shard.
     case createUser = 32
     case abortUser = 33
-    case startSession = 34
     case rotateSession = 35
     case endSession = 36
-    case setMembership = 37
     case updateProfile = 38
     case updateSettings = 39
     case startSessionOn = 40
@@ -60,7 +54,6 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case cancelReminder = 50
     case readNotifications = 51
     case choosePresence = 52
-    case setStandingCopy = 53
     case changeScheduled = 54
     case changePassword = 55
     case tellUser = 56
@@ -69,7 +62,6 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case updateZonedSettings = 60
     // A channel's shard.
     case createChannel = 64
-    case abortChannel = 65
     case joinChannel = 66
     case leaveChannel = 67
     case addMember = 68
@@ -121,14 +113,9 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     package var type: any Command.Type {
         switch self {
         case .registerNode: RegisterNode.self
-        case .activateNode: ActivateNode.self
-        case .setNodeState: SetNodeState.self
-        case .bootNode: BootNode.self
         case .initialise: Initialise.self
-        case .reserveName: ReserveName.self
         case .confirmName: ConfirmName.self
         case .releaseName: ReleaseName.self
-        case .revokeSession: RevokeSession.self
         case .startNode: StartNode.self
         case .activateNodes: ActivateNodes.self
         case .drainNode: DrainNode.self
@@ -137,7 +124,6 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .setActiveVersion: SetActiveVersion.self
         case .reserveAccount: ReserveAccount.self
         case .setStanding: SetStanding.self
-        case .listAccount: ListAccount.self
         case .createInvite: CreateInvite.self
         case .revokeInvite: RevokeInvite.self
         case .updateWorkspace: UpdateWorkspace.self
@@ -153,10 +139,8 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .changeBot: ChangeBot.self
         case .createUser: CreateUser.self
         case .abortUser: AbortUser.self
-        case .startSession: StartSession.self
         case .rotateSession: RotateSession.self
         case .endSession: EndSession.self
-        case .setMembership: SetMembership.self
         case .updateProfile: UpdateProfile.self
         case .updateSettings: UpdateSettings.self
         case .startSessionOn: StartSessionOn.self
@@ -172,14 +156,12 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .cancelReminder: CancelReminder.self
         case .readNotifications: ReadNotifications.self
         case .choosePresence: ChoosePresence.self
-        case .setStandingCopy: SetStandingCopy.self
         case .changeScheduled: ChangeScheduled.self
         case .changePassword: ChangePassword.self
         case .tellUser: TellUser.self
         case .putBotCommands: PutBotCommands.self
         case .updateZonedSettings: UpdateZonedSettings.self
         case .createChannel: CreateChannel.self
-        case .abortChannel: AbortChannel.self
         case .joinChannel: JoinChannel.self
         case .leaveChannel: LeaveChannel.self
         case .addMember: AddMember.self

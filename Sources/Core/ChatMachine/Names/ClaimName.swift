@@ -1,7 +1,7 @@
 import ChatModel
 import ClusterModel
 
-/// As `reserveName`, for a channel that shall be called so instead of by its name of `epoch`, 0 before it exists.
+/// Reserves a name for a channel, to replace its name of `epoch`. The epoch is 0 before the channel exists.
 package struct ClaimName: DirectoryCommand {
     package static let kind = CommandKind.claimName
 

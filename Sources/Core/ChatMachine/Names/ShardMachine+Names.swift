@@ -19,27 +19,6 @@ extension ShardMachine {
         self.names.reserved(before: time)
     }
 
-    /// The first come. The same owner is granted its name again, with the role it was promised.
-    mutating func reserve(
-        _ name: UniqueName, _ owner: NameOwner, _ isListed: Bool, _ effects: inout ApplyEffects
-    ) throws(Refusal) -> Role? {
-        let key = RecordKey.of(name)
-        if let held = self.names[key], held.owner == owner {
-            return held.role
-        }
-        var role: Role?
-        if name.kind == .user {
-            // Whoever sets up the cluster needs no invitation; a failed attempt leaves the place free.
-            let isFirst = self.names.administrators == 0
-            if !isFirst, let refusal = self.registrationRefusal { throw refusal }
-            role = isFirst ? .admin : .member
-        }
-        guard self.names[key] == nil else { throw .nameTaken }
-        let record = NameRecord(owner: owner, isConfirmed: false, isListed: isListed, at: self.clock, role: role)
-        self.set(record, for: key, &effects)
-        return role
-    }
-
     var registrationRefusal: Refusal? {
         switch self.registration {
         case .open: nil

@@ -36,45 +36,6 @@ extension ShardMachine {
         if isReplacing { self.raiseEpoch(&effects) }
     }
 
-    /// From joining, or from dead when it has come back; a draining node stays what it is.
-    mutating func activate(_ node: NodeID, _ effects: inout ApplyEffects) throws(Refusal) {
-        guard let known = self.registry[node] else { throw .notFound }
-        switch known.state {
-        case .active: return
-        case .draining, .removed: throw .forbidden
-        case .joining, .dead: try self.set(node, .active, &effects)
-        }
-    }
-
-    /// Nothing follows on removed.
-    mutating func set(_ node: NodeID, _ state: NodeState, _ effects: inout ApplyEffects) throws(Refusal) {
-        guard let known = self.registry[node] else { throw .notFound }
-        guard known.state != state else { return }
-        guard known.state != .removed else { throw .forbidden }
-        self.change(node, &effects) { $0.state = state }
-        self.raiseEpoch(&effects)
-    }
-
-    /// A lower counter is a data directory that was rolled back or cloned: it must come back as a new node.
-    /// A dead node that starts again has to catch up before it holds replicas.
-    mutating func boot(
-        _ node: NodeID, _ boot: BootCounter, _ address: PeerAddress, _ clientAddress: String,
-        _ effects: inout ApplyEffects
-    ) throws(Refusal) {
-        guard let known = self.registry[node] else { throw .notFound }
-        guard known.state != .removed, boot >= known.boot else { throw .forbidden }
-        var started = known
-        started.boot = boot
-        started.address = address
-        started.clientAddress = clientAddress
-        if known.state == .dead { started.state = .joining }
-        // A name that only says the address moves with it, or the next node there would replace this one.
-        if known.name.utf8.elementsEqual("\(known.address)".utf8) { started.name = "\(address)" }
-        guard !started.hasBytes(of: known) else { return }
-        self.change(node, &effects) { $0 = started }
-        if started.state != known.state { self.raiseEpoch(&effects) }
-    }
-
     /// Only once: what it sets can not be changed later.
     mutating func initialise(
         _ secrets: ClusterSecrets, _ registration: Registration, _ effects: inout ApplyEffects

@@ -4,7 +4,7 @@ import ClusterModel
 // The sessions of a person as its owner sees them.
 
 extension ShardMachine {
-    /// As `startSession`, with where it was begun.
+    /// Starts a session and records where it was started.
     mutating func startSessionOn(
         _ session: SessionRecord, _ sessionDetail: SessionDetail, _ effects: inout ApplyEffects
     ) throws(Refusal) -> SessionRecord {

@@ -1,7 +1,7 @@
 import ChatModel
 import ClusterModel
 
-/// As `startSession`, with where it was begun.
+/// Starts a session and records where it was started.
 package struct StartSessionOn: UserCommand {
     package static let kind = CommandKind.startSessionOn
     package static var result: ResultCase<SessionRecord> { .session }

@@ -118,7 +118,7 @@ import Testing
                         NodeStart(
                             node: id, boot: BootCounter(1), nonce: 9, address: address, clientAddress: "",
                             versions: versions)))
-                service.apply(ActivateNode(id))
+                service.apply(ActivateNodes([id]))
             }
             let ada = try await here.register("ada")
             let bob = try await here.register("bob")

@@ -1,0 +1,31 @@
+import ClusterModel
+import Testing
+
+@testable import ChatMachine
+@testable import ChatModel
+
+extension ValueGenerator {
+    /// Draws what the samples of removed commands drew, so that all other golden values stay the same.
+    mutating func skipReservedNumbers(after kind: CommandKind) {
+        func id() { _ = self.id(UserID.self) }
+        switch kind {
+        case .registerNode:
+            _ = (id(), id(), self.pick(NodeState.allCases), id(), self.number(), self.text())
+        case .initialise: _ = (id(), self.name(), self.owner(), self.chance())
+        case .releaseName: _ = (id(), id(), id(), self.time())
+        case .abortUser: _ = (id(), self.session())
+        case .endSession: _ = (id(), id(), id(), self.chance(), self.number())
+        case .createChannel: _ = (id(), id())
+        case .setStanding: _ = (id(), self.text(), self.optional(self.id(FileID.self)), self.number())
+        case .choosePresence: _ = (id(), self.standing())
+        default: break
+        }
+    }
+}
+
+@Suite struct ReservedNumberTests {
+    @Test(arguments: [2, 3, 4, 6, 9, 18, 34, 37, 53, 65] as [UInt8])
+    func `no command takes a reserved number`(number: UInt8) {
+        #expect(CommandKind(rawValue: number) == nil)
+    }
+}
