@@ -56,7 +56,7 @@ enum CoreBenchmarks {
         }
         let channels = (0..<8).map(Samples.channel)
         for (number, channel) in channels.enumerated() {
-            apply(CreateChannel(channel, name: "c\(number)", type: .public, topic: "", by: Samples.actor, nil))
+            apply(CreateNamedChannel(NewChannel(id: channel, name: "c\(number)", folded: "c\(number)", type: .public, topic: ""), by: Samples.actor))
         }
         // Made before the clock runs; each is applied once, since a repeat is another path.
         var number = 0
@@ -87,8 +87,7 @@ enum CoreBenchmarks {
         for shard in 0..<shards {
             for number in 0..<channelsEach {
                 replicas[shard].index = replicas[shard].index.next()
-                let command = CreateChannel(
-                    channel(shard, number), name: "c\(number)", type: .public, topic: "", by: Samples.actor, nil)
+                let command = CreateNamedChannel(NewChannel(id: channel(shard, number), name: "c\(number)", folded: "c\(number)", type: .public, topic: ""), by: Samples.actor)
                 _ = replicas[shard].machine.apply(Samples.logged(command), at: replicas[shard].index, into: &effects)
                 effects.removeAll()
             }

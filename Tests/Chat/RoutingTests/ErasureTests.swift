@@ -36,7 +36,9 @@ import Testing
 
     private func create(_ channel: ChannelID, _ node: InProcessCluster.Member) async throws {
         _ = try await node.router.perform(
-            CreateChannel(channel, name: "c\(channel.low)", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "c\(channel.low)", folded: "c\(channel.low)", type: .public, topic: ""),
+                by: self.alice))
     }
 
     private func post(

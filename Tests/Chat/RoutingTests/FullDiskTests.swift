@@ -36,7 +36,8 @@ import Testing
         let node = try await cluster.start(1, founding: true, on: FullDiskPlatform(cluster.folder(1), disk))
         #expect(await cluster.eventually { node.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
         _ = try await node.router.perform(
-            CreateChannel(self.channel, name: "attic", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: self.channel, name: "attic", folded: "attic", type: .public, topic: ""), by: self.alice))
         _ = try await self.post(1, node.router)
         _ = try await self.history(node.router)
 

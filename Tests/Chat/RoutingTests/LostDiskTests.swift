@@ -26,7 +26,8 @@ import Testing
         }
         #expect(await cluster.eventually(30) { await cluster.isAlike(count) })
         _ = try await first.router.perform(
-            CreateChannel(self.channel, name: "attic", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: self.channel, name: "attic", folded: "attic", type: .public, topic: ""), by: self.alice))
         return cluster
     }
 
@@ -109,7 +110,8 @@ import Testing
         #expect(await cluster.eventually { first.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
         // What was there is lost, as the operator has accepted; the shard serves again.
         _ = try await first.router.perform(
-            CreateChannel(self.channel, name: "attic", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: self.channel, name: "attic", folded: "attic", type: .public, topic: ""), by: self.alice))
         try await self.post(5, "again", first.router)
         await cluster.stop(1)
         first = try await cluster.start(1)
@@ -161,7 +163,8 @@ import Testing
                 }
             })
         _ = try await first.router.perform(
-            CreateChannel(self.channel, name: "attic", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: self.channel, name: "attic", folded: "attic", type: .public, topic: ""), by: self.alice))
         return cluster
     }
 }

@@ -26,7 +26,9 @@ import Testing
         }
         #expect(await cluster.eventually(30) { await cluster.isAlike(3) })
         _ = try await first.router.perform(
-            CreateChannel(self.channel, name: "general", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: self.channel, name: "general", folded: "general", type: .public, topic: ""),
+                by: self.alice))
         return cluster
     }
 

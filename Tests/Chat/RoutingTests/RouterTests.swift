@@ -47,7 +47,8 @@ import Testing
         let router = cluster.member(InProcessCluster.id(1))!.router
         let channel = ChannelID(high: 9, low: 9)
         _ = try await router.perform(
-            CreateChannel(channel, name: "general", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "general", folded: "general", type: .public, topic: ""), by: self.alice))
         let result = try await router.result(
             PostMessage(
                 channel, MessageContent(text: "is this thing on?", clientID: nil, thread: nil), by: self.alice, nil))
@@ -77,7 +78,8 @@ import Testing
         let second = cluster.member(InProcessCluster.id(2))!.router
         let third = cluster.member(InProcessCluster.id(3))!
         _ = try await second.perform(
-            CreateChannel(channel, name: "kitchen", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "kitchen", folded: "kitchen", type: .public, topic: ""), by: self.alice))
         third.router.feeds.subscribe(channel, after: 0)
         for number in 1...50 {
             let result = try await second.result(
@@ -95,7 +97,8 @@ import Testing
         let channel = ChannelID(high: 3, low: 4)
         let members = (1...3).compactMap { cluster.member(InProcessCluster.id($0)) }
         _ = try await members[0].router.perform(
-            CreateChannel(channel, name: "kitchen", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "kitchen", folded: "kitchen", type: .public, topic: ""), by: self.alice))
         let shard = members[0].router.shard(of: channel)
         let query = GetHistory(channel, viewer: self.alice, .newest, limit: 10)
         #expect(await cluster.eventually { members.filter { $0.host.loopIsLeader(of: shard) }.count == 1 })
@@ -122,7 +125,8 @@ import Testing
         let shard = cluster.shardMap.shard(of: .channel(channel))
         let first = cluster.member(InProcessCluster.id(1))!.router
         _ = try await first.perform(
-            CreateChannel(channel, name: "cellar", type: .private, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "cellar", folded: "cellar", type: .private, topic: ""), by: self.alice))
         let status = await first.clusterStatus()
         let leader = try #require(status.shards.first(where: { $0.id == shard })?.leader)
         let asked = cluster.member(InProcessCluster.id(leader == InProcessCluster.id(1) ? 2 : 1))!.router
@@ -167,7 +171,8 @@ import Testing
         let began = ContinuousClock.now
         do {
             let result = try await asked.router.result(
-                CreateChannel(channel, name: "attic", type: .public, topic: "", by: self.alice, nil))
+                CreateNamedChannel(
+                    NewChannel(id: channel, name: "attic", folded: "attic", type: .public, topic: ""), by: self.alice))
             Issue.record("\(result)")
         } catch ServiceError.unavailable {}
         #expect(ContinuousClock.now - began < .seconds(4))
@@ -179,7 +184,8 @@ import Testing
         let channel = ChannelID(high: 5, low: 6)
         let second = cluster.member(InProcessCluster.id(2))!.router
         _ = try await second.perform(
-            CreateChannel(channel, name: "attic", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "attic", folded: "attic", type: .public, topic: ""), by: self.alice))
         async let sending: [UInt64] = {
             var seqs: [UInt64] = []
             for number in 1...300 {
@@ -221,7 +227,8 @@ import Testing
         let channel = ChannelID(high: 1, low: 99)
         var router = cluster.member(InProcessCluster.id(1))!.router
         _ = try await router.perform(
-            CreateChannel(channel, name: "cellar", type: .private, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "cellar", folded: "cellar", type: .private, topic: ""), by: self.alice))
         for number in 1...20 {
             _ = try await router.perform(
                 PostMessage(
@@ -255,7 +262,8 @@ import Testing
                 cluster.shardMap.shard(of: .channel($0)) != home
             })
         _ = try await member.router.perform(
-            CreateChannel(channel, name: "porch", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "porch", folded: "porch", type: .public, topic: ""), by: self.alice))
         #expect(
             await cluster.eventually {
                 let answer = try? await member.router.ask(
@@ -295,7 +303,8 @@ extension RouterTests {
             let channel = try self.channel(awayFrom: actor.user, in: cluster)
             let router = routers[Int(number % 3)]
             let result = try await router.result(
-                CreateChannel(channel, name: "room", type: .public, topic: "", by: actor, nil))
+                CreateNamedChannel(
+                    NewChannel(id: channel, name: "room", folded: "room", type: .public, topic: ""), by: actor))
             // The first has made it; the others find it there.
             if result == .refused(.alreadyExists) { _ = try await router.perform(JoinChannel(channel, by: actor)) }
             for other in routers {
@@ -315,7 +324,8 @@ extension RouterTests {
         let outcome: String = try await member.host.loop.flatSubmit {
             member.host.observer = nil
             let promise = member.host.loop.makePromise(of: String.self)
-            let command = CreateChannel(channel, name: "ivory", type: .public, topic: "", by: self.alice, nil)
+            let command = CreateNamedChannel(
+                NewChannel(id: channel, name: "ivory", folded: "ivory", type: .public, topic: ""), by: self.alice)
             member.host.propose(shard, LoggedCommand(at: .wallClock, command: command)) { promise.succeed("\($0)") }
             return promise.futureResult
         }.get()
@@ -331,7 +341,8 @@ extension RouterTests {
         let channel = ChannelID(high: 23, low: 1)
         let members = (1...3).map { cluster.member(InProcessCluster.id($0))! }
         _ = try await members[0].router.perform(
-            CreateChannel(channel, name: "aside", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: channel, name: "aside", folded: "aside", type: .public, topic: ""), by: self.alice))
         for member in members[0...1] { member.router.feeds.subscribe(channel, after: 0) }
         #expect(await cluster.eventually { members[0...1].allSatisfy { $0.sink.events.count == 1 } })
         let state = ReadState(channel: channel, readSeq: 1, unread: 0, mentions: 0)

@@ -33,7 +33,10 @@ import Testing
         #expect(await cluster.eventually { node.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
         for channel in self.channels {
             _ = try await node.router.perform(
-                CreateChannel(channel, name: "c\(channel.low)", type: .public, topic: "", by: self.alice, nil))
+                CreateNamedChannel(
+                    NewChannel(
+                        id: channel, name: "c\(channel.low)", folded: "c\(channel.low)", type: .public, topic: ""),
+                    by: self.alice))
         }
         var sent: [MessageID] = []
         for (number, text) in texts.enumerated() {

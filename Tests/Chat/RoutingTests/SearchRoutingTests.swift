@@ -35,7 +35,10 @@ import Testing
             })
         for channel in self.channels {
             _ = try await first.router.perform(
-                CreateChannel(channel, name: "c\(channel.low)", type: .public, topic: "", by: self.alice, nil))
+                CreateNamedChannel(
+                    NewChannel(
+                        id: channel, name: "c\(channel.low)", folded: "c\(channel.low)", type: .public, topic: ""),
+                    by: self.alice))
         }
         return (cluster, members)
     }

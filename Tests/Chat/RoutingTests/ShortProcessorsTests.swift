@@ -24,7 +24,8 @@ import Testing
             1, founding: true, on: WaitingPlatform(base: DiskPlatform(directory: cluster.folder(1)), wait: wait))
         #expect(await cluster.eventually { node.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
         _ = try await node.router.perform(
-            CreateChannel(self.channel, name: "c", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: self.channel, name: "c", folded: "c", type: .public, topic: ""), by: self.alice))
         return (cluster, node)
     }
 

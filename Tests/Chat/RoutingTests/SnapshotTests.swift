@@ -65,7 +65,10 @@ extension ReplicationSettings {
     private func create(_ channels: [ChannelID], _ router: Router) async throws {
         for channel in channels {
             _ = try await router.perform(
-                CreateChannel(channel, name: "c\(channel.low)", type: .public, topic: "", by: self.alice, nil))
+                CreateNamedChannel(
+                    NewChannel(
+                        id: channel, name: "c\(channel.low)", folded: "c\(channel.low)", type: .public, topic: ""),
+                    by: self.alice))
         }
     }
 

@@ -9,7 +9,9 @@ import Testing
     @Test func `creating a channel makes its creator the owner by event 1`() {
         var rig = Rig()
         rig.apply(CreateUser(account(ada)))
-        let result = rig.apply(CreateChannel(general, name: "general", type: .public, topic: "t", by: actor(ada), nil))
+        let result = rig.apply(
+            CreateNamedChannel(
+                NewChannel(id: general, name: "general", folded: "general", type: .public, topic: "t"), by: actor(ada)))
         guard case .channel(let record) = result else { Issue.record("\(result)"); return }
         #expect(record.seq == 1 && record.memberCount == 1 && record.createdAt == rig.now)
         #expect(rig.effects.events.map(\.body) == [.memberJoined(user(ada), .owner)])
@@ -19,23 +21,35 @@ import Testing
     @Test func `a repeated creation gives the same channel`() {
         var rig = Rig.withRooms()
         let before = rig.machine.stateHash
-        let again = rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
+        let again = rig.apply(
+            CreateNamedChannel(
+                NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(ada)))
         guard case .channel(let record) = again else { Issue.record("\(again)"); return }
         #expect(record.id == general && rig.machine.stateHash == before && rig.effects.events.isEmpty)
         #expect(
-            rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(grace), nil))
+            rig.apply(
+                CreateNamedChannel(
+                    NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""),
+                    by: actor(grace)))
                 == .refused(.alreadyExists))
     }
 
     @Test func `a creation's key gives the first channel and refuses another meaning`() {
         var rig = Rig.withRooms()
         let first = rig.apply(
-            CreateChannel(channel(7), name: "a", type: .public, topic: "", by: actor(ada), key(ada, "k")))
+            CreateNamedChannel(
+                NewChannel(id: channel(7), name: "a", folded: "a", type: .public, topic: ""), by: actor(ada),
+                key(ada, "k")))
         let again = rig.apply(
-            CreateChannel(channel(8), name: "a", type: .public, topic: "", by: actor(ada), key(ada, "k")))
+            CreateNamedChannel(
+                NewChannel(id: channel(8), name: "a", folded: "a", type: .public, topic: ""), by: actor(ada),
+                key(ada, "k")))
         #expect(first == again)
         #expect(
-            rig.apply(CreateChannel(channel(8), name: "b", type: .public, topic: "", by: actor(ada), key(ada, "k", 2)))
+            rig.apply(
+                CreateNamedChannel(
+                    NewChannel(id: channel(8), name: "b", folded: "b", type: .public, topic: ""), by: actor(ada),
+                    key(ada, "k", 2)))
                 == .refused(.idempotencyKeyReused))
         #expect(rig.machine.head(of: channel(8)) == nil)
     }
@@ -45,7 +59,9 @@ import Testing
         #expect(rig.apply(SettleChannelName(channel(9), folded: "x")) == .done)
         #expect(rig.apply(SettleChannelName(channel(9), folded: "x")) == .done)
         #expect(
-            rig.apply(CreateChannel(channel(9), name: "x", type: .public, topic: "", by: actor(ada), nil))
+            rig.apply(
+                CreateNamedChannel(
+                    NewChannel(id: channel(9), name: "x", folded: "x", type: .public, topic: ""), by: actor(ada)))
                 == .refused(.aborted))
         rig.apply(
             CreateNamedChannel(
@@ -56,10 +72,15 @@ import Testing
     @Test func `a guest creates nothing and direct channels have no way in yet`() {
         var rig = Rig.withRooms()
         #expect(
-            rig.apply(CreateChannel(channel(9), name: "x", type: .public, topic: "", by: actor(ada, .guest), nil))
+            rig.apply(
+                CreateNamedChannel(
+                    NewChannel(id: channel(9), name: "x", folded: "x", type: .public, topic: ""), by: actor(ada, .guest)
+                ))
                 == .refused(.forbidden))
         #expect(
-            rig.apply(CreateChannel(channel(9), name: "x", type: .direct, topic: "", by: actor(ada), nil))
+            rig.apply(
+                CreateNamedChannel(
+                    NewChannel(id: channel(9), name: "x", folded: "x", type: .direct, topic: ""), by: actor(ada)))
                 == .refused(.invalid))
     }
 

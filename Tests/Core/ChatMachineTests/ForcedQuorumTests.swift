@@ -103,7 +103,7 @@ import Testing
         var rig = Rig(shard: ShardID(99), map: ShardMap(shardCount: 4))
         rig.rules = .first
         rig.machine.incarnation = GroupIncarnation(3)
-        rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
+        rig.create(general, "general", .public)
         #expect(rig.machine.outbox.map(\.position.index) == [rig.index])
         rig.rules = .second
         rig.apply(JoinChannel(general, by: actor(2)))

@@ -108,9 +108,9 @@ struct CommandGenerator {
         case 16, 17: return RotateSession(self.person(), self.device(), generation: self.number())
         case 18: return EndSession(self.person(), self.device())
         case 20, 21:
-            return CreateChannel(
-                self.room(), name: self.text(), type: ChannelType.allCases[Int(self.below(4))], topic: self.text(),
-                by: who, self.key(who))
+            let (room, name, type) = (self.room(), self.text(), ChannelType.allCases[Int(self.below(4))])
+            return CreateNamedChannel(
+                NewChannel(id: room, name: name, folded: name, type: type, topic: self.text()), by: who, self.key(who))
         case 22: return SettleChannelName(self.chance(4) ? self.room() : channel(self.below(50)), folded: "a")
         case 23, 24: return JoinChannel(self.room(), by: who)
         case 25: return LeaveChannel(self.room(), by: who)

@@ -263,7 +263,7 @@ import Testing
 
     @Test func `inboxes hear of a message once, each shard by one effect`() throws {
         var rig = Rig(shard: ShardID(2), map: ShardMap(shardCount: 4))
-        rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
+        rig.create(general, "general", .public)
         for number in 2...40 { rig.apply(AddMember(general, user(UInt64(number)), by: actor(ada))) }
         let all = MessageContent(text: "@channel", clientID: nil, thread: nil, broadcast: .channel)
         let before = rig.machine.outbox.count
@@ -346,7 +346,7 @@ import Testing
 
     @Test func `a report goes to the directory under an id of its own`() throws {
         var rig = Rig(shard: ShardID(2), map: ShardMap(shardCount: 4))
-        rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
+        rig.create(general, "general", .public)
         let message = rig.post("rude", by: ada)
         let command = FlagMessage(message, reason: "rude", excerpt: "rude", by: actor(grace))
         guard case .flagged(let id) = rig.apply(command) else {

@@ -17,7 +17,7 @@ import Testing
             rig.apply(CreateUser(account(person)))
             rig.apply(ConfirmName(name, .user(user(person))))
         }
-        rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
+        rig.create(general, "general", .public)
         rig.apply(JoinChannel(general, by: actor(grace)))
         rig.apply(StartSessionOn(device(ada, of: ada, at: rig.now), browser))
         rig.apply(StartSessionOn(device(grace, of: ada, at: rig.now), browser))
@@ -39,7 +39,6 @@ import Testing
             AddMember(general, user(linus), by: actor(ada)),
             LeaveChannel(general, by: actor(grace)),
             RemoveMember(general, user(grace), by: actor(ada)),
-            CreateChannel(secret, name: "secret", type: .private, topic: "", by: actor(ada), nil),
             CreateNamedChannel(
                 NewChannel(id: channel(3), name: "Plans", folded: "plans", type: .public, topic: ""), by: actor(ada),
                 nil),

@@ -9,7 +9,7 @@ import Testing
     /// A channel's shard whose users live elsewhere.
     static func source() -> Rig {
         var rig = Rig(shard: ShardID(99), map: ShardMap(shardCount: 4))
-        rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
+        rig.create(general, "general", .public)
         for person in 2...20 as ClosedRange<UInt64> { rig.apply(JoinChannel(general, by: actor(person))) }
         return rig
     }

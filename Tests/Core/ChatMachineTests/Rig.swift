@@ -39,6 +39,15 @@ struct Rig {
             ApplyEffect(OutboxEntry(source: ShardID(999), position: position, target: target, effect: effect)))
     }
 
+    /// Creates a channel of Ada's. The directory confirms its name within the same entry, so that effect does not wait.
+    mutating func create(_ id: ChannelID, _ name: String, _ type: ChannelType) {
+        self.apply(
+            CreateNamedChannel(NewChannel(id: id, name: name, folded: name, type: type, topic: ""), by: actor(ada)))
+        guard let last = self.machine.outbox.last else { return }
+        self.index = self.index.previous()
+        self.apply(OutboxDelivered(target: .directory, through: last.position))
+    }
+
     mutating func pass(milliseconds: Int64) { self.now = self.now.advanced(byMilliseconds: milliseconds) }
 
     /// Time passes, and the log hears of it: of a command that is refused.
@@ -99,8 +108,8 @@ extension Rig {
         var rig = Rig()
         rig.rules = rules
         for person in [ada, grace, linus] { rig.apply(CreateUser(account(person))) }
-        rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
-        rig.apply(CreateChannel(secret, name: "secret", type: .private, topic: "", by: actor(ada), nil))
+        rig.create(general, "general", .public)
+        rig.create(secret, "secret", .private)
         rig.apply(JoinChannel(general, by: actor(grace)))
         return rig
     }

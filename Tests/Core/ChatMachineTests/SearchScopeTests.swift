@@ -49,7 +49,7 @@ import Testing
         #expect(self.channels(rig, actor(ada)) { $0.before = rig.now } == [general, secret], "they were made before")
         #expect(self.channels(rig, actor(ada)) { $0.before = rig.now.advanced(byMilliseconds: -1_000) } == nil)
         // Only a joining is in there.
-        rig.apply(CreateChannel(channel(9), name: "empty", type: .public, topic: "", by: actor(ada), nil))
+        rig.create(channel(9), "empty", .public)
         #expect(self.channels(rig, actor(ada)) == [general, secret])
         // A deleted message is not one to find.
         let message = MessageID(channel: secret, seq: try #require(rig.machine.head(of: secret)))

@@ -12,7 +12,7 @@ import Testing
         var walk = ChannelWalkTests.Walk(random: SeededGenerator(seed: seed &+ 70))
         // Of four shards, so that there are effects on others.
         var alone = Rig(shard: ShardID(99), map: ShardMap(shardCount: 4))
-        alone.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
+        alone.create(general, "general", .public)
         for person in 2...3 as ClosedRange<UInt64> { alone.apply(JoinChannel(general, by: actor(person))) }
         var together = alone
         var shared = 0
@@ -39,13 +39,13 @@ import Testing
 
     @Test func `the lanes of an entry end with its last effect so far`() throws {
         var rig = Rig(shard: ShardID(99), map: ShardMap(shardCount: 1))
-        rig.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(ada), nil))
+        rig.create(general, "general", .public)
         let index = rig.index
         for person in 2...4 as ClosedRange<UInt64> {
             rig.index = LogIndex(index.rawValue - 1)
             rig.apply(JoinChannel(general, by: actor(person)))
             let last = try #require(rig.machine.outbox.last)
-            #expect(last.position == OutboxPosition(index: index, ordinal: UInt32(person - 1)))
+            #expect(last.position == OutboxPosition(index: index, ordinal: UInt32(person)))
             #expect(rig.machine.effectLanes(of: index).map(\.through) == [last.position])
         }
     }

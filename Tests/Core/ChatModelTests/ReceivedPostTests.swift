@@ -52,7 +52,7 @@ import Testing
             #expect(command.isWellFormed && command.kind == .postMessage)
         }
         for _ in 0..<500 { try check(AnyCommand(values.command(.postMessage)).encoded) }
-        for kind in [CommandKind.joinChannel, .createUser, .createChannel] {
+        for kind in [CommandKind.joinChannel, .createUser, .createNamedChannel] {
             try check(AnyCommand(values.command(kind)).encoded)
         }
         let taken0 = taken

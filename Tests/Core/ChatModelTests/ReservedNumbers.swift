@@ -14,8 +14,10 @@ extension ValueGenerator {
         case .initialise: _ = (id(), self.name(), self.owner(), self.chance())
         case .releaseName: _ = (id(), id(), id(), self.time())
         case .abortUser: _ = (id(), self.session())
-        case .endSession: _ = (id(), id(), id(), self.chance(), self.number())
-        case .createChannel: _ = (id(), id())
+        case .endSession:
+            _ = (id(), id(), id(), self.chance(), self.number())
+            _ = (id(), id(), self.text(), self.pick(ChannelType.allCases), self.text())
+            _ = (self.actor(), self.optional(self.key()), id(), id())
         case .setStanding: _ = (id(), self.text(), self.optional(self.id(FileID.self)), self.number())
         case .choosePresence: _ = (id(), self.standing())
         default: break
@@ -24,7 +26,7 @@ extension ValueGenerator {
 }
 
 @Suite struct ReservedNumberTests {
-    @Test(arguments: [2, 3, 4, 6, 9, 18, 34, 37, 53, 65] as [UInt8])
+    @Test(arguments: [2, 3, 4, 6, 9, 18, 34, 37, 53, 64, 65] as [UInt8])
     func `no command takes a reserved number`(number: UInt8) {
         #expect(CommandKind(rawValue: number) == nil)
     }

@@ -172,10 +172,6 @@ extension ValueGenerator {
         case .abortUser: return AbortUser(self.id())
         case .rotateSession: return RotateSession(self.id(), self.id(), generation: self.number())
         case .endSession: return EndSession(self.id(), self.id())
-        case .createChannel:
-            return CreateChannel(
-                self.id(), name: self.text(), type: self.pick(ChannelType.allCases), topic: self.text(),
-                by: self.actor(), self.optional(self.key()))
         case .joinChannel: return JoinChannel(self.id(), by: self.actor())
         case .leaveChannel: return LeaveChannel(self.id(), by: self.actor())
         case .addMember: return AddMember(self.id(), self.id(), by: self.actor())

@@ -84,9 +84,11 @@ import Testing
             by: actor, IdempotencyKey(user: actor.user, key: String(repeating: "k", count: 128), fingerprint: 1))
         #expect(most.isWellFormed)
         #expect(try AnyCommand(encoded: AnyCommand(most).encoded) == AnyCommand(most))
-        let created = CreateChannel(
-            channel, name: String(repeating: "n", count: 256), type: .private,
-            topic: String(repeating: "t", count: 4096), by: actor, nil)
+        let name = String(repeating: "n", count: 256)
+        let created = CreateNamedChannel(
+            NewChannel(
+                id: channel, name: name, folded: name, type: .private, topic: String(repeating: "t", count: 4096)),
+            by: actor)
         #expect(created.isWellFormed)
         #expect(try AnyCommand(encoded: AnyCommand(created).encoded) == AnyCommand(created))
     }

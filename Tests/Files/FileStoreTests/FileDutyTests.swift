@@ -38,7 +38,9 @@ import Testing
         let inspector = Inspector(answers)
         let node = try await SingleNode(duty: FileDuty(inspector: inspector))
         _ = try await node.router.perform(
-            CreateChannel(self.channel, name: "garden", type: .public, topic: "", by: self.alice, nil))
+            CreateNamedChannel(
+                NewChannel(id: self.channel, name: "garden", folded: "garden", type: .public, topic: ""), by: self.alice
+            ))
         try await body(node, node.router, inspector)
         try await node.finish()
     }

@@ -58,7 +58,9 @@ import Testing
     @Test func `pages begin and end anywhere in a run`() throws {
         let folder = try Folder()
         var shard = try Shard(folder.file)
-        shard.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1)))
         for number in 2...200 { shard.post("m\(number)", key: "k\(number)") }
         try shard.write()
         for number in 201...205 {

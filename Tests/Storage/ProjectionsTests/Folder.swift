@@ -20,7 +20,9 @@ final class Folder {
     /// A shard with one channel whose messages are these texts, from seq 2 on.
     func shard(_ texts: [String], _ file: String? = nil) throws -> Shard {
         var shard = try Shard(file ?? self.file)
-        shard.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1)))
         for text in texts { shard.post(text) }
         try shard.write()
         return shard
@@ -76,7 +78,9 @@ struct Shard {
     /// Event 1 is the owner's joining, 2 … 21 are messages, 22 a joining, 23 … 32 messages.
     static func withHistory(_ file: String) throws -> Shard {
         var shard = try Shard(file)
-        shard.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1)))
         for number in 2...21 { shard.post("m\(number)", key: "k\(number)") }
         shard.apply(JoinChannel(general, by: actor(2)))
         for number in 23...32 { shard.post("m\(number)", key: "k\(number)") }

@@ -72,7 +72,9 @@ import Testing
     @Test func `channels do not see each other's rows`() throws {
         let folder = try Folder()
         var shard = try Shard.withHistory(folder.file)
-        shard.apply(CreateChannel(channel(2), name: "two", type: .public, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: channel(2), name: "two", folded: "two", type: .public, topic: ""), by: actor(1)))
         try shard.write()
         #expect(try shard.projection.history(channel(2), .newest, limit: 10).isEmpty)
         #expect(try shard.projection.events(channel(2), after: 0, limit: 10).map(\.seq) == [1])

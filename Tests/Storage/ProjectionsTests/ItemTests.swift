@@ -16,7 +16,10 @@ import Testing
 
         init(_ folder: Folder) throws {
             self.shard = try Shard(folder.file)
-            self.shard.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(1), nil))
+            self.shard.apply(
+                CreateNamedChannel(
+                    NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1))
+            )
             for number in 2...40 { self.shard.post("m\(number)", key: "k\(number)") }
             try self.write([])
         }
@@ -152,7 +155,9 @@ import Testing
     @Test func `what is trimmed leaves the file after a checkpoint`() throws {
         let folder = try Folder()
         var shard = try Shard(folder.file)
-        shard.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1)))
         for number in 2...20_001 { shard.post("message number \(number) of many that are to go again one day") }
         try shard.write()
         while try shard.projection.index() {}

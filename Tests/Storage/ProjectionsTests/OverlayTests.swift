@@ -34,7 +34,9 @@ import Testing
         self.folder = try Folder()
         var shard = try Shard(self.folder.file)
         var mirror = MemoryProjection()
-        shard.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1)))
         for number in 2...40 { shard.post("m\(number)") }
         shard.pending += [
             .keep(.messageText, key: ItemKey.of(Self.id(5)), value: Self.text("third", version: 35)),

@@ -40,7 +40,10 @@ import Testing
             let room = channel(generator.next() % 5)
             let person = actor(generator.next() % 5)
             switch generator.next() % 8 {
-            case 0: shard.apply(CreateChannel(room, name: "r", type: .public, topic: "", by: person, nil))
+            case 0:
+                shard.apply(
+                    CreateNamedChannel(
+                        NewChannel(id: room, name: "r", folded: "r", type: .public, topic: ""), by: person))
             case 1: shard.apply(JoinChannel(room, by: person))
             case 2: shard.apply(LeaveChannel(room, by: person))
             default:
@@ -84,7 +87,9 @@ import Testing
         let folder = try Folder()
         var shard = try Shard.withHistory(folder.file)
         let before = shard.machine
-        shard.apply(CreateChannel(channel(2), name: "new", type: .public, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: channel(2), name: "new", folded: "new", type: .public, topic: ""), by: actor(1)))
         shard.post("lost")
         // The same event again violates the key of its table, at the end of the batch.
         let twice = shard.pending + shard.pending.suffix(1)

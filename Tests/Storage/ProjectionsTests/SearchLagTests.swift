@@ -141,7 +141,10 @@ import Testing
         await #expect(processExitsWith: .signal(SIGKILL)) {
             Failpoints.install { _, _ in kill(getpid(), SIGKILL) }
             var shard = try Shard(SearchLagTests.crashFile(getppid()))
-            shard.apply(CreateChannel(general, name: "general", type: .public, topic: "", by: actor(1), nil))
+            shard.apply(
+                CreateNamedChannel(
+                    NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1))
+            )
             for number in 0..<40 { shard.post("maple \(number)") }
             try shard.write()
             while try shard.projection.index() {}

@@ -23,7 +23,10 @@ import Testing
         var shard = try Shard(self.folder.file)
         let rooms = [general, channel(2)]
         for room in rooms {
-            shard.apply(CreateChannel(room, name: "r\(room.low)", type: .public, topic: "", by: actor(1), nil))
+            shard.apply(
+                CreateNamedChannel(
+                    NewChannel(id: room, name: "r\(room.low)", folded: "r\(room.low)", type: .public, topic: ""),
+                    by: actor(1)))
             shard.apply(JoinChannel(room, by: actor(2)))
         }
         for _ in 0..<steps {

@@ -35,7 +35,9 @@ import Testing
     }
 
     private func secret(_ texts: [String], _ shard: inout Shard) throws {
-        shard.apply(CreateChannel(channel(2), name: "two", type: .private, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: channel(2), name: "two", folded: "two", type: .private, topic: ""), by: actor(1)))
         for text in texts {
             let content = MessageContent(text: text, clientID: nil, thread: nil)
             shard.apply(PostMessage(channel(2), content, by: actor(1), nil))

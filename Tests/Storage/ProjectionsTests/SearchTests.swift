@@ -130,7 +130,9 @@ import Testing
 
     @Test func `only channels that the viewer sees, and nothing behind their heads`() throws {
         var shard = try self.folder.shard(["secret one"])
-        shard.apply(CreateChannel(channel(2), name: "two", type: .private, topic: "", by: actor(1), nil))
+        shard.apply(
+            CreateNamedChannel(
+                NewChannel(id: channel(2), name: "two", folded: "two", type: .private, topic: ""), by: actor(1)))
         shard.apply(
             PostMessage(channel(2), MessageContent(text: "secret two", clientID: nil, thread: nil), by: actor(1), nil))
         try shard.write()

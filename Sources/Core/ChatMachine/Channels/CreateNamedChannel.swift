@@ -1,7 +1,7 @@
 import ChatModel
 import ClusterModel
 
-/// As `createChannel`, with the folded name.
+/// Creates a channel and tells the directory to keep its folded name.
 package struct CreateNamedChannel: ChannelCommand {
     package static let kind = CommandKind.createNamedChannel
     package static var result: ResultCase<ChannelRecord> { .channel }

@@ -120,7 +120,6 @@ extension ShardMachine {
         return self.emitKeyed(.memberUpdated(member.user, role), in: index, by: actor, key: key, &effects)
     }
 
-    /// As `createChannel`, with the folded name.
     mutating func createNamedChannel(
         _ new: NewChannel, _ actor: Actor, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelRecord {

@@ -6,7 +6,7 @@ import ClusterModel
 /// They are for ever: changed semantics are a new number, and an unknown one stops a node instead of being skipped.
 /// docs/internals/schema.md lists them with their layouts.
 ///
-/// Reserved, never written by a released version: 2, 3, 4, 6, 9, 18, 34, 37, 53, 65.
+/// Reserved, never written by a released version: 2, 3, 4, 6, 9, 18, 34, 37, 53, 64, 65.
 package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     // Directory.
     case registerNode = 1
@@ -61,7 +61,6 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case putBotCommands = 57
     case updateZonedSettings = 60
     // A channel's shard.
-    case createChannel = 64
     case joinChannel = 66
     case leaveChannel = 67
     case addMember = 68
@@ -161,7 +160,6 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .tellUser: TellUser.self
         case .putBotCommands: PutBotCommands.self
         case .updateZonedSettings: UpdateZonedSettings.self
-        case .createChannel: CreateChannel.self
         case .joinChannel: JoinChannel.self
         case .leaveChannel: LeaveChannel.self
         case .addMember: AddMember.self
