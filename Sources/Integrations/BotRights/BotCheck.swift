@@ -22,30 +22,35 @@ struct BotCheck: Sendable {
     private var actions: ChatActions { ChatActions(self.router) { self.router.now } }
     private var actor: Actor { Actor(self.bot.id, as: .member) }
 
-    /// - Returns: the memberships that should have ended and could not.
-    func run(skipping stuck: Set<BotMembership>) async throws -> [BotMembership] {
+    /// - Returns: the memberships that should have ended and could not, each with its channel's seq.
+    func run(stuck: [BotMembership: UInt64]) async throws -> [BotMembership: UInt64] {
         // An account is listed only once its user exists.
-        guard self.router.directory.accounts[self.bot.id] != nil else { return [] }
+        guard self.router.directory.accounts[self.bot.id] != nil else { return [:] }
         try await self.cancelScheduledMessages()
         let owners = Set(try await self.actions.answer(ListMemberships(self.bot.owner), .local))
         let suspects = try await self.actions.answer(ListMemberships(self.bot.id), .local).filter {
-            !owners.contains($0) && !stuck.contains(BotMembership(bot: self.bot.id, channel: $0))
+            !owners.contains($0)
         }
-        var failed: [BotMembership] = []
+        var failed: [BotMembership: UInt64] = [:]
         for view in try await self.actions.channels(suspects, viewer: self.actor, .local) {
             let channel = view.channel.id
-            guard try await self.mustLeave(view), try await self.confirmLeaving(channel) else { continue }
+            let membership = BotMembership(bot: self.bot.id, channel: channel)
+            guard stuck[membership] != view.channel.seq, try await self.mustLeave(view),
+                try await self.confirmLeaving(channel)
+            else { continue }
             let metadata: Logger.Metadata = [
                 "bot": "\(self.bot.id)", "owner": "\(self.bot.owner)", "channel": "\(channel)",
             ]
             if try await self.actions.dismiss(bot: self.bot.id, from: channel) {
                 self.router.logger.notice(
                     "Removed a bot from a private channel that its owner cannot read", metadata: metadata)
-            } else {
+                continue
+            }
+            failed[membership] = view.channel.seq
+            if stuck[membership] == nil {
                 self.router.logger.warning(
                     "Cannot remove a bot from a private channel that is archived or has no other owner",
                     metadata: metadata)
-                failed.append(BotMembership(bot: self.bot.id, channel: channel))
             }
         }
         return failed

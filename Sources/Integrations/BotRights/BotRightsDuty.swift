@@ -21,8 +21,9 @@ package final class BotRightsDuty: LeaderDuty, @unchecked Sendable {
 
     private var nextCheck: [ShardID: NIODeadline] = [:]
     private var running: Set<ShardID> = []
-    /// Memberships that cannot be ended. Each is tried and logged once, because every attempt is a log entry.
-    private var stuck: Set<BotMembership> = []
+    /// Memberships that could not be ended, with the channel's seq at the time. Every attempt is a log entry, so the next
+    /// one waits until the channel has changed.
+    private var stuck: [BotMembership: UInt64] = [:]
 
     package init() {}
 
@@ -39,11 +40,11 @@ package final class BotRightsDuty: LeaderDuty, @unchecked Sendable {
         guard !checks.isEmpty else { return }
         self.running.insert(shard)
         Task { [stuck = self.stuck] in
-            var found: [BotMembership] = []
+            var found: [BotMembership: UInt64] = [:]
             var isComplete = true
             for check in checks {
                 do {
-                    found += try await check.run(skipping: stuck)
+                    found.merge(try await check.run(stuck: stuck)) { $1 }
                 } catch {
                     isComplete = false
                     router.logger.debug(
@@ -52,7 +53,7 @@ package final class BotRightsDuty: LeaderDuty, @unchecked Sendable {
             }
             router.loop.execute { [found, isComplete] in
                 self.running.remove(shard)
-                self.stuck.formUnion(found)
+                self.stuck.merge(found) { $1 }
                 if !isComplete { self.nextCheck[shard] = router.loop.now + Self.retryInterval }
             }
         }
