@@ -80,7 +80,7 @@ struct ServeOptions: ParsableArguments {
     var trustedProxies: String?
     @Option(
         help: ArgumentHelp(
-            "Addresses that outgoing webhooks may reach even if they are private or use plain HTTP.",
+            "Addresses or CIDR ranges that outgoing webhooks may reach even if they are private or use plain HTTP.",
             valueName: "ip:port,…"))
     var webhookAllow: String?
     @Option(

@@ -7,7 +7,7 @@ extension ServeSettings {
         try text.split(separator: ",", omittingEmptySubsequences: false).map { item in
             let item = item.trimmingCharacters(in: .whitespaces)
             guard let address = AllowedAddress(item) else {
-                throw UsageError("--\(name.rawValue): '\(item)' is not IP:PORT")
+                throw UsageError("--\(name.rawValue): '\(item)' is not IP:PORT or IP/BITS:PORT")
             }
             return address
         }
