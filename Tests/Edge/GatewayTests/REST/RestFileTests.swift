@@ -67,7 +67,7 @@ import Testing
     @Test func `what is too large is refused before it is sent`() async throws {
         let world = try await FileWorld()
         let reply = try await world.announce(size: (1 << 30) + 1)
-        #expect(reply.status == 413 && reply.text.contains("1073741824 are allowed"))
+        #expect(reply.status == 413 && reply.text.contains("the limit is 1073741824"))
         let emoji = #"{"name":"a.png","size":600000,"purpose":"emoji"}"#
         #expect(try await world.node.send(.post, "/v1/files", emoji, token: world.ada.access).status == 413)
     }
