@@ -30,7 +30,7 @@ final class ShardLeaders: @unchecked Sendable {
     /// The leader or, where neither a replica nor a hint tells it, a member of the group, which knows it.
     @discardableResult
     func find(_ shard: ShardID) -> NodeID? {
-        if !self.host.holdsReplica(of: shard), self.hint(for: shard) == nil { self.guess(shard) }
+        if !self.learnsLeaderFromReplica(of: shard), self.hint(for: shard) == nil { self.guess(shard) }
         return self.leader(of: shard)
     }
 
@@ -38,6 +38,12 @@ final class ShardLeaders: @unchecked Sendable {
     func otherHolder(of shard: ShardID) -> NodeID? {
         if self.hint(for: shard) == nil { self.guess(shard) }
         return self.hint(for: shard)
+    }
+
+    /// A voter without a leader campaigns, and so finds one or hears that it was removed. A learner only waits, and if it
+    /// was removed while its node was down, no leader ever contacts it.
+    private func learnsLeaderFromReplica(of shard: ShardID) -> Bool {
+        self.host.leader(of: shard) != nil || self.host.voters(of: shard)?.contains(self.host.node) == true
     }
 
     private func hint(for shard: ShardID) -> NodeID? {
@@ -60,7 +66,7 @@ final class ShardLeaders: @unchecked Sendable {
     /// - Returns: whether that is news.
     @discardableResult
     func learn(_ leader: NodeID?, of shard: ShardID) -> Bool {
-        guard !self.host.holdsReplica(of: shard) else { return false }
+        guard !self.learnsLeaderFromReplica(of: shard) else { return false }
         defer { self.hints[shard] = leader }
         return leader != nil && leader != self.hints[shard]
     }
