@@ -88,7 +88,9 @@ import Testing
         rig.apply(ChangeBot(user(10), to: 2, by: actor(ada)))
         #expect(Self.record(10, in: rig)?.owner == user(grace))
         rig.apply(SetStanding(user(grace), role: nil, isDeactivated: true, policy: nil, by: actor(ada)))
-        rig.apply(ChangeBot(user(10), to: 3, by: actor(ada)))
+        // Deactivating the owner has ended the token.
+        #expect(Self.record(10, in: rig)?.generation == 3)
+        rig.apply(ChangeBot(user(10), to: 4, by: actor(ada)))
         #expect(Self.record(10, in: rig)?.owner == user(ada))
     }
 
