@@ -11,24 +11,24 @@ import Testing
     @Test func `a picture gets a name once it is checked`() async throws {
         let world = try await FileWorld()
         let file = try await Self.upload(Self.png, in: world)
-        let early = try await Self.name("parrot", file, in: world)
+        let early = try await Self.name("party-parrot", file, in: world)
         #expect(early.status == 409 && early.code == "scanning")
 
         try world.settle(file)
-        let made = try await Self.name("parrot", file, in: world)
+        let made = try await Self.name("party-parrot", file, in: world)
         #expect(made.status == 201 && made.json["url"]?.asString == "/media/\(file)", "\(made.text)")
-        #expect(try await Self.name("parrot", file, in: world).status == 201)
+        #expect(try await Self.name("party-parrot", file, in: world).status == 201)
         let other = try await world.node.send(
             .post, "/v1/emoji", #"{"name":"ship-it","alias":"🚢"}"#, token: world.ben.access)
         #expect(other.status == 201 && other.json["url"] == .null)
 
         let list = try await world.node.send(.get, "/v1/emoji", token: world.ben.access)
         let items = try #require(list.json["items"]?.asArray).compactMap(\.asObject)
-        #expect(items.map { $0["name"]?.asString } == ["parrot", "ship-it"])
+        #expect(items.map { $0["name"]?.asString } == ["party-parrot", "ship-it"])
         #expect(items.map { $0["url"]?.asString } == ["/media/\(file)", nil])
         #expect(try await world.node.send(.get, "/media/\(file)").bytes == Self.png)
 
-        #expect(try await world.node.send(.delete, "/v1/emoji/parrot", token: world.ada.access).status == 204)
+        #expect(try await world.node.send(.delete, "/v1/emoji/party-parrot", token: world.ada.access).status == 204)
         #expect(try await world.node.send(.get, "/media/\(file)").status == 404)
     }
 
@@ -36,8 +36,8 @@ import Testing
         let world = try await FileWorld()
         let (first, second) = (try await Self.upload(Self.png, in: world), try await Self.upload(Self.png, in: world))
         for file in [first, second] { try world.settle(file) }
-        #expect(try await Self.name("parrot", first, in: world).status == 201)
-        for name in ["parrot", "tada"] {
+        #expect(try await Self.name("party-parrot", first, in: world).status == 201)
+        for name in ["party-parrot", "tada"] {
             let reply = try await Self.name(name, second, in: world)
             #expect(reply.status == 409 && reply.code == "name_taken", "\(name): \(reply.text)")
         }
