@@ -30,10 +30,10 @@ class StandardEmoji {
 
   /** Never rejects: `state` says how it went, and watchers are told. */
   load() {
-    return this.#loading ??= this.#import()
+    return this.#loading ??= this.#read()
   }
 
-  async #import() {
+  async #read() {
     this.state = "loading"
     try {
       const { rowsByGroup } = await import("./emoji-table.js")
