@@ -66,6 +66,9 @@ package struct EmptyPeerDirectory: PeerDirectory {
 /// - SeeAlso: docs/internals/peer-protocol.md, "Boot counters".
 struct KnownBoots: Sendable {
     private var starts: [NodeID: PeerStart] = [:]
+    /// Nodes that came back with old data and a version that keeps no run history, as from a snapshot of the machine.
+    /// That version stores no refusal and counts up with each start, so its peers must remember.
+    private var rolledBack: Set<NodeID> = []
 
     /// Judges a hello and remembers it when it is accepted.
     ///
@@ -73,9 +76,23 @@ struct KnownBoots: Sendable {
     ///   - durable: What the registry knows of the node's last start; its nonce is nil where it does not know it.
     ///   - isConnected: Do messages go to the process that was accepted last?
     ///   - remembers: False where the process may still find its own data outdated and withdraw.
+    ///   - keptHistory: Whether the start in `durable` was one of a version that keeps a run history.
     mutating func judge(
         _ node: NodeID, _ start: PeerStart, durable: (boot: BootCounter, nonce: UInt64?)?, isConnected: Bool,
-        remembers: Bool = true
+        remembers: Bool = true, keptHistory: Bool = false
+    ) -> DirectoryVerdict {
+        if !start.checksRuns, self.rolledBack.contains(node) { return .staleBoot }
+        let verdict = self.compare(node, start, durable: durable, isConnected: isConnected)
+        if verdict == .staleBoot, !start.checksRuns, keptHistory, !isConnected { self.rolledBack.insert(node) }
+        if verdict == .accepted, remembers {
+            self.starts[node] = start
+            self.rolledBack.remove(node)
+        }
+        return verdict
+    }
+
+    private func compare(
+        _ node: NodeID, _ start: PeerStart, durable: (boot: BootCounter, nonce: UInt64?)?, isConnected: Bool
     ) -> DirectoryVerdict {
         if let durable {
             guard start.boot >= durable.boot else { return .staleBoot }
@@ -88,7 +105,6 @@ struct KnownBoots: Sendable {
         } else if let known = self.starts[node], start.boot < known.boot {
             return .staleBoot
         }
-        if remembers { self.starts[node] = start }
         return .accepted
     }
 }

@@ -319,13 +319,17 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
             self.report(.outdated(knownTo: node))
             return .ownDataOutdated
         }
-        let durable = directory.registeredMark(of: node).map { (boot: $0.boot, nonce: $0.nonce == 0 ? nil : $0.nonce) }
+        // A peer that does not check its own history is held to its announcements here: the registry may lag.
+        let known = start.checksRuns ? directory.registeredMark(of: node) : directory.lastMark(of: node)
+        let keptHistory = known != nil && known == directory.runHistory?.lastMark(of: node)
+        let durable = known.map { (boot: $0.boot, nonce: $0.nonce == 0 ? nil : $0.nonce) }
         // A dialler checks its history only after our answer. Remembering an old copy that then withdraws could lock
         // out the real data directory. It is remembered when it accepts our own dial.
         let remembers = !(asAcceptor && start.checksRuns)
         let isConnected = !self.openKinds(to: node).isEmpty
         return self.state.withLock {
-            $0.boots.judge(node, start, durable: durable, isConnected: isConnected, remembers: remembers)
+            $0.boots.judge(
+                node, start, durable: durable, isConnected: isConnected, remembers: remembers, keptHistory: keptHistory)
         }
     }
 

@@ -176,6 +176,17 @@ import Testing
         for _ in 0..<3 { #expect(self.judge(4, 9, isConnected: true) == .accepted) }
     }
 
+    @Test mutating func `a rollback to an old version is held against it until the real data returns`() {
+        func judge(_ boot: UInt64, _ nonce: UInt64, checksRuns: Bool = false) -> DirectoryVerdict {
+            var start = PeerStart(boot: BootCounter(boot), nonce: nonce, address: PeerAddress(host: "a", port: 1))
+            start.checksRuns = checksRuns
+            return self.boots.judge(
+                self.ada, start, durable: (boot: BootCounter(4), nonce: 9), isConnected: false, keptHistory: true)
+        }
+        let verdicts = [judge(4, 10), judge(5, 11), judge(5, 12, checksRuns: true), judge(6, 13)]
+        #expect(verdicts == [.staleBoot, .staleBoot, .accepted, .accepted])
+    }
+
     @Test mutating func `a restart counts up`() {
         #expect(self.judge(4, 9) == .accepted)
         #expect(self.judge(5, 10) == .accepted)

@@ -320,6 +320,25 @@ import Testing
         for node in [ada, removing, remembering] { await node.transport.shutdown() }
     }
 
+    @Test func `a machine that returns with old data and an old version is refused at every start`() async throws {
+        let ada = try await Node.start(1, boot: 2)
+        let grace = try await Node.start(2)
+        let real = RunHistory(node: ada.id, boot: BootCounter(2), nonce: ada.transport.nonce)
+        var witness = RunHistory(node: grace.id, boot: BootCounter(1), nonce: grace.transport.nonce)
+        witness.note(real.current, of: ada.id)
+        ada.transport.attach(directory: Registry(runHistory: real))
+        grace.transport.attach(directory: Registry(runHistory: witness))
+        for boot in 2...4 as ClosedRange<UInt64> {
+            // Without a run history, a transport greets as earlier versions do.
+            let copy = try await Node.start(1, boot: boot, nonce: 990 + boot)
+            #expect(await self.rejection(of: copy, dialling: grace) == .staleBoot)
+            await copy.transport.shutdown()
+        }
+        ada.connect(to: grace)
+        await ada.isConnected(to: grace)
+        for node in [ada, grace] { await node.transport.shutdown() }
+    }
+
     @Test func `an old copy with a higher boot counter opens no connection and locks nobody out`() async throws {
         func history(of node: NodeID, boots: ClosedRange<UInt64>, nonce: UInt64) -> RunHistory {
             var history = RunHistory(node: node, boot: BootCounter(boots.lowerBound), nonce: nonce)
