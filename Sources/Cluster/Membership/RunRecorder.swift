@@ -5,7 +5,7 @@ import Synchronization
 
 /// Keeps the `RunHistory` of a running node on disk and announces its progress to peers. Thread-safe.
 ///
-/// The file is written at most once in each interval, and not at all while the cluster is idle.
+/// The file is written once in each interval at most, and when a peer restarts. An idle cluster writes nothing.
 package final class RunRecorder: Sendable {
     private struct State {
         var history: RunHistory
@@ -47,7 +47,15 @@ package final class RunRecorder: Sendable {
     package func logSynced() { self.update { $0.hasLogAdvanced = true } }
 
     package func peerAnnounced(_ mark: RunMark, _ peer: NodeID) {
-        self.update { if $0.history.note(mark, of: peer) { $0.hasUnsavedNews = true } }
+        var isNewRun = false
+        self.update { state in
+            let known = state.history.lastMark(of: peer)
+            guard state.history.note(mark, of: peer) else { return }
+            state.hasUnsavedNews = true
+            isNewRun = known?.boot != mark.boot
+        }
+        // A restart outdates every earlier copy of the peer, so a crash of this node within the interval must not hide it.
+        if isNewRun { self.queue.async { self.write() } }
     }
 
     package func membersChanged(_ addresses: [PeerAddress]) {
