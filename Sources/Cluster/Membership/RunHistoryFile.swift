@@ -31,6 +31,8 @@ package struct RunHistoryFile: Sendable {
         }
     }
 
+    package func remove() throws { try FileManager.default.removeItem(atPath: self.path) }
+
     package func save(_ history: RunHistory) throws(DurableFile.Failure) {
         let body = history.encoded
         var check = ByteWriter()

@@ -65,22 +65,37 @@ struct Enlistment {
     @discardableResult
     private func beginRun(of identity: NodeIdentity, _ identityFile: IdentityFile) throws -> RunHistory {
         let file = RunHistoryFile(dataDirectory: self.dataDirectory)
-        var history = RunHistory(node: identity.node, boot: identity.boot, nonce: self.transport.nonce)
+        var previous: RunHistory?
         do {
-            if let stored = try file.load(), stored.node == identity.node { history = stored }
+            if let stored = try file.load(), stored.node == identity.node { previous = stored }
         } catch {
             self.logger.warning("The run history is damaged; starting a new one", metadata: ["error": "\(error)"])
         }
+        var history = previous ?? RunHistory(node: identity.node, boot: identity.boot, nonce: self.transport.nonce)
         history.begin(boot: identity.boot, nonce: self.transport.nonce)
         do {
             try file.save(history)
         } catch {
             throw NodeFailure("cannot write \(file.path): \(error)")
         }
-        try identityFile.save(identity)
+        do {
+            try identityFile.save(identity)
+        } catch {
+            self.undoRun(in: file, to: previous)
+            throw error
+        }
         self.peers.use(RunRecorder(history, file: file, logger: self.logger))
         self.transport.attach(directory: self.peers)
         return history
+    }
+
+    /// An earlier version may use this boot counter next. The history would then contradict the peers for good.
+    private func undoRun(in file: RunHistoryFile, to previous: RunHistory?) {
+        do {
+            if let previous { try file.save(previous) } else { try file.remove() }
+        } catch {
+            self.logger.error("Cannot reset the run history", metadata: ["file": "\(file.path)", "error": "\(error)"])
+        }
     }
 
     private func foundOrJoin(_ file: IdentityFile) async throws -> Member {

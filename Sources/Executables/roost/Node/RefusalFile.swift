@@ -6,7 +6,7 @@ import Synchronization
 
 /// `refused` in the data directory: the cluster's refusal of this directory, so that it holds while no peer is reachable.
 ///
-/// The first line names the refused run. The file has no effect once other data is restored around it.
+/// The first line names the refused run. The file is deleted once other data is restored around it.
 struct RefusalFile: Sendable {
     private let dataDirectory: String
     private var path: String { self.dataDirectory + "/refused" }
@@ -19,17 +19,28 @@ struct RefusalFile: Sendable {
 
     /// Exits with status 2 if this directory was refused before.
     func check(logger: Logger) {
-        guard FileManager.default.fileExists(atPath: IdentityFile(dataDirectory: self.dataDirectory).path),
-            let data = FileManager.default.contents(atPath: self.path)
-        else { return }
+        guard let data = FileManager.default.contents(atPath: self.path) else { return }
+        guard FileManager.default.fileExists(atPath: IdentityFile(dataDirectory: self.dataDirectory).path) else {
+            return self.discard(logger)
+        }
         let lines = String(decoding: data.prefix(4_096), as: UTF8.self).split(separator: "\n")
         // A history that is missing or damaged cannot show that the data has changed.
         if let history = try? RunHistoryFile(dataDirectory: self.dataDirectory).load(),
             lines.first.map(String.init) != Self.header(history.current.nonce)
         {
-            return
+            return self.discard(logger)
         }
         Self.exit("\(lines.dropFirst().joined(separator: " ")) (recorded in \(self.path))", logger)
+    }
+
+    /// A refusal of other data would take effect again if the run history were damaged later.
+    private func discard(_ logger: Logger) {
+        do {
+            try FileManager.default.removeItem(atPath: self.path)
+        } catch {
+            logger.warning(
+                "Cannot delete an obsolete refusal", metadata: ["file": "\(self.path)", "error": "\(error)"])
+        }
     }
 
     /// Stores a permanent refusal and exits with status 2.
