@@ -15,15 +15,62 @@ extension ChatActions {
         of user: UserID, role: Role?, isDeactivated: Bool?, policy: ContentPolicy?, by actor: Actor
     ) async throws -> AccountRecord {
         let accounts = self.chat.directory.accounts
+        let (before, bots) = (accounts[user], accounts.bots(of: user))
+        // The bots come first, because a retry cannot tell what the account had before. A change to the actor's own
+        // account may still be refused: they may be the last administrator.
+        if let before, user != actor.user {
+            try await self.demoteBots(of: before, becoming: role)
+            if !self.hasFourthVersion, isDeactivated == true, !bots.isEmpty,
+                try await self.answer(GetAccount(user)).deactivatedAt == nil
+            {
+                for bot in bots { try await self.endToken(of: bot, by: actor) }
+            }
+        }
         let account = try await self.performRepeatedly(
             SetStanding(user, role: role, isDeactivated: isDeactivated, policy: policy, by: actor))
+        if let before { try await self.demoteBots(of: before, becoming: role) }
         // From the fourth version on the directory does this itself.
-        let replacesTokens = !self.hasFourthVersion && accounts[user]?.deactivatedAt != nil && account.mayOwnBots
-        for bot in accounts.bots(of: user) {
+        let replacesTokens = !self.hasFourthVersion && before?.deactivatedAt != nil && account.deactivatedAt == nil
+        for bot in bots {
             if !account.mayOwnBots { try await self.cancelScheduledMessages(of: bot) }
-            if replacesTokens { _ = try await self.renewToken(of: bot, by: actor) }
+            guard replacesTokens else { continue }
+            if account.mayOwnBots {
+                _ = try await self.renewToken(of: bot, by: actor)
+            } else {
+                try await self.endToken(of: bot, by: actor)
+            }
         }
         return account
+    }
+
+    /// The owner must be active: otherwise the bot would pass to the actor.
+    private func endToken(of id: UserID, by actor: Actor) async throws {
+        try await self.ignoring([.notFound, .conflict, .userDeactivated]) {
+            let bot = try await self.bot(id, of: actor)
+            try await self.performRepeatedly(ChangeBot(id, to: bot.generation + 1, by: actor))
+        }
+    }
+
+    /// The bots stop being owners of the channels that `owner` managed only through the role that they lose.
+    private func demoteBots(of owner: AccountRecord, becoming role: Role?) async throws {
+        guard let role, owner.role > max(role, .member) else { return }
+        let bots = self.chat.directory.accounts.bots(of: owner.id)
+        for bot in bots {
+            let actor = Actor(bot, as: .member)
+            try await self.ignoring([.notFound]) {
+                let channels = try await self.answer(ListMemberships(bot))
+                let owned = Array(try await self.managed(channels, by: actor))
+                for view in try await self.channels(owned, viewer: Actor(owner.id, as: .member), .linearizable) {
+                    let (channel, member) = (view.channel, view.member?.role)
+                    guard !bots.contains(channel.createdBy), owner.role.manages(channel.type, as: member),
+                        !role.manages(channel.type, as: member)
+                    else { continue }
+                    try await self.ignoring([.notFound, .forbidden, .lastOwner, .channelArchived, .quota]) {
+                        try await self.perform(SetChannelRole(channel.id, bot, .member, by: actor))
+                    }
+                }
+            }
+        }
     }
 
     package func cancelScheduledMessages(of bot: UserID) async throws {

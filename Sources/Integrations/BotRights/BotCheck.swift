@@ -65,15 +65,21 @@ struct BotCheck: Sendable {
         try await self.actions.cancelScheduledMessages(of: self.bot.id)
     }
 
-    /// A bot may be in a private channel without its owner if a member added it knowing that, or if it created the channel.
+    /// A bot may be in a private channel without its owner if someone else added it, or if one of the owner's bots created
+    /// the channel.
     private func mustLeave(_ view: ChannelView) async throws -> Bool {
         guard view.channel.type == .private, let member = view.member else { return false }
-        if let left = self.departures[view.channel.id], left > member.joinedSeq { return true }
-        guard view.channel.createdBy != self.bot.id else { return false }
-        // A bot that joined by itself did so while the channel was public.
+        let left = self.departures[view.channel.id]
+        if let left, left > member.joinedSeq { return true }
+        if left == nil, self.hasSameOwner(view.channel.createdBy) { return false }
+        // The bot joined while the channel was public, or the owner had another bot add it.
         let query = GetEvents(view.channel.id, viewer: self.actor, after: member.joinedSeq - 1, limit: 1)
-        let event = try await self.actions.answer(query, .local).events.first
-        return event?.seq == member.joinedSeq && event?.actor == self.bot.id
+        guard let event = try await self.actions.answer(query, .local).events.first else { return false }
+        return event.seq == member.joinedSeq && self.hasSameOwner(event.actor)
+    }
+
+    private func hasSameOwner(_ user: UserID) -> Bool {
+        self.router.directory.accounts.bot(user)?.owner == self.bot.owner
     }
 
     /// Repeats the check on the leader's state: a local replica may be behind.

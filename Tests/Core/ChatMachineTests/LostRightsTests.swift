@@ -54,6 +54,18 @@ import Testing
         #expect(try rig.restored() == rig.machine)
     }
 
+    @Test(arguments: [false, true])
+    func `a token for another person's bot ends with its issuer's role`(isReplacedByOwner: Bool) throws {
+        var rig = Self.directory(rules: .fourth)
+        rig.apply(ChangeBot(user(Self.bot), to: 2, by: actor(ada)))
+        if isReplacedByOwner { rig.apply(ChangeBot(user(Self.bot), to: 3, by: actor(grace))) }
+        #expect(try rig.restored() == rig.machine)
+        rig.apply(SetStanding(user(ada), role: .member, isDeactivated: nil, policy: nil, by: actor(grace)))
+        #expect(Self.generation(in: rig) == 3)
+        #expect(rig.machine.directory.botTokenIssuers.isEmpty)
+        #expect(try rig.restored() == rig.machine)
+    }
+
     /// Grace and her bot own the channel together with Ada.
     private static func rooms(sharing channel: ChannelID) -> Rig {
         var rig = Rig.withRooms()

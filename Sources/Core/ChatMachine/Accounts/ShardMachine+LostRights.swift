@@ -20,10 +20,22 @@ extension ShardMachine {
         if account.deactivatedAt != nil {
             for bot in bots { self.endTokens(of: bot, &effects) }
         }
-        if !account.isActiveAdministrator { self.revokeInvites(of: user, &effects) }
+        if !account.isActiveAdministrator {
+            self.revokeInvites(of: user, &effects)
+            self.endBotTokens(issuedBy: user, &effects)
+        }
         for hook in self.directory.outgoingHooks where hook.createdBy == user || bots.contains(hook.createdBy) {
             guard let lost = self.creator(hook.createdBy).flatMap(hook.lostRight) else { continue }
             self.pauseOutgoingHook(hook.id, lost.reason, &effects)
+        }
+    }
+
+    /// Only an administrator may hold a token of another person's bot.
+    private mutating func endBotTokens(issuedBy user: UserID, _ effects: inout ApplyEffects) {
+        for bot in self.directory.botTokenIssuers.filter({ $0.value == user }).keys.sorted() {
+            self.endTokens(of: bot, &effects)
+            self.pauseOutgoingHooks(ofReplacedToken: bot, &effects)
+            self.setTokenIssuer(nil, of: bot, &effects)
         }
     }
 

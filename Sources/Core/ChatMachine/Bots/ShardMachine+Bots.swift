@@ -65,6 +65,17 @@ extension ShardMachine {
         self.put(record, &effects)
         self.audit("bot.token", bot.description, by: actor.user, &effects)
         self.pauseOutgoingHooks(ofReplacedToken: bot, &effects)
+        self.setTokenIssuer(record.owner == actor.user ? nil : actor.user, of: bot, &effects)
+    }
+
+    mutating func setTokenIssuer(_ issuer: UserID?, of bot: UserID, _ effects: inout ApplyEffects) {
+        guard self.rules >= .fourth, self.directory.botTokenIssuers[bot] != issuer else { return }
+        self.directory.botTokenIssuers[bot] = issuer
+        if let issuer {
+            self.record(.put(kind: .botTokenIssuer, key: RecordKey.of(bot), value: issuer.encoded), &effects)
+        } else {
+            self.record(.delete(kind: .botTokenIssuer, key: RecordKey.of(bot)), &effects)
+        }
     }
 
     /// Nothing that was given out comes back to life with the account.

@@ -10,6 +10,13 @@ extension ShardMachine {
         guard key.earlier == nil else { return }
         guard let index = self.channels.index(forKey: channel) else { throw .notFound }
         let head = self.channels.values[index].record.seq
+        // A bot that stayed as the last owner could undo what someone else has decided.
+        let isImposed = actor.user != user && !command.bots.contains(actor.user)
+        if isImposed, !command.removes, self.channels.values[index].isModerated(by: actor),
+            self.channels.values[index].isOwnedOnly(by: user, and: command.bots)
+        {
+            throw .lastOwner
+        }
         if command.removes {
             _ = try self.remove(user, from: channel, actor, key: key.stored, &effects)
         } else {
@@ -18,9 +25,11 @@ extension ShardMachine {
         // Without an event the member has lost nothing.
         guard self.channels.values[index].record.seq > head else { return }
         let removesBots = command.removes && self.channels.values[index].record.type == .private
+        // A public channel may have no owner: moderators manage it.
+        let keepsOwner = removesBots || !command.removes || !isImposed
         for id in command.bots {
             guard let bot = self.channels.values[index].member(id), !self.channels.values[index].isFull,
-                !self.channels.values[index].isLastOwner(bot)
+                !(keepsOwner && self.channels.values[index].isLastOwner(bot))
             else { continue }
             if removesBots {
                 _ = self.dismiss(bot, at: index, by: actor.user, key: nil, &effects)
@@ -37,6 +46,11 @@ extension ShardMachine {
 }
 
 extension ChannelEntry {
+    fileprivate func isOwnedOnly(by user: UserID, and bots: [UserID]) -> Bool {
+        self.member(user)?.role == .owner
+            && self.members.allSatisfy { $0.role != .owner || $0.user == user || bots.contains($0.user) }
+    }
+
     func isLastOwner(_ member: MemberRecord) -> Bool {
         member.role == .owner && self.members.count { $0.role == .owner } == 1
     }

@@ -15,6 +15,8 @@ struct DirectoryState: Sendable, Equatable {
     private(set) var finder = AccountFinder()
     /// Persistent, as the accounts are.
     var bots: TreeDictionary<UserID, BotRecord> = [:]
+    /// By bot: who issued its current token, if that was not its owner.
+    var botTokenIssuers: [UserID: UserID] = [:]
     var reservations: [UserID: Reservation] = [:]
     var invites: [InviteID: InviteRecord] = [:]
     /// nil until an administrator has changed something.

@@ -68,6 +68,8 @@ package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
     case fileHold = 60
     /// The shard's copy of what emoji names mean.
     case emojiNames = 70
+    /// The administrator who issued the current token of another person's bot.
+    case botTokenIssuer = 71
 }
 
 /// The number of an item's kind; docs/internals/schema.md says what stands in each.

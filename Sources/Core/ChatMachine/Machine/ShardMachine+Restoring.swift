@@ -175,6 +175,9 @@ extension ShardMachine {
         case .mention: return try self.restoreMessageState(.mention, key, value)
         case .redaction: return try self.restoreMessageState(.redaction, key, value)
         case .bot: return try self.restoreBot(key, value)
+        case .botTokenIssuer:
+            guard let bot: UserID = RecordKey.id(key) else { return false }
+            self.directory.botTokenIssuers[bot] = try UserID(encoded: value)
         case .hook: return try self.restoreHook(key, value)
         case .outgoingHook: return try self.restoreDirectory(.outgoingHook, key, value)
         case .hookCopy: return try self.restoreHookQueue(.copy, key, value)
