@@ -22,6 +22,8 @@ package protocol LeaderDuty: AnyObject, Sendable {
     func hasNews(of shard: ShardID, for router: Router)
     /// Called at the first interval after this node has stopped leading `shard`.
     func leave(_ shard: ShardID)
+    /// Whether the draining `node` must stay in the cluster for now. Only the directory's leader asks.
+    func delaysDrain(of node: NodeID, for router: Router) -> Bool
     /// The duty's metrics. Called for each request to `/metrics`.
     func metrics(for router: Router) -> [Metrics.Reading]
 }
@@ -30,6 +32,7 @@ extension LeaderDuty {
     package var isForDirectoryOnly: Bool { false }
     package func hasNews(of shard: ShardID, for router: Router) {}
     package func leave(_ shard: ShardID) {}
+    package func delaysDrain(of node: NodeID, for router: Router) -> Bool { false }
     package func metrics(for router: Router) -> [Metrics.Reading] { [] }
 }
 
@@ -61,6 +64,10 @@ final class LeaderDuties {
         for entry in self.entries where !entry.duty.isForDirectoryOnly || shard == .directory {
             entry.duty.hasNews(of: shard, for: router)
         }
+    }
+
+    func delaysDrain(of node: NodeID, for router: Router) -> Bool {
+        self.entries.contains { $0.duty.delaysDrain(of: node, for: router) }
     }
 
     func metrics(for router: Router) -> [Metrics.Reading] { self.entries.flatMap { $0.duty.metrics(for: router) } }

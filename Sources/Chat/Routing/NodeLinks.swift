@@ -8,7 +8,6 @@ import Distributed
 import Logging
 import Membership
 import PeerTransport
-import Persistence
 import Presence
 import Replication
 import SWIM
@@ -142,16 +141,6 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
             self.ask(HostActor.self, at: address, resume) { try await $0.usage() }
         }
         return reply?.usage
-    }
-
-    package func hasFilesLeft(_ node: NodeID, completion: @escaping @Sendable (Bool?) -> Void) {
-        self.ask(PersistenceActor.self, at: ActorAddress(node: node, kind: .persistence), completion) {
-            do {
-                return try await $0.chunksLeft().hasChunks
-            } catch CallError.unknownTarget {
-                return false  // A version without files has none.
-            }
-        }
     }
 
     package func deadMembers(seenBy node: NodeID, completion: @escaping @Sendable (Set<NodeID>?) -> Void) {

@@ -23,8 +23,6 @@ package protocol RouterLinks: Sendable {
     func deadMembers(seenBy node: NodeID, completion: @escaping @Sendable (Set<NodeID>?) -> Void)
     /// As `groups(ledBy:)`, with nil for no answer. Completes on any thread.
     func groups(ledBy node: NodeID, completion: @escaping @Sendable ([GroupStatus]?) -> Void)
-    /// Whether a node that drains has files that others may lack; nil when it does not answer. Completes on any thread.
-    func hasFilesLeft(_ node: NodeID, completion: @escaping @Sendable (Bool?) -> Void)
 
     /// `completion` runs once, on any thread; nil when the node does not answer in time.
     func search(
@@ -63,7 +61,6 @@ extension RouterLinks {
     package func groups(ledBy node: NodeID, completion: @escaping @Sendable ([GroupStatus]?) -> Void) {
         completion(nil)
     }
-    package func hasFilesLeft(_ node: NodeID, completion: @escaping @Sendable (Bool?) -> Void) { completion(false) }
     package func usage(of node: NodeID) async -> NodeUsage? { nil }
 }
 

@@ -12,8 +12,6 @@ struct Stewarding {
     var steward: DirectorySteward
     private var views: [NodeID: (at: UInt64, dead: Set<NodeID>)] = [:]
     private var groups: [NodeID: (at: UInt64, led: [GroupStatus])] = [:]
-    /// When a draining node said last that it has no files left.
-    private var withoutFiles: [NodeID: UInt64] = [:]
     private var viewsAskedAt: UInt64?
     private var groupsAskedAt: UInt64?
 
@@ -36,18 +34,6 @@ struct Stewarding {
 
     mutating func take(_ dead: Set<NodeID>, from node: NodeID, _ now: UInt64) { self.views[node] = (now, dead) }
     mutating func take(_ led: [GroupStatus], from node: NodeID, _ now: UInt64) { self.groups[node] = (now, led) }
-
-    mutating func take(hasFiles: Bool, from node: NodeID, _ now: UInt64) {
-        self.withoutFiles[node] = hasFiles ? nil : now
-    }
-
-    /// Draining nodes that have not said lately that their files are on others. Of a dead one nothing can be had.
-    func keepingFiles(_ now: UInt64, _ registry: NodeRegistry, dead: Set<NodeID>) -> Set<NodeID> {
-        Set(
-            registry.nodes.filter { $0.state == .draining && !dead.contains($0.id) }.map(\.id).filter { node in
-                self.withoutFiles[node].map { now - $0 > 3 * Self.groupsMilliseconds } ?? true
-            })
-    }
 
     /// Answers that are not too old to stand for now.
     func views(_ now: UInt64) -> [NodeID: Set<NodeID>] {
@@ -93,13 +79,15 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
         let mustAskViews = stewarding.isTimeForViews(now)
         let mustAskGroups = registry.nodes.contains { $0.state == .draining } && stewarding.isTimeForGroups(now)
         if mustAskGroups { stewarding.take(router.host.groups(ledOnly: true), from: router.nodeID, now) }
+        // Waiting for a dead node would never end.
+        let delayed = registry.nodes.filter { $0.state == .draining && !dead.contains($0.id) }.map(\.id)
+            .filter { router.duties.delaysDrain(of: $0, for: router) }
         let steps = stewarding.steward.step(
             StewardView(
                 nowMilliseconds: now, wallClock: router.settings.now(), registry: registry,
                 isInitialised: machine.secrets != nil, directoryVoters: standing.voters,
                 caughtUp: standing.caughtUp, deadInViewOf: stewarding.views(now),
-                voting: stewarding.voting(now, of: router.shardMap)?
-                    .union(stewarding.keepingFiles(now, registry, dead: dead))))
+                voting: stewarding.voting(now, of: router.shardMap)?.union(delayed)))
         self.stewarding = stewarding
         if mustAskViews { self.askViews(of: standing.voters, router) }
         if mustAskGroups { self.askGroups(of: registry, router) }
@@ -120,12 +108,6 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
             router.links.groups(ledBy: node) { led in
                 guard let led else { return }
                 router.onLoop { self.stewarding?.take(led, from: node, router.nowMilliseconds) }
-            }
-        }
-        for node in registry.nodes where node.state == .draining {
-            router.links.hasFilesLeft(node.id) { hasFiles in
-                guard let hasFiles else { return }
-                router.onLoop { self.stewarding?.take(hasFiles: hasFiles, from: node.id, router.nowMilliseconds) }
             }
         }
     }

@@ -75,6 +75,7 @@ final class Member: Sendable {
             [
                 WebhookActor.host(on: system, router: router, posts: posts, readAnswer: HookAnswers.read),
                 FileDuty(inspector: inspector),
+                FileDrainDuty(system: system),
                 BotRightsDuty(),
             ]
         }
