@@ -150,15 +150,14 @@ let package = Package(
         module(
             "Chat", "UseCases",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity",
-                "FileInspection", crypto, log,
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", crypto, log,
             ]),
         module("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         module(
             "Chat", "Routing",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Presence", "Placement",
-                "ClusterActors", "PeerTransport", "Raft", "Replication", "Persistence", "Membership", "SWIM",
+                "ClusterActors", "PeerTransport", "Raft", "Replication", "Membership", "SWIM",
                 "Failpoints", "Telemetry", log, nioCore, deque,
             ]),
 

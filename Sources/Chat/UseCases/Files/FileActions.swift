@@ -4,7 +4,6 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import Crypto
-import FileInspection
 
 /// The life of an upload, for REST, the S3 endpoint and imports: `begin`, then `ChunkStore.put` and `PutFilePiece` for the
 /// bytes, then `complete`.
@@ -22,15 +21,21 @@ package struct FileActions: Sendable {
         }
     }
 
+    /// Detects a file's content type, and an image's dimensions, from its first bytes and its name.
+    package typealias TypeDetector =
+        @Sendable (_ firstBytes: [UInt8], _ name: String) -> (contentType: String, picture: PictureSize?)
+
     let actions: ChatActions
     let limits: Limits
     private let store: (any ChunkStore)?
+    private let detectType: TypeDetector
 
     /// - Parameter store: nil on a node that stores no files.
-    package init(_ actions: ChatActions, store: (any ChunkStore)?, limits: Limits) {
+    package init(_ actions: ChatActions, store: (any ChunkStore)?, limits: Limits, detectType: @escaping TypeDetector) {
         self.actions = actions
         self.store = store
         self.limits = limits
+        self.detectType = detectType
     }
 
     package func chunks() throws(Problem) -> any ChunkStore {
@@ -94,7 +99,7 @@ package struct FileActions: Sendable {
                 throw Problem([FieldError(field: "sha256", detail: detail)])
             }
         }
-        let kind = FileKind.of(firstBytes: first, name: file.name)
+        let kind = self.detectType(first, file.name)
         return try await self.actions.performRepeatedly(
             CompleteFile(
                 file.id, pieces: pieces.map(\.number), contentType: kind.contentType, picture: kind.picture, by: actor))

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import FileInspection
 import HTTPTypes
 import Hummingbird
 import Identity
@@ -16,7 +17,10 @@ extension RestService {
         let limits = FileActions.Limits(
             fileSize: self.settings.fileSizeMax, userQuota: self.settings.fileQuota,
             workspaceQuota: self.settings.workspaceFileQuota)
-        return FileActions(self.actions, store: self.settings.chunks, limits: limits)
+        return FileActions(self.actions, store: self.settings.chunks, limits: limits) { firstBytes, name in
+            let kind = FileKind.of(firstBytes: firstBytes, name: name)
+            return (kind.contentType, kind.picture)
+        }
     }
 
     var fileRoutes: [RestRoute] {
