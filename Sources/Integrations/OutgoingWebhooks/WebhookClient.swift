@@ -33,7 +33,7 @@ package struct WebhookClient: WebhookOperations {
             for await case let reply? in tasks where reply.queues.count == hooks.count { replies.append(reply) }
             return replies
         }
-        let reported = Set(replies.flatMap(\.shards))
+        let reported = Self.settledShards(in: replies)
         var queues: [HookID: WebhookQueue] = [:]
         for (index, hook) in hooks.enumerated() {
             var queue = WebhookQueue()
@@ -44,6 +44,11 @@ package struct WebhookClient: WebhookOperations {
             queues[hook.id] = queue
         }
         return queues
+    }
+
+    /// The shards that exactly one node reports. While leadership moves, two nodes may both count a shard's events.
+    static func settledShards(in replies: [QueuesReply]) -> Set<ShardID> {
+        Set(Dictionary(grouping: replies.flatMap(\.shards)) { $0 }.filter { $0.value.count == 1 }.keys)
     }
 
     package func ping(_ hook: OutgoingHook) async throws(ServiceError) -> PostOutcome {
