@@ -83,10 +83,10 @@ package struct SearchText: Hashable, Sendable {
     private mutating func takeOperator(_ name: SearchScanner.Name, _ value: String) throws(Problem) {
         switch name {
         case .from:
-            guard self.from == nil else { throw Self.problem("names 'from:' twice") }
+            guard self.from == nil else { throw Self.problem("must contain 'from:' only once") }
             self.from = value.hasPrefix("@") ? String(value.dropFirst()) : value
         case .in:
-            guard self.channel == nil else { throw Self.problem("names 'in:' twice") }
+            guard self.channel == nil else { throw Self.problem("must contain 'in:' only once") }
             self.channel = value.hasPrefix("#") ? String(value.dropFirst()) : value
         case .has:
             guard let feature = Self.feature(value.lowercased()) else {

@@ -216,7 +216,7 @@ extension ReplicationHost {
         {
             self.leaderHeard(by: replica)
             self.logger.info(
-                "Replica readmitted to its group",
+                "Replica readmitted to its Raft group",
                 metadata: ["shard": "\(replica.shard)", "raft.replica": "\(message.to.id)"])
         }
         return replica

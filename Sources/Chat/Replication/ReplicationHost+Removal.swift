@@ -18,7 +18,7 @@ extension ReplicationHost {
         self.quiescence.wake(replica)
         replica.isDetached = true
         self.logger.info(
-            "Replica removed from its group", metadata: ["shard": "\(replica.shard)", "raft.index": "\(index)"])
+            "Replica removed from its Raft group", metadata: ["shard": "\(replica.shard)", "raft.index": "\(index)"])
         self.observer?.replicaDetached(replica.shard)
     }
 

@@ -78,7 +78,7 @@ extension ReplicationHost {
             } catch ProjectionError.closed {
                 outcome = .unavailable  // Another state has taken its place; the asker tries again.
             } catch {
-                self.logger.error("Cannot read a projection", metadata: ["error": "\(error)"])
+                self.logger.error("Cannot read a shard's SQLite database", metadata: ["error": "\(error)"])
                 outcome = .unavailable
             }
             switch done.value {

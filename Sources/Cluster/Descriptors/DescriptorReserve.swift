@@ -42,7 +42,7 @@ package final class DescriptorReserve: Sendable {
     package func start(on loop: any EventLoop) {
         let raised = Self.raiseLimit()
         self.logger.info(
-            "File descriptor limit", metadata: ["limit.before": "\(raised.before)", "limit": "\(raised.after)"])
+            "Set the file descriptor limit", metadata: ["limit.before": "\(raised.before)", "limit": "\(raised.after)"])
         self.watch(on: loop)
     }
 

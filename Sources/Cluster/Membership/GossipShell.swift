@@ -135,7 +135,9 @@ package final class GossipShell: @unchecked Sendable {
                 "Another process uses this node's id: a copy of its data directory may be running",
                 metadata: ["swim.incarnation": "\(incarnation)"])
         case .healthChanged(let multiplier):
-            self.logger.info("Local health multiplier changed", metadata: ["swim.multiplier": "\(multiplier)"])
+            self.logger.info(
+                "Adjusted gossip timeouts to this node's responsiveness", metadata: ["swim.multiplier": "\(multiplier)"]
+            )
         case .foreignCluster(let cluster, let node):
             self.logger.warning(
                 "Dropped gossip from another cluster",

@@ -93,7 +93,7 @@ extension RunHistory: Wire {
     package init(from reader: inout ByteReader) throws(WireError) {
         self.node = try reader.read()
         self.runs = try reader.readArray(bytesEach: 10)
-        guard !self.runs.isEmpty else { throw .invalid("a history without runs") }
+        guard !self.runs.isEmpty else { throw .invalid("empty run history") }
         for _ in 0..<(try reader.readCount(bytesEach: 26)) {
             let peer: NodeID = try reader.read()
             self.peers[peer] = try reader.read(RunMark.self)

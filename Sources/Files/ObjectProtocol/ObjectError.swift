@@ -51,7 +51,7 @@ package struct ObjectError: Error, Sendable, Hashable {
             switch self {
             case .accessDenied: "Access denied."
             case .badDigest: "The checksum does not match the received bytes."
-            case .clockSkewed: "The request's time and the server's differ too much."
+            case .clockSkewed: "The request time is over 15 minutes off. Check the client's clock."
             case .contentMismatch: "The signed SHA-256 does not match the received bytes."
             case .entityTooLarge: "The upload is larger than the declared file size."
             case .incompleteBody: "The body is shorter than its declared length."

@@ -21,7 +21,8 @@ struct DirectReply: Sendable {
     static let foreignOrigin = DirectReply(
         Problem(.forbidden, detail: "This origin may not open a WebSocket. Add it to the setting allowed_origins."))
     static let draining = DirectReply(Problem(.unavailable, detail: "The node is draining. Connect to another node."))
-    static let overloaded = DirectReply(Problem(.overloaded, detail: "Too many connections."))
+    static let overloaded = DirectReply(
+        Problem(.overloaded, detail: "This node has too many connections. Try again later."))
     static let badHandshake = DirectReply(Problem(.malformed, detail: "The WebSocket handshake is not valid."))
     static let badHost = DirectReply(Problem(.malformed, detail: "A request must have exactly one Host header."))
     static let upgradeRequired = DirectReply(

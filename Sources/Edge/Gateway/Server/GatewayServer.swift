@@ -226,7 +226,7 @@ extension GatewayServer {
                 // The request's body is not HTTP: the connection's handler answers 400 and closes.
                 throw error
             } catch {
-                logger.error("Route failed", metadata: ["error.type": "\(type(of: error))"])
+                logger.error("Unhandled error in an HTTP route", metadata: ["error.type": "\(type(of: error))"])
                 response = Response(status: .internalServerError)
             }
             response.headers[.date] = HTTPDate.shared.text()

@@ -269,7 +269,12 @@ extension ConnectionState {
             effects.append(
                 .say(
                     ServerFrame.error(
-                        ref, Problem(.overloaded, detail: "Too many requests are in flight on this socket."))))
+                        ref,
+                        Problem(
+                            .overloaded,
+                            detail:
+                                "This socket already has \(self.settings.requestsMax) requests in flight. Wait for a response."
+                        ))))
             return
         }
         self.requestsOpen += 1

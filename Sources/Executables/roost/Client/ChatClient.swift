@@ -102,7 +102,7 @@ actor ChatClient {
         do {
             frame = try JSONDecoder().decode(ServerFrame.self, from: Data(text.utf8))
         } catch {
-            throw ClientFailure.malformedAnswer("a frame: \(error)")
+            throw ClientFailure.malformedAnswer("cannot decode a WebSocket frame: \(error)")
         }
         try await self.step(.frame(frame))
         return !self.isLeaving && self.failure == nil

@@ -121,7 +121,9 @@ struct CtlCommand: AsyncParsableCommand {
         }
         let report = try await session.report()
         if self.options.json {
-            guard let versions = report.versions else { throw ClientFailure.malformedAnswer("no versions") }
+            guard let versions = report.versions else {
+                throw ClientFailure.malformedAnswer("the cluster status lacks data versions")
+            }
             return try self.options.print(versions)
         }
         print(

@@ -98,7 +98,7 @@ enum ChaosControl {
         /// `ok`, perhaps with facts, or `error` with a reason.
         func answer(_ line: String) -> String {
             let words = line.split(separator: " ").map(String.init)
-            self.logger.warning("Chaos", metadata: ["chaos.command": "\(line)"])
+            self.logger.warning("Running a chaos command", metadata: ["chaos.command": "\(line)"])
             switch (words.first ?? "", Array(words.dropFirst())) {
             case ("status", let rest) where rest.isEmpty: return self.status
             case ("power-loss", let rest) where rest.count == 1:

@@ -111,7 +111,8 @@ extension Member {
             return self.logger.debug("The directory is not available yet", metadata: ["error": "\(error)"])
         }
         self.logger.warning(
-            "The directory refused a command", metadata: ["command": "\(command.kind)", "refusal": "\(refusal)"])
+            "The directory refused this node's request to join or start",
+            metadata: ["command": "\(command.kind)", "refusal": "\(refusal)"])
         switch refusal {
         case .staleBoot: throw IdentityRefusal.outdated
         case .unsupportedVersion:

@@ -40,7 +40,9 @@ struct PasswordResetRequest: Sendable {
             unlink(self.path) == 0
         else { return nil }
         let order = try JSONDecoder().decode(Order.self, from: data.prefix(65_536))
-        guard order.expires > .now else { throw NodeFailure("the request has expired") }
+        guard order.expires > .now else {
+            throw NodeFailure("the password reset request has expired; run the command again")
+        }
         return order
     }
 

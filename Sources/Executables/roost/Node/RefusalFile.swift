@@ -52,7 +52,9 @@ struct RefusalFile: Sendable {
                 }
             } catch {
                 // The run history still lets the peers refuse the next start.
-                logger.error("Cannot store the refusal", metadata: ["file": "\(self.path)", "error": "\(error)"])
+                logger.error(
+                    "Cannot save the cluster's refusal of this node",
+                    metadata: ["file": "\(self.path)", "error": "\(error)"])
             }
             Self.exit(refusal.description, logger)
         }

@@ -223,7 +223,7 @@ struct ServeSettings: Sendable {
         do {
             isReadable = try FileSecrecy.isReadableByOthers(path)
         } catch {
-            throw UsageError("--\(option): \(path): \(error)")
+            throw UsageError("--\(option): cannot read \(path): \(error)")
         }
         guard !isReadable else {
             throw UsageError("--\(option): \(path) is readable by other users; run: chmod 600 \(path)")

@@ -76,7 +76,7 @@ package enum BucketFailure: Error, Sendable, Hashable, CustomStringConvertible {
         case .accessDenied(let reason): "access denied: \(reason); check the permissions of the credentials"
         case .wrongRegion(let region):
             "the bucket is in another region\(region.map { ": \($0)" } ?? ""); set --s3-region"
-        case .clockSkewed: "the clocks of this machine and the store differ too much"
+        case .clockSkewed: "this machine's clock differs too much from the store's; synchronize it"
         case .storageFull(let reason): "the store is full: \(reason)"
         case .refused(let reason): "the store refused the request: \(reason)"
         }

@@ -17,11 +17,11 @@ struct HistorySelection: Sendable {
         case (let seq?, nil, nil): self.position = .before(seq)
         case (nil, let seq?, nil): self.position = .after(seq)
         case (nil, nil, let seq?): self.position = .around(seq)
-        default: throw Problem([FieldError(field: "before", detail: "excludes 'after' and 'around'")])
+        default: throw Problem([FieldError(field: "before", detail: "cannot be combined with 'after' and 'around'")])
         }
         self.time = try Self.time(call.query["at"])
         if self.time != nil, self.position != .newest {
-            throw Problem([FieldError(field: "at", detail: "excludes 'before', 'after' and 'around'")])
+            throw Problem([FieldError(field: "at", detail: "cannot be combined with 'before', 'after' and 'around'")])
         }
         self.hidesReplies = call.query["replies"] == nil ? false : !(try call.flag("replies"))
     }

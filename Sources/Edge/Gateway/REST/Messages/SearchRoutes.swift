@@ -73,11 +73,11 @@ extension RestService {
             throw refuse("sort", "must be 'newest' or 'relevance'")
         }
         if let channel = call.query["channel_id"] {
-            guard text.channel == nil else { throw refuse("channel_id", "excludes 'in:'") }
+            guard text.channel == nil else { throw refuse("channel_id", "cannot be combined with 'in:'") }
             text.channel = channel
         }
         if let from = call.query["from"] {
-            guard text.from == nil else { throw refuse("from", "excludes 'from:'") }
+            guard text.from == nil else { throw refuse("from", "cannot be combined with 'from:'") }
             text.from = from
         }
         for name in call.query["has"]?.split(separator: ",") ?? [] {
