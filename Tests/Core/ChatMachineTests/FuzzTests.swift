@@ -166,7 +166,7 @@ private func reread(_ command: any Command) throws -> any Command {
         var commands = CommandGenerator(seed: seed &+ 100)
         var rig = Rig(shard: ShardID(2), map: ShardMap(shardCount: 3))
         var heads: [ChannelID: UInt64] = [:]
-        for _ in 0..<3000 {
+        for _ in 0..<6000 {
             rig.now = commands.time(rig.machine.clock)
             rig.apply(commands.command(rig.machine.clock))
             #expect(rig.machine.clock > rig.machine.keysForgottenThrough)
