@@ -77,6 +77,10 @@ struct JoinedModules {
     private static func moved(_ line: Substring, from name: String) -> String {
         let parts = line.split(separator: "import(", omittingEmptySubsequences: false)
         return parts.dropFirst().reduce(String(parts[0])) { text, part in
+            // A method named `import` takes no path.
+            guard text.last != "." && text.last != "#", part.first == "\"" || part.first == "`" else {
+                return "\(text)import(\(part)"
+            }
             let address = part.dropFirst().prefix { $0 != part.first }
             let path = PageModules.path(address, from: name)
             let rest = part.dropFirst(address.count + 1)

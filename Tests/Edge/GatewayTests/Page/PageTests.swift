@@ -125,6 +125,13 @@ import Testing
                 """)
     }
 
+    @Test func `a method named import is not rewritten`() {
+        let lines = ["this.#import()", "async #import() {", "archive.import(\"./a.zip\")"]
+        let texts = ["source/start.js": "import \"./page/a.js\"", "source/page/a.js": lines.joined(separator: "\n")]
+        let modules = JoinedModules(document: "") { texts[$0] }
+        #expect(modules.file.contains(lines.joined(separator: "\n")))
+    }
+
     @Test func `what a module of the page asks for is there`() throws {
         let page = BuiltInPage.shared
         let start = try String(buffer: #require(page.file(PageModules.start)).plain)
