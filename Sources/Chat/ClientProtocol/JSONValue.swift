@@ -112,3 +112,23 @@ package struct JSONError: Error, Hashable, Sendable {
     /// Where the parser stood, in bytes from the start.
     package let offset: Int
 }
+
+extension JSONError.Reason {
+    /// For the person who wrote the text.
+    package var explanation: String {
+        switch self {
+        case .unexpectedEnd: "unexpected end of input; a bracket or quote is not closed"
+        case .unexpectedByte: "invalid JSON; check for a missing or extra comma, quote or bracket"
+        case .byteOrderMark: "unexpected byte order mark"
+        case .controlCharacter: "a string contains a line break or another control character"
+        case .invalidEscape: "invalid escape after '\\'; write '\\\\' for a backslash"
+        case .loneSurrogate: "incomplete \\u surrogate pair"
+        case .invalidUTF8: "the text is not valid UTF-8"
+        case .invalidNumber: "invalid number"
+        case .numberOutOfRange: "number out of range"
+        case .tooDeep, .tooManyValues: "too many values"
+        case .duplicateName: "duplicate key"
+        case .trailingBytes: "unexpected text after the end of the object"
+        }
+    }
+}

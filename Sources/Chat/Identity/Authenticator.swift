@@ -18,7 +18,7 @@ package enum AuthFailure: Error, Sendable, Hashable, CaseIterable {
 
     package var problem: Problem {
         switch self {
-        case .missing: Problem(.unauthenticated)
+        case .missing: Problem(.unauthenticated, detail: "Send the header 'Authorization: Bearer <access token>'.")
         case .invalid: Problem(.invalidToken)
         case .expired: Problem(.invalidToken, detail: "The access token has expired.")
         case .revoked: Problem(.sessionEnded)

@@ -23,7 +23,20 @@ package struct OutgoingHookView: Sendable {
         self.managedChannels = managedChannels
     }
 
-    package var pauseReason: String? { self.lostRight?.reason ?? self.hook.pause }
+    package var pauseReason: String? { self.lostRight?.reason ?? self.hook.pause.map(Self.inRetrospect) }
+
+    /// A stored pause outlasts its cause, so its text is false once the creator has the right again.
+    private static func inRetrospect(_ pause: String) -> String {
+        let cause: String? =
+            switch pause {
+            case LostRight.deactivated.reason: "its creator was deactivated"
+            case LostRight.guest.reason: "its creator became a guest"
+            case LostRight.demoted.reason: "its creator lost the administrator role"
+            case LostRight.botSuspended.reason: "the owner of its bot was deactivated or became a guest"
+            default: nil
+            }
+        return cause.map { "The webhook was paused when \($0). Resume it to send events again." } ?? pause
+    }
 
     /// Whether the viewer may change and test the webhook, and read its delivery log.
     package var canEdit: Bool {

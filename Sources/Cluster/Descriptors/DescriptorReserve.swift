@@ -41,8 +41,13 @@ package final class DescriptorReserve: Sendable {
     /// Raises the soft limit to the hard one, takes the spares and watches from now on.
     package func start(on loop: any EventLoop) {
         let raised = Self.raiseLimit()
-        self.logger.info(
-            "Set the file descriptor limit", metadata: ["limit.before": "\(raised.before)", "limit": "\(raised.after)"])
+        if raised.after == raised.before {
+            self.logger.info("The file descriptor limit is unchanged", metadata: ["limit": "\(raised.after)"])
+        } else {
+            self.logger.info(
+                "Raised the file descriptor limit",
+                metadata: ["limit.before": "\(raised.before)", "limit": "\(raised.after)"])
+        }
         self.watch(on: loop)
     }
 

@@ -119,8 +119,8 @@ package final class GossipShell: @unchecked Sendable {
             self.links.send(message, to: node)
         case .changed(let member, let previous):
             self.view.withLock { $0[member.id] = member }
-            self.logger.info(
-                "Member status changed",
+            self.logger.log(
+                level: previous == member.status ? .debug : .info, "Gossip reports a node as \(member.status)",
                 metadata: [
                     "member": "\(member.id.short)", "member.address": "\(member.address)",
                     "swim.status": "\(member.status)", "swim.previous": "\(previous.map { "\($0)" } ?? "unknown")",

@@ -3,6 +3,7 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
+import Logging
 import NIOCore
 import Replication
 import Routing
@@ -25,6 +26,13 @@ extension HookScheduler {
 
     private func count(_ delivery: HookDelivery, of hook: HookID, _ router: Router) {
         self.attempts.count(delivery)
+        if delivery.state == .failed, self.failureWarnings.shouldLog(hook, at: router.loop.now) {
+            // The URL may hold a secret, and a failure's text may quote it.
+            let status = delivery.attempts.last?.status.map { "\($0)" } ?? "none"
+            router.logger.warning(
+                "A webhook delivery failed and will not be retried: see the webhook's delivery log",
+                metadata: ["webhook": "\(hook)", "event": "\(delivery.event)", "http.status": "\(status)"])
+        }
         // What was given up without a post says nothing of the receiver.
         guard let attempt = delivery.attempts.last,
             ![HookSchedule.expired, HookSchedule.unreadable, HookSchedule.trimmed].contains(attempt.failure)

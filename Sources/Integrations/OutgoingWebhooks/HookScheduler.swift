@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClusterModel
+import Logging
 import NIOCore
 import Placement
 import Replication
@@ -22,6 +23,8 @@ final class HookScheduler: @unchecked Sendable {
     var works: [ShardID: HookWork] = [:]
     var failing = FailingReceivers()
     var attempts = HookAttemptCounts()
+    var failureWarnings = WebhookWarnings()
+    private var throttleWarnings = WebhookWarnings()
     var reportCount: UInt64 = 0
     private(set) var open: [HookID: Int] = [:]
     private var woken: Set<ShardID> = []
@@ -89,6 +92,11 @@ final class HookScheduler: @unchecked Sendable {
 
     func obeyRateLimit(in outcome: PostOutcome, for hook: OutgoingHook, _ router: Router) {
         guard let seconds = RateLimits.seconds(askedBy: outcome) else { return }
+        if self.throttleWarnings.shouldLog(hook.id, at: router.loop.now) {
+            router.logger.warning(
+                "Throttling a webhook at its receiver's request",
+                metadata: ["webhook": "\(hook.id)", "seconds": "\(seconds)"])
+        }
         self.limit(ThrottleNotice(hook, seconds: seconds), router)
     }
 

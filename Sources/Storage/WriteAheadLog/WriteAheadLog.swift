@@ -61,7 +61,7 @@ package final class WriteAheadLog: Sendable {
                 opened.engine, disk: disk, spares: opened.supply, settings: settings, onSynced: onSynced,
                 onFatal: onFatal)
             logger.info(
-                "Write-ahead log opened",
+                opened.recovery.shards.isEmpty ? "Write-ahead log opened: no shard data yet" : "Write-ahead log opened",
                 metadata: [
                     "wal.driver": "\(log.statistics.driver)", "wal.segments": "\(log.statistics.segments)",
                     "wal.shards": "\(opened.recovery.shards.count)",

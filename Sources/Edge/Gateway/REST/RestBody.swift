@@ -60,7 +60,8 @@ enum RestBody {
         case .success(.object(let object)): return object
         case .success: throw Problem([FieldError(field: "", detail: "The body must be a JSON object.")])
         case .failure(let error):
-            throw Problem(.malformed, detail: "The body is not valid JSON: \(error.reason) at byte \(error.offset).")
+            throw Problem(
+                .malformed, detail: "Cannot parse the body at byte \(error.offset): \(error.reason.explanation).")
         }
     }
 

@@ -38,7 +38,7 @@ struct RestEnvelope: RouterMiddleware {
                 response = try await next(request, context)
             }
         } catch {
-            let problem = Self.problem(of: error, logger: context.logger)
+            let problem = Self.problem(of: error, in: request, logger: context.logger)
             response = RestAnswer.problem(problem, requestID: context.requestID).response
             // What was not read of the body is not worth reading: the connection ends with this answer.
             switch problem.code {
@@ -66,11 +66,13 @@ struct RestEnvelope: RouterMiddleware {
     }
 
     /// Everything that a handler may throw. What is not foreseen is a 500 that says nothing.
-    private static func problem(of error: any Error, logger: Logger) -> Problem {
+    private static func problem(of error: any Error, in request: Request, logger: Logger) -> Problem {
         switch error {
         case let problem as Problem: return problem
         case let error as ServiceError: return Problem(error)
-        case let error as HTTPError where error.status == .notFound: return Problem(.notFound)
+        case let error as HTTPError where error.status == .notFound:
+            let route = "\(request.method.rawValue) \(request.uri.path.prefix(200))"
+            return Problem(.notFound, detail: "No route matches \(route). /openapi.json lists the routes.")
         case let error as HTTPError where error.status == .contentTooLarge: return Problem(.tooLarge)
         case is NIOTooManyBytesError: return RestBody.tooLarge
         case is HTTPParserError: return Problem(.malformed, detail: "The request body is incomplete or not valid HTTP.")

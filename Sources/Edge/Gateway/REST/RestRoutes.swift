@@ -161,6 +161,8 @@ extension RestService {
     ) async throws -> Actor {
         let header = request.headers[.authorization]
         switch await self.authenticator.authenticate(authorization: header) {
+        case .failure(.invalid) where header.flatMap(Authenticator.bearerToken) == nil:
+            throw Problem(.invalidToken, detail: "The Authorization header must have the form 'Bearer <access token>'.")
         case .failure(let failure):
             throw failure.problem
         case .success(let authenticated):

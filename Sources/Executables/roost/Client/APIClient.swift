@@ -66,7 +66,7 @@ struct APIClient: Sendable {
                     answer = try await self.answer(to: request, by: server)
                 } catch {
                     // When it is unknown whether the first was applied, not everything is safe to repeat.
-                    last = .unreachable(servers: self.servers, reason: String(describing: error))
+                    last = .unreachable(servers: self.servers, reason: NetworkErrors.explain(connecting: error))
                     let isRefused = Self.neverConnected(error)
                     guard isRepeatable || isRefused else { throw last }
                     isNobodyThere = isNobodyThere && isRefused

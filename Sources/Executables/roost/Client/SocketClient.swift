@@ -71,7 +71,7 @@ struct SocketClient: Sendable {
             } catch let error as IOError {
                 return (1006, error.description)
             } catch let error as ChannelError {
-                return (1006, String(describing: error))
+                return (1006, NetworkErrors.explain(connecting: error))
             }
             return (1006, "connection lost")
         }
@@ -101,7 +101,7 @@ struct SocketClient: Sendable {
                     }
                 }
         } catch {
-            throw ClientFailure.unreachable(servers: [server], reason: String(describing: error))
+            throw ClientFailure.unreachable(servers: [server], reason: NetworkErrors.explain(connecting: error))
         }
         guard let stream = try await result.get() else {
             throw ClientFailure.malformedAnswer("\(server) does not upgrade GET /ws to a WebSocket")

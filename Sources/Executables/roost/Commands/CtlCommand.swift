@@ -10,12 +10,12 @@ struct CtlCommand: AsyncParsableCommand {
         discussion: """
             status            Show the nodes and a summary of the shards.
             nodes             List the nodes.
-            shards            List each shard's leader, term, replicas, lag and target placement.
-            drain NODE        Move all leaderships and replicas off a node. The node then stops.
-            remove NODE       Remove a permanently lost node. Refused while it is reachable.
-            upgrade status    Show the active data version and the versions that the nodes support.
-            upgrade finalize  Activate the newest data version that all nodes support. Irreversible.
-            search rebuild    Rebuild the search index on all nodes. Searches return 503 meanwhile.
+            shards            List each shard's leader, term, replicas, lag and target.
+            drain NODE        Move all shards off a node, then remove and stop it.
+            remove NODE       Remove a permanently lost node. It must be unreachable.
+            upgrade status    Show the active and the supported data versions.
+            upgrade finalize  Activate the newest common data version. Irreversible.
+            search rebuild    Rebuild the search index. Searches return 503 meanwhile.
             hooks             List the outgoing webhooks that you manage.
             hooks tail ID     Follow a webhook's delivery log. Press Ctrl-C to stop.
 

@@ -15,19 +15,23 @@ enum MetricsListener {
                 status: .ok, headers: [.contentType: "text/plain; version=0.0.4"],
                 body: .init(byteBuffer: ByteBuffer(string: await Metrics.shared.exposition())))
         }
-        var logger = Logger(label: "roost.metrics")
-        logger.logLevel = .warning
+        let logger = Logger(label: "roost.metrics")
+        // Hummingbird logs the cancellation of a normal shutdown as an error. Real failures are thrown.
+        var serverLogger = logger
+        serverLogger.logLevel = .critical
         let application = Application(
             router: router,
             configuration: .init(address: .hostname(address.host, port: Int(address.port)), serverName: nil),
-            eventLoopGroupProvider: .shared(group), logger: logger)
+            eventLoopGroupProvider: .shared(group), logger: serverLogger)
         return Task {
             do {
                 try await application.run()
             } catch is CancellationError {
                 return
             } catch {
-                logger.error("The metrics listener failed", metadata: ["error": "\(error)"])
+                logger.error(
+                    "The metrics listener failed",
+                    metadata: ["error": "--metrics-listen \(address): \(NetworkErrors.explain(listening: error))"])
             }
         }
     }

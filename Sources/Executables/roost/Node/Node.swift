@@ -166,7 +166,7 @@ final class Node: Sendable {
         do {
             return try await work()
         } catch {
-            throw NodeFailure("\(what): \(error)")
+            throw NodeFailure("\(what): \(NetworkErrors.explain(listening: error))")
         }
     }
 
@@ -238,7 +238,7 @@ final class Node: Sendable {
     }
 
     private func stop(within deadline: StopDeadline) async {
-        self.logger.info("Draining")
+        self.logger.info("Shutting down")
         let member = self.member.withLock { $0 }
         await deadline.run("leadership transfer") { await member?.handOver(isConnected: self.peers.isConnected) }
         await deadline.run("client connections") {

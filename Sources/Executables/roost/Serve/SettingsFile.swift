@@ -13,6 +13,10 @@ struct SettingsFile {
         let data: Data
         do {
             data = try Data(contentsOf: URL(fileURLWithPath: path))
+        } catch CocoaError.fileReadNoSuchFile {
+            throw UsageError("--config: \(path): no such file; check the path")
+        } catch CocoaError.fileReadNoPermission {
+            throw UsageError("--config: \(path): permission denied; make the file readable by this user")
         } catch {
             throw UsageError("--config: \(path): \(error.localizedDescription)")
         }
@@ -31,7 +35,7 @@ struct SettingsFile {
             parsed = try JSONValue(parsing: text)
         } catch {
             let line = text.prefix(error.offset).count { $0 == UInt8(ascii: "\n") } + 1
-            throw UsageError("line \(line): \(error.reason.inWords)")
+            throw UsageError("line \(line): \(error.reason.explanation)")
         }
         guard case .object(let object) = parsed else {
             throw UsageError("line 1: the file must be a JSON object, { … }")
@@ -68,26 +72,6 @@ struct SettingsFile {
             }
             return texts.isEmpty ? nil : texts.joined(separator: ",")
         case .object: throw UsageError("'\(name.rawValue)' must be a string, a number, true, false or a list")
-        }
-    }
-}
-
-extension JSONError.Reason {
-    /// For the person who wrote the text.
-    fileprivate var inWords: String {
-        switch self {
-        case .unexpectedEnd: "unexpected end of file; a bracket or quote is not closed"
-        case .unexpectedByte: "invalid JSON; check for a missing or extra comma, quote or bracket"
-        case .byteOrderMark: "unexpected byte order mark"
-        case .controlCharacter: "a string contains a line break or another control character"
-        case .invalidEscape: "invalid escape after '\\'; write '\\\\' for a backslash"
-        case .loneSurrogate: "incomplete \\u surrogate pair"
-        case .invalidUTF8: "the file is not valid UTF-8"
-        case .invalidNumber: "invalid number"
-        case .numberOutOfRange: "number out of range"
-        case .tooDeep, .tooManyValues: "too many values"
-        case .duplicateName: "duplicate key"
-        case .trailingBytes: "unexpected text after the end of the object"
         }
     }
 }

@@ -11,7 +11,7 @@ extension RouteDoc.Parameter {
 
 extension RouteDoc {
     static let getSignUpOptions = RouteDoc(
-        "getSignUpOptions", .sessions, "Get the options for the sign-in and sign-up screens.",
+        "getSignUpOptions", .sessions, "Find out whether sign-up is open, and what a client needs before sign-in.",
         [.query("cookie", .bool, "Test whether the browser accepts a session cookie that is shared by all nodes.")],
         answers: [
             .ok(

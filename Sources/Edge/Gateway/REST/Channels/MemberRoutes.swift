@@ -60,13 +60,19 @@ extension RestService {
         let actor = try call.actor
         let request = try MemberRequest(try await RestBody.optionalObject(call.request))
         // The channel's shard does not know who exists. Whoever may not see the channel is told of that first.
-        _ = try await self.answer(GetChannel(channel, viewer: actor))
+        let state = try await self.answer(GetChannel(channel, viewer: actor))
         guard try await self.actions.user(user).deactivatedAt == nil else { throw Problem(.userDeactivated) }
-        try await self.perform(AddMember(channel, user, by: actor))
-        if let role = request.role {
-            try await self.actions.setRole(role, of: user, in: channel, by: actor)
+        // Adding and assigning a role are two commands. Refuse before the first, so that a refusal changes nothing.
+        let managesChannel = actor.role.manages(state.channel.type, as: state.member?.role)
+        guard managesChannel || request.role != .owner else {
+            throw Problem(.forbidden, detail: "Only those who manage the channel can appoint an owner.")
         }
-        let member = try await self.answer(GetMember(channel, user, viewer: actor))
+        try await self.perform(AddMember(channel, user, by: actor))
+        var member = try await self.answer(GetMember(channel, user, viewer: actor))
+        if let role = request.role, managesChannel || role != member.role {
+            try await self.actions.setRole(role, of: user, in: channel, by: actor)
+            member = try await self.answer(GetMember(channel, user, viewer: actor))
+        }
         return .json { $0.member(member) }
     }
 

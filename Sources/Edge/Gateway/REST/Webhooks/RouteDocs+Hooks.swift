@@ -65,7 +65,7 @@ extension RouteDoc {
     }
 
     static let postByMattermostHook = postByHook(
-        "postByHookOfMattermost", "Post a message at the Mattermost-compatible webhook URL.")
+        "postByHookOfMattermost", "Post a message from a tool that expects a Mattermost webhook URL.")
 
     private static func postByHook(_ name: String, _ summary: String) -> RouteDoc {
         func word(_ status: Int, _ summary: String) -> Answer {
