@@ -517,7 +517,7 @@ export default {
   isSentAgain: "Wird erneut gesendet",
   askToRepeat: "Fehlgeschlagene wiederholen …",
   repeatFailed: "Fehlgeschlagene Zustellungen wiederholen",
-  repeatAbout: "Alles, was in dieser Zeit fehlgeschlagen ist, wird erneut gesendet.",
+  repeatAbout: "Alles, was in dieser Zeit fehlgeschlagen ist, wird erneut gesendet, auch bereits Wiederholtes.",
   untilNow: "Bis (leer: jetzt)",
   areSentAgain: (number) =>
     count(number, { one: "# Zustellung wird wiederholt", other: "# Zustellungen werden wiederholt" }),

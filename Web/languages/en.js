@@ -507,7 +507,8 @@ export default {
   isSentAgain: "Sending again",
   askToRepeat: "Resend failed deliveries…",
   repeatFailed: "Resend failed deliveries",
-  repeatAbout: "All deliveries that failed in this period are sent again.",
+  repeatAbout:
+    "All deliveries that failed in this period are sent again, including those that you have already resent.",
   untilNow: "To (now, if empty)",
   areSentAgain: (number) => count(number, { one: "Resending # delivery", other: "Resending # deliveries" }),
 

@@ -501,7 +501,7 @@ export default {
   isSentAgain: "再送信します",
   askToRepeat: "失敗分を再送信…",
   repeatFailed: "失敗した送信を再送信",
-  repeatAbout: "この期間に失敗したものをすべて再送信します。",
+  repeatAbout: "この期間に失敗したものを、再送信済みのものも含めてすべて再送信します。",
   untilNow: "終了（空欄なら現在まで）",
   areSentAgain: (number) => count(number, { other: "#件を再送信します" }),
 

@@ -4,7 +4,7 @@ import { register, signIn, signUpOptions } from "../log/session.js"
 import { phrases } from "../phrases.js"
 import { element } from "./element.js"
 import { mark } from "./icons.js"
-import { route } from "./route.js"
+import { replaceWith, route } from "./route.js"
 
 const retryMs = 1_000
 
@@ -18,10 +18,15 @@ export async function signInPage() {
   }
   document.body.append(page)
   const options = await askOptions(() => show(element("p.quiet", { role: "status" }, phrases.starting)))
+  const listening = new AbortController()
   await new Promise((done) => {
     const showForm = (isNew, problem) => show(form(isNew, { options, showForm, done, problem }))
     showForm(options.first_account || Boolean(route.invite))
+    // An invite link that is opened in this tab changes only the fragment.
+    addEventListener("hashchange", () => route.invite && showForm(true), { signal: listening.signal })
   })
+  listening.abort()
+  if (route.invite) replaceWith("")
   page.remove()
 }
 

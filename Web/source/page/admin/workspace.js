@@ -34,6 +34,7 @@ function form(settings) {
     attempt(
       put("/v1/admin/settings", {
         ...fields,
+        name: fields.name || undefined, // A new workspace has no name, and the API refuses an empty one.
         edit_window_seconds: numberOrNull(fields.edit_window_seconds),
         retention_days: numberOrNull(fields.retention_days),
         public_url: fields.public_url || null,
@@ -52,7 +53,13 @@ function form(settings) {
     { onsubmit: save },
     field(
       phrases.workspaceName,
-      element("input", { name: "name", value: settings.name, maxlength: 64, dir: "auto" }),
+      element("input", {
+        name: "name",
+        value: settings.name,
+        maxlength: 64,
+        required: Boolean(settings.name),
+        dir: "auto",
+      }),
     ),
     field(phrases.whoSignsUp, select(registrations, settings.registration, { name: "registration" })),
     field(phrases.whoMentionsAll, select(mentionRights, settings.mention_right, { name: "mention_right" })),

@@ -10,6 +10,8 @@ import { element, iconButton, named } from "../element.js"
 import { say } from "../notice.js"
 import { clockTime, exactTime, fullTime, minuteOf } from "../times.js"
 
+const queueRefreshMs = 5_000
+
 const states = { delivered: phrases.delivered, waiting: phrases.deliveryWaiting, failed: phrases.failed }
 
 /** `hook` is the address of the webhook. */
@@ -25,10 +27,13 @@ export function deliveries(hook) {
     empty: phrases.noDeliveries,
   })
   const live = element("p.queue", { role: "status", hidden: true })
+  let nextLook
   async function showQueue() {
     const queue = (await attempt(get(hook)))?.queue
     live.hidden = !queue
-    if (queue) live.textContent = describe(queue)
+    if (queue && live.textContent !== describe(queue)) live.textContent = describe(queue)
+    clearTimeout(nextLook)
+    if (queue) nextLook = setTimeout(() => live.isConnected && showQueue(), queueRefreshMs)
   }
   function look() {
     list.reload(query())
