@@ -108,7 +108,9 @@ struct CommandGenerator {
         case 16, 17: return RotateSession(self.person(), self.device(), generation: self.number())
         case 18: return EndSession(self.person(), self.device())
         case 20, 21:
-            let (room, name, type) = (self.room(), self.text(), ChannelType.allCases[Int(self.below(4))])
+            let (room, name, drawn) = (self.room(), self.text(), ChannelType.allCases[Int(self.below(4))])
+            // Nobody can join an empty private channel, so a run without a public one would stop posting.
+            let type = room == channel(0) ? .public : drawn
             return CreateNamedChannel(
                 NewChannel(id: room, name: name, folded: name, type: type, topic: self.text()), by: who, self.key(who))
         case 22: return SettleChannelName(self.chance(4) ? self.room() : channel(self.below(50)), folded: "a")
