@@ -9,6 +9,8 @@ import Placement
 import Routing
 
 /// Keeps a draining node in the cluster until it reports that it has handed over all file chunks.
+///
+/// `@unchecked Sendable`: its state is used only on the replication loop.
 package final class FileDrainDuty: LeaderDuty, @unchecked Sendable {
     /// Asks a node whether it still has chunks.
     private let hasChunks: @Sendable (NodeID) async throws -> Bool

@@ -12,6 +12,8 @@ import Telemetry
 /// Looks through the files that have arrived in a shard. Nobody may download one before.
 ///
 /// The next leader begins anew with what the log does not know: looking through a file twice gives the same.
+///
+/// `@unchecked Sendable`: its state is used only on the replication loop.
 package final class FileDuty: LeaderDuty, @unchecked Sendable {
     private let inspector: any FileInspecting
     /// On the loop, as all that is not a constant.

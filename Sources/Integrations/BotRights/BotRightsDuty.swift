@@ -13,6 +13,8 @@ import UseCases
 /// The request that takes a right from a person does this at once. The duty repairs what such requests left: those
 /// that an older program handled, and those that a crash cut off. It runs on the leader of the owner's shard, the only
 /// shard that knows which channels the owner has left.
+///
+/// `@unchecked Sendable`: its state is used only on the replication loop.
 package final class BotRightsDuty: LeaderDuty, @unchecked Sendable {
     private static let interval = TimeAmount.seconds(30)
     private static let retryInterval = TimeAmount.seconds(2)
