@@ -60,6 +60,7 @@ let httpClient = Target.Dependency.product(name: "AsyncHTTPClient", package: "as
 let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 let signals = Target.Dependency.product(name: "UnixSignals", package: "swift-service-lifecycle")
 let system = Target.Dependency.product(name: "SystemPackage", package: "swift-system")
+let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 let lifecycle = Target.Dependency.product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
 
 let package = Package(
@@ -83,6 +84,7 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
+        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
         .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/vapor/jwt-kit", from: "5.7.1"),
@@ -268,6 +270,21 @@ let package = Package(
             "Integrations", "SCIM",
             ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "SignOn", "UseCases", log]),
         module(
+            "Integrations", "MCP",
+            ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "UseCases"]),
+        module(
+            "Integrations", "SlackAPI",
+            [
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases",
+                "HookPayloads", log,
+            ]),
+        module(
+            "Integrations", "SlackApps",
+            [
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases",
+                "HookPayloads", "HookDelivery", "SlackAPI", nioCore, crypto, log, yams,
+            ]),
+        module(
             "Integrations", "BotRights",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement", "Replication", "Routing",
@@ -282,6 +299,7 @@ let package = Package(
                 "ClusterModel", "ClusterActors", "ChatModel", "ChatMachine", "Telemetry", "ClientProtocol",
                 "ChatService",
                 "UseCases", "Identity", "Fanout", "HookPayloads", "ObjectProtocol", "FileInspection", "CPage", "SignOn",
+                "MCP", "SlackAPI", "SlackApps",
                 nioCore,
                 nioPosix,
                 nioHTTP1, nioTLS, nioSSL,
@@ -301,7 +319,7 @@ let package = Package(
                 "ClusterModel", "ChatModel", "Founding", "Placement", "PeerTransport", "ClusterActors", "Membership",
                 "Replication", "Routing", "Fanout", "ClientProtocol", "ChatService", "Identity", "Gateway", "Raft",
                 "HookDelivery", "FileChunks", "Persistence", "FileStore", "ObjectProtocol", "FileInspection", "SWIM",
-                "WriteAheadLog", "ChatMachine", "OutgoingWebhooks", "BotRights", "SCIM",
+                "WriteAheadLog", "ChatMachine", "OutgoingWebhooks", "BotRights", "SCIM", "SlackAPI", "SlackApps",
                 "Mail", "Deliveries", "Push", "ACME", "LDAP", "OIDC", "SAML", "SignOn", "UseCases",
                 "BackupArchive", "BackupRestore", "BackupWriter",
                 "Archives", "Import", "Export",
