@@ -7,6 +7,7 @@ import Identity
 import Logging
 import NIOCore
 import SignOn
+import SlackApps
 import Telemetry
 import UseCases
 
@@ -23,6 +24,8 @@ package struct RestSettings: Sendable {
     package var posts: (any OutgoingPosts)?
     /// Reaches the nodes that deliver outgoing webhooks; nil where none are delivered.
     package var webhooks: (any WebhookOperations)?
+    /// Sends commands and interactions to Slack apps; nil where nothing leaves the cluster.
+    package var apps: (any AppTransport)?
     /// Reaches the node that writes the backup.
     package var backups: (any BackupOperations)?
     /// nil where the node does not serve SCIM, as in tests of the gateway.
