@@ -49,6 +49,9 @@ package struct AppAnswer: Sendable, Hashable {
         case acknowledged
         /// Another HTTP status. Bolt answers 404 if it has no listener.
         case rejected
+        /// A Socket Mode app has read the envelope and is alive, but did not acknowledge it. Bolt does that if it has no
+        /// listener.
+        case ignored
         /// The app may have the payload, but did not acknowledge it in time or closed the connection.
         case unanswered
         /// There is no Socket Mode connection, or the request failed.
