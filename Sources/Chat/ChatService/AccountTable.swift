@@ -10,6 +10,7 @@ package struct AccountTable: Sendable {
     private let byID: TreeDictionary<UserID, AccountRecord>
     private let byName: TreeDictionary<[UInt8], UserID>
     private let bots: TreeDictionary<UserID, BotRecord>
+    private let appsByBot: TreeDictionary<UserID, BotApp>
     private let verifiedSessions: TreeDictionary<UserID, [SessionID]>
     private let identityTable: IdentityTable
 
@@ -23,12 +24,14 @@ package struct AccountTable: Sendable {
     ///   - version: the place in the directory's log.
     package init(
         _ accounts: TreeDictionary<UserID, AccountRecord>, usernames: TreeDictionary<[UInt8], UserID>,
-        bots: TreeDictionary<UserID, BotRecord> = [:], verifiedSessions: TreeDictionary<UserID, [SessionID]> = [:],
+        bots: TreeDictionary<UserID, BotRecord> = [:], apps: TreeDictionary<UserID, BotApp> = [:],
+        verifiedSessions: TreeDictionary<UserID, [SessionID]> = [:],
         identities: IdentityTable = IdentityTable(), version: UInt64
     ) {
         self.byID = accounts
         self.byName = usernames
         self.bots = bots
+        self.appsByBot = apps
         self.verifiedSessions = verifiedSessions
         self.identityTable = identities
         self.version = version
@@ -76,6 +79,19 @@ package struct AccountTable: Sendable {
     /// All bots that have not been ended, including those whose owner may no longer have them.
     package var activeBots: [BotRecord] { self.bots.values.filter { self.byID[$0.id]?.deactivatedAt == nil } }
 
+    package func app(_ bot: UserID) -> BotApp? { self.appsByBot.isEmpty ? nil : self.appsByBot[bot] }
+
+    /// In no order.
+    package var apps: [BotApp] { Array(self.appsByBot.values) }
+
+    /// The bot's app if it may be sent anything: it has secrets, is not paused, and its bot and owner have their rights.
+    package func runningApp(_ bot: UserID) -> BotApp? {
+        guard let app = self.app(bot), app.secrets != nil, !app.settings.isPaused, let creator = self.creator(bot),
+            creator.lostRight(scopes: []) == nil
+        else { return nil }
+        return app
+    }
+
     package var anyAdministrator: AccountRecord? {
         self.byID.values.first { $0.role == .admin && $0.deactivatedAt == nil }
     }
@@ -96,7 +112,10 @@ package struct AccountTable: Sendable {
             return !self.identities(of: user).contains { session.isOfToken(from: $0.key.provider) }
         }
         guard let bot = self.bot(user) else { return false }
-        return session.botGeneration < bot.generation || self.byID[bot.owner]?.mayOwnBots == false
+        if self.byID[bot.owner]?.mayOwnBots == false { return true }
+        // An app's token is accepted only once this node's copy has it, so it is never newer.
+        if session.isOfApp(user) { return self.app(user)?.actor?.session != session }
+        return session.botGeneration < bot.generation
     }
 }
 

@@ -8,7 +8,7 @@ extension DirectorySnapshot {
     /// Whether the workspace requires a second factor that, as far as this node knows, the session has not shown.
     package func lacksSecondFactor(_ actor: Actor) -> Bool {
         guard self.workspace.secondFactor.applies(to: actor.role) else { return false }
-        let isBot = actor.session == SessionID(of: actor.user, generation: actor.session.botGeneration)
+        let isBot = actor.isBot
         return !isBot && !self.accounts.isVerified(actor.session, of: actor.user)
             && !self.accounts.isFromProvider(actor.session, of: actor.user)
     }

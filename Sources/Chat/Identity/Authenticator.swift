@@ -74,6 +74,7 @@ package final class Authenticator: Sendable {
             }
             return self.current(claim.authenticated, in: directory)
         }
+        if let token = AppToken(token, .bot) { return self.authenticateIfKnown(token, in: directory) }
         let key = VerifiedTokens.key(token)
         let known = self.state.withLock { state in
             guard state.tokens?.keyID == secrets.tokenKeyID else { return Authenticated?.none }
@@ -85,6 +86,7 @@ package final class Authenticator: Sendable {
 
     package func authenticate(token: String) async -> Result<Authenticated, AuthFailure> {
         if let known = self.authenticateIfKnown(token: token) { return known }
+        if let token = AppToken(token, .bot) { return await self.authenticate(token) }
         let directory = self.directory()
         guard let secrets = directory.secrets, let tokens = await self.tokens(for: secrets) else {
             return .failure(.notReady)
@@ -106,6 +108,29 @@ package final class Authenticator: Sendable {
             }
             return self.current(authenticated, in: directory)
         }
+    }
+
+    /// For the token that opens an app's sockets. It is valid nowhere else.
+    package func authenticate(appToken: String) async -> Result<Authenticated, AuthFailure> {
+        guard let token = AppToken(appToken, .socket) else { return .failure(.invalid) }
+        return await self.authenticate(token)
+    }
+
+    /// Waits up to a second for a token that another node has just issued.
+    private func authenticate(_ token: AppToken) async -> Result<Authenticated, AuthFailure> {
+        for _ in 0..<20 {
+            if let known = self.authenticateIfKnown(token, in: self.directory()) { return known }
+            do { try await Task.sleep(for: .milliseconds(50)) } catch { return .failure(.notReady) }
+        }
+        return .failure(.invalid)
+    }
+
+    private func authenticateIfKnown(
+        _ token: AppToken, in directory: DirectorySnapshot
+    ) -> Result<Authenticated, AuthFailure>? {
+        guard directory.secrets != nil else { return .failure(.notReady) }
+        if let found = token.authenticated(by: directory.accounts) { return self.current(found, in: directory) }
+        return token.isRecent(at: self.now()) ? nil : .failure(.invalid)
     }
 
     /// Takes the value of an `Authorization` header; the scheme is `Bearer`, in any case (RFC 6750).

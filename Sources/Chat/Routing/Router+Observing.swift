@@ -155,7 +155,7 @@ extension Router: ReplicationObserver {
             revokedSessions: machine.revokedSessions, registry: machine.registry,
             accounts: self.areAccountsStale
                 ? AccountTable(
-                    machine.accounts, usernames: machine.usernames, bots: machine.bots,
+                    machine.accounts, usernames: machine.usernames, bots: machine.bots, apps: machine.apps,
                     verifiedSessions: machine.verifiedSessions, identities: machine.identities,
                     version: machine.lastApplied.rawValue)
                 : self.directory.accounts,

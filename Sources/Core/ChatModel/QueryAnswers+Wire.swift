@@ -61,6 +61,7 @@ extension QueryAnswer: Wire {
         case outgoingHooks = 37
         case deliveries = 38
         case bots = 45
+        case botApp = 106
         case files = 46
         case filePieces = 47
         case keptFiles = 48
@@ -249,6 +250,9 @@ extension QueryAnswer: Wire {
         case .deliveries(let deliveries):
             writer.write(Kind.deliveries)
             writer.write(deliveries)
+        case .botApp(let app):
+            writer.write(Kind.botApp)
+            writer.write(app)
         case .bots(let bots):
             writer.write(Kind.bots)
             writer.write(bots)
@@ -334,6 +338,7 @@ extension QueryAnswer: Wire {
         case .hooks: self = .hooks(try reader.readArray(bytesEach: 73))
         case .outgoingHooks: self = .outgoingHooks(try reader.readArray(bytesEach: 47))
         case .deliveries: self = .deliveries(try reader.readArray(bytesEach: 21))
+        case .botApp: self = .botApp(try reader.readOptional())
         case .bots: self = .bots(try reader.readArray(bytesEach: 43))
         case .files: self = .files(try reader.readArray(bytesEach: 49))
         case .filePieces: self = .filePieces(try reader.read(), try reader.readArray(bytesEach: 4))

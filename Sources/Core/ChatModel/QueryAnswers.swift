@@ -101,6 +101,7 @@ package enum QueryAnswer: Hashable, Sendable {
     case outgoingHooks([OutgoingHook])
     case deliveries([HookDelivery])
     case bots([BotRecord])
+    indirect case botApp(BotApp?)
     case files([FileRecord])
     indirect case filePieces(FileRecord, [FilePiece])
     case keptFiles([KeptFile])

@@ -234,6 +234,7 @@ extension ValueGenerator {
         .requestMail, .confirmAddress, .resetPasswordByLink, .claimAddress, .mailInvite, .reportMails,
         .importAccounts, .importChannel, .importMessages, .importMembers, .finishImport,
         .claimBackupLease, .recordBackupPoint,
+        .putBotApp, .removeBotApp,
         .setSCIMToken, .putSCIMUser, .putSCIMGroup, .deleteSCIMUser, .deleteSCIMGroup,
         .putCertificate,
         .reserveManagedAccount, .linkIdentity, .unlinkIdentity, .setManagedStanding, .acceptFlow, .startProviderSession,
@@ -251,6 +252,7 @@ extension ValueGenerator {
         .devices,
         .mailAccount, .addressClaim, .inviteMails,
         .backupLease, .exportPart,
+        .botApp,
         .planAccountImport, .importProgress, .unclaimedAccounts,
         .scimToken, .scimResources,
         .certificates, .challengeResponse,
@@ -488,6 +490,7 @@ extension ValueGenerator {
         samples += ImportSamples.all
         samples += Self.backupLeaseSamples
         samples += SCIMSamples.all
+        samples += BotAppSamples.all
         samples += Self.certificateSamples
         samples += SignOnSamples.all
         samples += ExportSamples.all

@@ -262,6 +262,8 @@ extension ValueGenerator {
             return ClaimBackupLease(
                 ClusterID(high: self.number(), low: 1), for: NodeID(high: self.number(), low: 2), epoch: 1)
         case .recordBackupPoint: return RecordBackupPoint(Timestamp(milliseconds: 5), epoch: self.number())
+        case .putBotApp: return BotAppSamples.put
+        case .removeBotApp: return BotAppSamples.remove
         case .setSCIMToken: return SCIMSamples.setToken
         case .putSCIMUser: return SCIMSamples.putUser
         case .putSCIMGroup: return SCIMSamples.putGroup
@@ -435,6 +437,7 @@ extension ValueGenerator {
         case .importProgress: return ImportSamples.importProgress
         case .unclaimedAccounts: return ImportSamples.unclaimedAccounts
         case .backupLease: return GetBackupLease()
+        case .botApp: return BotAppSamples.get
         case .scimToken: return GetSCIMToken()
         case .scimResources: return SCIMSamples.find
         case .certificates: return GetCertificates()

@@ -24,6 +24,7 @@ extension ShardMachine {
             self.revokeInvites(of: user, &effects)
             if self.directory.scim.token?.createdBy == user { self.revokeSCIMToken(by: nil, &effects) }
             self.endBotTokens(issuedBy: user, &effects)
+            self.reviewApps(concerning: user, &effects)
         }
         for hook in self.directory.outgoingHooks where hook.createdBy == user || bots.contains(hook.createdBy) {
             guard let lost = self.creator(hook.createdBy).flatMap(hook.lostRight) else { continue }

@@ -67,6 +67,7 @@ extension ShardMachine {
         self.audit("bot.token", bot.description, by: actor.user, &effects)
         self.pauseOutgoingHooks(ofReplacedToken: bot, &effects)
         self.setTokenIssuer(record.owner == actor.user ? nil : actor.user, of: bot, &effects)
+        self.revokeAppSecrets(of: bot, &effects)
     }
 
     mutating func setTokenIssuer(_ issuer: UserID?, of bot: UserID, _ effects: inout ApplyEffects) {
@@ -84,6 +85,7 @@ extension ShardMachine {
         guard var record = self.directory.bots[bot] else { return }
         record.generation += 1
         self.put(record, &effects)
+        self.revokeAppSecrets(of: bot, &effects)
     }
 
     mutating func put(_ bot: BotRecord, _ effects: inout ApplyEffects) {

@@ -51,6 +51,8 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case removeOutgoingHook = 29
     case pauseOutgoingHook = 30
     case changeBot = 31
+    case putBotApp = 106
+    case removeBotApp = 107
     // A user's shard.
     case createUser = 32
     case abortUser = 33
@@ -200,6 +202,8 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .removeOutgoingHook: RemoveOutgoingHook.self
         case .pauseOutgoingHook: PauseOutgoingHook.self
         case .changeBot: ChangeBot.self
+        case .putBotApp: PutBotApp.self
+        case .removeBotApp: RemoveBotApp.self
         case .createUser: CreateUser.self
         case .abortUser: AbortUser.self
         case .endTokenSession: EndTokenSession.self

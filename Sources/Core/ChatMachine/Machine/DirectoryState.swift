@@ -17,6 +17,8 @@ struct DirectoryState: Sendable, Equatable {
     var bots: TreeDictionary<UserID, BotRecord> = [:]
     /// By bot: who issued its current token, if that was not its owner.
     var botTokenIssuers: [UserID: UserID] = [:]
+    /// By bot.
+    var apps: TreeDictionary<UserID, BotApp> = [:]
     /// nil unless the cluster was restored from a backup.
     var restoration: Restoration?
     /// For each account with a second factor, the sessions that have shown one.

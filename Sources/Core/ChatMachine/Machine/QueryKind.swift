@@ -29,6 +29,7 @@ package enum QueryKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case challengeResponse = 231
     case outgoingHooks = 10
     case bots = 15
+    case botApp = 106
     case offers = 16
     case user = 32
     case credentials = 33
@@ -112,6 +113,7 @@ package enum QueryKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .challengeResponse: GetChallengeResponse.self
         case .outgoingHooks: ListOutgoingHooks.self
         case .bots: ListBots.self
+        case .botApp: GetBotApp.self
         case .offers: ListOffers.self
         case .user: GetUser.self
         case .credentials: GetCredentials.self

@@ -98,6 +98,7 @@ package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
     case emojiNames = 70
     /// The administrator who issued the current token of another person's bot.
     case botTokenIssuer = 71
+    case botApp = 106
     /// In the directory of a cluster that was restored from a backup.
     case restoration = 220
     case inheritedBotToken = 221

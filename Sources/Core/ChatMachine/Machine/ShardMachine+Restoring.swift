@@ -204,6 +204,7 @@ extension ShardMachine {
         case .watch: return try self.restoreWatch(key, value)
         case .redaction: return try self.restoreMessageState(.redaction, key, value)
         case .bot: return try self.restoreBot(key, value)
+        case .botApp: return try self.restoreApp(key, value)
         case .botTokenIssuer:
             guard let bot: UserID = RecordKey.id(key) else { return false }
             self.directory.botTokenIssuers[bot] = try UserID(encoded: value)

@@ -78,6 +78,7 @@ extension ShardMachine {
             self.record(.put(kind: .outgoingHook, key: RecordKey.of(hook.id), value: hook.encoded), &effects)
             self.audit("webhook.pause", hook.id.description, [("reason", Restoration.pauseReason)], by: nil, &effects)
         }
+        self.inheritApps(later, &effects)
     }
 
     private mutating func forgetNodes(_ effects: inout ApplyEffects) {

@@ -82,7 +82,7 @@ extension RestService {
             !directory.revokedSessions.contains(actor.session)
         else { return false }
         // No shard stores a bot's session.
-        if actor.session == SessionID(of: actor.user, generation: actor.session.botGeneration) { return true }
+        if actor.isBot { return true }
         // Nor that of a provider's token, whose revocation outlasts an access key.
         if actor.session.isOfProviderToken { return true }
         // A local replica answers without a majority, but may not have a new session yet.

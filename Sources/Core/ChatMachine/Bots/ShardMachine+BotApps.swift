@@ -1,0 +1,163 @@
+import ChatModel
+import ClusterModel
+import HashTreeCollections
+
+// Apps in the directory. An app never keeps what it got from someone who could no longer give it.
+
+extension ShardMachine {
+    /// All apps by their bots, to share.
+    package var apps: TreeDictionary<UserID, BotApp> { self.directory.apps }
+
+    func app(of bot: UserID, for viewer: Actor) throws(Refusal) -> BotApp? {
+        guard let record = self.directory.bots[bot], self.manages(viewer, record), let account = self.account(bot),
+            account.deactivatedAt == nil
+        else { throw .notFound }
+        return self.directory.apps[bot]
+    }
+
+    // MARK: Commands
+
+    mutating func putApp(_ command: PutBotApp, _ effects: inout ApplyEffects) throws(Refusal) {
+        let (bot, settings, user) = (command.bot, command.settings, command.actor.user)
+        let old = try self.app(of: bot, for: command.actor)
+        // A repetition.
+        if let old, old.version == command.version, old.settings.encoded == settings.encoded,
+            (command.secrets ?? old.secrets)?.encoded == old.secrets?.encoded
+        {
+            return
+        }
+        guard command.version == (old?.version ?? 0) + 1 else {
+            throw old == nil ? .notFound : command.version == 1 ? .alreadyExists : .conflict
+        }
+        guard old != nil || self.directory.apps.count < BotApp.countMax else { throw .quota }
+        guard self.creator(bot)?.lostRight(scopes: []) == nil else { throw .userDeactivated }
+        let grants = try self.grants(after: command, old)
+        if let commands = command.commands { try self.putCommands(commands, of: bot, command.actor, &effects) }
+        let app = BotApp(
+            bot: bot, settings: settings, secrets: command.secrets ?? old?.secrets, grants: grants,
+            createdAt: old?.createdAt ?? self.clock, version: command.version)
+        self.setApp(app, of: bot, &effects)
+        if old?.settings.encoded != settings.encoded {
+            self.audit(old == nil ? "app.create" : "app.update", bot.description, settings.audited, by: user, &effects)
+        }
+        if old != nil, command.secrets != nil { self.audit("app.secrets", bot.description, by: user, &effects) }
+    }
+
+    private func grants(after command: PutBotApp, _ old: BotApp?) throws(Refusal) -> AppGrants {
+        let user = command.actor.user
+        var grants = AppGrants()
+        grants.secrets = command.secrets == nil ? old?.grants.secrets : user
+        if command.settings.readsEmail {
+            if old?.readsEmail != true, let refusal = self.refusal(of: command.actor, below: .admin) { throw refusal }
+            grants.email = old?.grants.email ?? user
+        }
+        let known = Array(zip(old?.settings.urls ?? [], old?.grants.urls ?? []))
+        grants.urls = command.settings.urls.map { url in known.first { $0.0.utf8.elementsEqual(url.utf8) }?.1 ?? user }
+        return grants
+    }
+
+    mutating func removeApp(of bot: UserID, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+        guard try self.app(of: bot, for: actor) != nil else { return }
+        self.setApp(nil, of: bot, &effects)
+        self.audit("app.delete", bot.description, by: actor.user, &effects)
+    }
+
+    /// Every change of an app passes through here. nil deletes it.
+    mutating func setApp(_ app: BotApp?, of bot: UserID, _ effects: inout ApplyEffects) {
+        let old = self.directory.apps[bot]
+        guard old != nil || app != nil else { return }
+        self.directory.apps[bot] = app
+        if let app {
+            self.record(.put(kind: .botApp, key: RecordKey.of(bot), value: app.encoded), &effects)
+        } else {
+            self.record(.delete(kind: .botApp, key: RecordKey.of(bot)), &effects)
+        }
+        effects.accountsChanged = true
+        if let secrets = old?.secrets, secrets.id != app?.secrets?.id {
+            self.pauseOutgoingHooks(ofReplacedToken: bot, &effects)
+        }
+    }
+
+    // MARK: Lost rights
+
+    /// Whatever revokes a bot's own token revokes its app's secrets too.
+    mutating func revokeAppSecrets(of bot: UserID, _ effects: inout ApplyEffects) {
+        self.changeApp(of: bot, &effects) { $0.revokeSecrets() }
+        self.reviewApp(of: bot, &effects)
+    }
+
+    /// After the standing of an account has changed.
+    mutating func reviewApps(concerning user: UserID, _ effects: inout ApplyEffects) {
+        if self.account(user)?.deactivatedAt != nil { self.setApp(nil, of: user, &effects) }
+        let given = self.directory.apps.values.filter {
+            $0.grants.secrets == user || $0.grants.email == user || $0.grants.urls.contains(user)
+        }
+        for bot in given.map(\.bot).sorted() { self.reviewApp(of: bot, &effects) }
+    }
+
+    private mutating func reviewApp(of bot: UserID, _ effects: inout ApplyEffects) {
+        guard let grants = self.directory.apps[bot]?.grants else { return }
+        let keepsEmail = grants.email.map { self.account($0)?.isActiveAdministrator == true } ?? true
+        let keepsURLs = grants.urls.allSatisfy { self.mayConfigure(bot, $0) }
+        let keepsSecrets = grants.secrets.map { self.mayConfigure(bot, $0) } ?? true
+        self.changeApp(of: bot, &effects) { app in
+            if !keepsEmail { (app.settings.readsEmail, app.grants.email) = (false, nil) }
+            if !keepsURLs {
+                app.settings.removeURLs()
+                app.grants.urls = []
+            }
+            if !keepsURLs || !keepsSecrets { app.revokeSecrets() }
+        }
+    }
+
+    /// An owner who may not have bots counts: the bot is suspended then, and nothing is sent.
+    private func mayConfigure(_ bot: UserID, _ user: UserID) -> Bool {
+        self.directory.bots[bot]?.owner == user || self.account(user)?.isActiveAdministrator == true
+    }
+
+    private mutating func changeApp(of bot: UserID, _ effects: inout ApplyEffects, _ change: (inout BotApp) -> Void) {
+        guard let old = self.directory.apps[bot] else { return }
+        var app = old
+        change(&app)
+        guard app != old else { return }
+        app.version += 1
+        self.setApp(app, of: bot, &effects)
+    }
+
+    // MARK: Restore from a backup
+
+    /// Secrets that were replaced or revoked after the point stay invalid. An app with a URL is paused, because the old
+    /// cluster may still be calling it.
+    mutating func inheritApps(_ later: ShardMachine?, _ effects: inout ApplyEffects) {
+        for bot in self.directory.apps.keys.sorted() {
+            self.changeApp(of: bot, &effects) { app in
+                if let later, later.directory.apps[bot]?.secrets?.id != app.secrets?.id { app.revokeSecrets() }
+                if app.settings.requestURL != nil { app.settings.isPaused = true }
+            }
+        }
+    }
+
+    // MARK: Records
+
+    /// - Returns: false for a key that is not the app's.
+    mutating func restoreApp(_ key: [UInt8], _ value: [UInt8]) throws(WireError) -> Bool {
+        let app = try BotApp(encoded: value)
+        guard key == RecordKey.of(app.bot) else { return false }
+        self.directory.apps[app.bot] = app
+        return true
+    }
+}
+
+extension BotApp {
+    fileprivate mutating func revokeSecrets() { (self.secrets, self.grants.secrets) = (nil, nil) }
+}
+
+extension AppSettings {
+    /// Where data goes, and whether it includes addresses.
+    fileprivate var audited: [(String, String)] {
+        var seen: Set<[UInt8]> = []
+        let urls = self.urls.filter { seen.insert(Array($0.utf8)).inserted }
+        return urls.map { ("url", $0) } + (self.readsEmail ? [("reads_email", "true")] : [])
+            + (self.isPaused ? [("paused", "true")] : [])
+    }
+}
