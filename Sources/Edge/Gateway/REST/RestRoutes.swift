@@ -95,6 +95,7 @@ package func buildRouter(
     addObjects(rest, to: router)
     addUnknownSlackMethods(rest, to: router)
     addSCIM(rest, to: router)
+    addMCP(rest, to: router)
     addPage(settings.page, nodes: nodes, to: router)
     router.add(middleware: MethodRefusals(for: router))
     return router
@@ -126,8 +127,7 @@ extension RestService {
         return routes + [self.contractRoute(beside: routes)]
     }
 
-    fileprivate func respond(to request: Request, _ context: RestContext, by route: RestRoute) async throws -> Response
-    {
+    func respond(to request: Request, _ context: RestContext, by route: RestRoute) async throws -> Response {
         let actor = try await self.actor(of: request, context, for: route)
         if let actor, self.chat.directory.lacksSecondFactor(actor), !route.operation.worksWithoutSecondFactor,
             try await self.chat.lacksSecondFactor(actor)

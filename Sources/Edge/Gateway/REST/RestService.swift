@@ -20,6 +20,8 @@ package struct RestSettings: Sendable {
     package var trustedProxies = TrustedProxies()
     package var accessLog: AccessLog?
     package var page = PageSource.program
+    /// The release, for protocols in which a server names it.
+    package var version = "unknown"
     /// Who posts to outgoing webhooks; nil where nothing leaves the cluster.
     package var posts: (any OutgoingPosts)?
     /// Reaches the nodes that deliver outgoing webhooks; nil where none are delivered.

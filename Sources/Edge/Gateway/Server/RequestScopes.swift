@@ -7,6 +7,8 @@ import HTTPTypes
 extension RouteOperation {
     var scope: Scopes {
         if self.isOfAccount { return .account }
+        // Each tool checks its own scope.
+        if self.path == mcpPath { return [] }
         if self.path.hasPrefix("/v1/webhooks/") { return self.webhookScopes }
         if self.method == .get || self.path == "/auth/introspect" { return .read }
         return self.isOfChannelsThemselves ? .manage : .write

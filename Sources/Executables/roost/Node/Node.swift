@@ -161,6 +161,7 @@ final class Node: Sendable {
             chunks: service)
         restSettings.trustedProxies = settings.trustedProxies
         restSettings.accessLog = accessLog
+        restSettings.version = RoostVersion.text
         restSettings.webhooks = service
         restSettings.backups = service
         restSettings.scim = scim

@@ -1,0 +1,169 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import UseCases
+
+/// Carries out the tools for one caller, with the queries and commands of the REST API and therefore with its rights.
+package struct ChatTools: Sendable {
+    /// What the tools share with the search route.
+    package struct Lookups: Sendable {
+        let channel: @Sendable (_ nameOrID: String) async throws -> ChannelID?
+        /// Counts against the caller's search limit.
+        let search: @Sendable (SearchText, _ limit: UInt32) async throws -> [SearchHit]
+
+        package init(
+            channel: @escaping @Sendable (String) async throws -> ChannelID?,
+            search: @escaping @Sendable (SearchText, UInt32) async throws -> [SearchHit]
+        ) {
+            self.channel = channel
+            self.search = search
+        }
+    }
+
+    private static let channelsMax = 200
+    private static let nameBytesMax = 512
+
+    private let actions: ChatActions
+    private let actor: Actor
+    private let scopes: Scopes
+    private let lookups: Lookups
+
+    package init(_ actions: ChatActions, actor: Actor, scopes: Scopes, lookups: Lookups) {
+        self.actions = actions
+        self.actor = actor
+        self.scopes = scopes
+        self.lookups = lookups
+    }
+
+    private var lines: ResultLines { ResultLines(chat: self.actions.chat) }
+
+    /// - Throws: `Problem` for a refusal.
+    func call(_ tool: Tool, _ arguments: JSONObject) async throws -> String {
+        if let problem = Problem(of: self.scopes, without: tool.scope) { throw problem }
+        try tool.checkNames(of: arguments)
+        // Models often send null or an empty string for an argument that they do not need.
+        let fields = FieldReader(JSONObject(arguments.members.filter { ![.null, .string("")].contains($0.value) }))
+        do {
+            return switch tool {
+            case .listChannels: try await self.listChannels(fields)
+            case .readMessages: try await self.readMessages(fields)
+            case .searchMessages: try await self.searchMessages(fields)
+            case .postMessage: try await self.postMessage(fields)
+            }
+        } catch let problem as Problem where problem.code == .notFound {
+            // The same words whether the channel is missing or private.
+            throw Problem(.notFound, detail: Problem.notFoundDetail("channel or thread"))
+        }
+    }
+
+    private func listChannels(_ arguments: FieldReader) async throws -> String {
+        var fields = arguments
+        let query = fields.optionalString("query") ?? ""
+        if let problem = fields.problem { throw problem }
+        let prefix = FoldedName.channel(try Self.name(query, field: "query"))
+        let joined = try await self.actions.answer(ListMemberships(self.actor.user))
+        var views = try await self.actions.ownChannels(joined, viewer: self.actor, .linearizable).filter {
+            $0.extra.folded.utf8.starts(with: prefix.utf8)
+        }
+        var hasMore = false
+        if self.actor.role != .guest {
+            let page = ListPublicChannels(prefix: prefix, after: "", limit: UInt32(Self.channelsMax))
+            let listed = try await self.actions.answer(page).map(\.id)
+            let known = Set(joined)
+            hasMore = listed.count == Self.channelsMax
+            let others = listed.filter { !known.contains($0) }
+            views += try await self.actions.channels(others, viewer: self.actor, .linearizable)
+        }
+        views.removeAll { $0.channel.archivedAt != nil }
+        views.sort { ($0.member == nil ? 1 : 0, $0.extra.folded) < ($1.member == nil ? 1 : 0, $1.extra.folded) }
+        var result = views.prefix(Self.channelsMax).map(self.lines.channel)
+        if hasMore || views.count > result.count { result.append("There are more channels. Narrow the query.") }
+        return result.isEmpty ? "No channels found." : result.joined(separator: "\n")
+    }
+
+    private func readMessages(_ arguments: FieldReader) async throws -> String {
+        var fields = arguments
+        let (thread, before) = (Self.message("thread", &fields), Self.message("before", &fields))
+        let limit = fields.integer("limit", in: Tool.limitRange, default: Tool.limitDefault)
+        guard let limit = limit.map(UInt32.init) else { throw fields.problem ?? Problem(.invalid) }
+        let version = self.actions.chat.directory.registry.activeVersion
+        guard version >= (thread == nil ? .second : .fourth) else { throw Problem(.unsupportedVersion) }
+        let channel = try await self.channel(&fields, containing: [thread, before])
+        let messages: [MessageView]
+        if let thread {
+            let query = GetEarlierReplies(
+                thread, viewer: self.actor, before: before?.seq ?? UInt64(Int64.max), limit: limit)
+            let found = try await self.actions.answer(query)
+            messages = [found.root] + found.replies
+        } else {
+            let query = GetHistoryPage(
+                channel, viewer: self.actor, before.map { .before($0.seq) } ?? .newest, at: nil, hidesReplies: true,
+                limit: limit)
+            messages = try await self.actions.answer(query).messages
+        }
+        return messages.isEmpty ? "No messages." : messages.map { self.lines.message($0) }.joined(separator: "\n")
+    }
+
+    private func searchMessages(_ arguments: FieldReader) async throws -> String {
+        var fields = arguments
+        guard let query = fields.string("query") else { throw fields.problem ?? Problem(.invalid) }
+        let text = try SearchText(query)
+        guard !text.isEmpty else { throw Problem([FieldError(field: "query", detail: "must contain a search term")]) }
+        let messages = try await self.lookups.search(text, UInt32(Tool.limitDefault)).map(\.message)
+        guard !messages.isEmpty else { return "No messages found." }
+        let ids = Array(Set(messages.map(\.id.channel)))
+        let channels = try await self.actions.channels(ids, viewer: self.actor, .linearizable).map(\.channel)
+        return messages.map { message in
+            self.lines.message(message, in: channels.first { $0.id == message.id.channel })
+        }.joined(separator: "\n")
+    }
+
+    private func postMessage(_ arguments: FieldReader) async throws -> String {
+        var fields = arguments
+        let named = Self.message("thread", &fields)
+        guard let text = fields.string("text", .postedText) else { throw fields.problem ?? Problem(.invalid) }
+        let channel = try await self.channel(&fields, containing: [named])
+        var root: MessageID?
+        if let named {
+            guard let view = try await self.actions.answer(GetMessage(named, viewer: self.actor)) else {
+                throw Problem(.notFound)
+            }
+            root = view.content.thread ?? named
+        }
+        let draft = MessageDraft(channel: channel, content: MessageContent(text: text, clientID: nil, thread: root))
+        do throws(ServiceError) {
+            let addressed = try await MessageChanges(self.actions.chat).addressed(draft, by: self.actor)
+            let event = try await self.actions.chat.perform(addressed.command(by: self.actor, key: nil))
+            return "Posted \(event.messageID)."
+        } catch {
+            throw Problem(ofPost: error)
+        }
+    }
+
+    /// Call it after reading all other arguments. No error may tell a private channel's name from an unused one.
+    private func channel(_ fields: inout FieldReader, containing messages: [MessageID?]) async throws -> ChannelID {
+        guard let text = fields.string("channel"), fields.problem == nil else {
+            throw fields.problem ?? Problem(.invalid)
+        }
+        guard let channel = try await self.lookups.channel(try Self.name(text, field: "channel")),
+            messages.allSatisfy({ $0 == nil || $0?.channel == channel })
+        else { throw Problem(.notFound) }
+        return channel
+    }
+
+    private static func name(_ text: String, field: String) throws(Problem) -> String {
+        guard text.utf8.count <= Self.nameBytesMax else {
+            throw Problem([FieldError(field: field, detail: "must have at most \(Self.nameBytesMax) bytes")])
+        }
+        return String(text.trimmingPrefix("#"))
+    }
+
+    private static func message(_ field: String, _ fields: inout FieldReader) -> MessageID? {
+        guard let text = fields.optionalString(field) else { return nil }
+        let id = MessageID(text)
+        if id == nil { fields.refuse(field, "must be the id of a message") }
+        return id
+    }
+}

@@ -1,0 +1,54 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+
+/// Writes messages and channels as one line each. What users wrote comes last and has no line breaks, so that it
+/// cannot pose as another message or as another author.
+struct ResultLines {
+    let chat: any ChatService
+
+    /// - Parameter channel: named in the line, for results from several channels.
+    func message(_ message: MessageView, in channel: ChannelRecord? = nil) -> String {
+        var notes: [String] = []
+        if let channel { notes.append("in " + (channel.type.isDirectOrGroup ? "\(channel.id)" : "#\(channel.name)")) }
+        if let root = message.content.thread { notes.append("reply to \(root)") }
+        if let count = message.thread?.replyCount, count > 0 {
+            notes.append(count == 1 ? "1 reply" : "\(count) replies")
+        }
+        if message.deletedAt != nil {
+            notes.append("deleted")
+        } else if message.editedAt != nil {
+            notes.append("edited")
+        }
+        let files = message.content.files.filter { !$0.isDeleted }.map { "[file: \($0.name)]" }
+        let text = ([message.content.text] + files).filter { !$0.isEmpty }.joined(separator: " ")
+        let head = "\(message.id) \(CalendarTime(message.createdAt).text) \(self.name(of: message.author))"
+        return Self.line(head, notes, text)
+    }
+
+    func channel(_ view: ChannelView) -> String {
+        let channel = view.channel
+        let people = view.side?.people.map { "@" + self.name(of: $0) } ?? []
+        let name = channel.type.isDirectOrGroup ? people.joined(separator: ",") : "#\(channel.name)"
+        let notes = [channel.type.name, view.member == nil ? "not a member" : "member"]
+        return Self.line("\(channel.id) \(name)", notes, channel.topic)
+    }
+
+    /// A webhook has no account. The brackets cannot occur in a username.
+    private func name(of user: UserID) -> String { self.chat.directory.accounts[user]?.username ?? "[webhook]" }
+
+    private static func line(_ head: String, _ notes: [String], _ text: String) -> String {
+        var line = head + (notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))") + (text.isEmpty ? "" : ": ")
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "\\": line += "\\\\"
+            case "\r": line += "\\r"
+            case "\n", "\u{B}", "\u{C}", "\u{1C}"..."\u{1E}", "\u{85}", "\u{2028}", "\u{2029}": line += "\\n"
+            default: line.unicodeScalars.append(scalar)
+            }
+        }
+        return line
+    }
+}
