@@ -55,6 +55,10 @@ extension JSONWriter {
         } else {
             self.encoded(Array(view.content.attachments.utf8))
         }
+        if !view.content.blocks.isEmpty {
+            self.key("blocks")
+            self.encoded(Array(view.content.blocks.utf8))
+        }
         self.key("reactions")
         self.beginArray()
         for group in view.reactions { self.reactions(group) }

@@ -39,6 +39,7 @@ extension ServerFrame {
                 writer.field("seq", seq)
                 writer.field("unread", unread)
             }
+        case .surfaceChanged(let frame): frame
         case .commandInvoked(let invocation):
             JSONWriter.object { writer in
                 writer.field("type", "command.invoked")

@@ -58,16 +58,21 @@ package struct MessageChanges: Sendable {
         _ = try await self.change(message, by: actor) { RemovePostedFile(file, from: message, $0, by: actor) }
     }
 
-    /// As `edit`, for a text whose mentions are resolved. Its attachments describe the new text, so they replace the old.
+    /// As `edit`, for a text whose mentions are resolved. Its attachments and blocks describe the new text, so they replace
+    /// the old.
     package func replace(_ message: MessageID, by new: MessageContent, actor: Actor) async throws -> MessageView {
         let key = Self.key("edit", actor, message, new.text)
         return try await self.change(message, by: actor) { snapshot in
             // The edited message gets its attachments from the snapshot.
             var content = snapshot.content
             if !new.attachments.isEmpty { content.attachments = new.attachments }
+            content.blocks = new.blocks
             let base = MessageSnapshot(content: content, editedAt: snapshot.editedAt, version: snapshot.version)
-            return EditMessage(
+            let edit = EditMessage(
                 message, text: new.text, mentions: new.mentions, broadcast: new.broadcast, base, by: actor, key)
+            let isSame = new.text.utf8.elementsEqual(content.text.utf8) && new.blocks == snapshot.content.blocks
+            guard !isSame, !(new.blocks.isEmpty && snapshot.content.blocks.isEmpty) else { return edit }
+            return ReplaceMessage(edit)
         }
     }
 
@@ -96,9 +101,9 @@ package struct MessageChanges: Sendable {
 
     /// Reads, decides, and begins again where somebody came in between: after a pause of chance, since those who met once
     /// would meet again. Of those who try at the same time one always gets through.
-    private func change<Change: Command>(
-        _ message: MessageID, by actor: Actor, _ command: @Sendable (MessageSnapshot) -> Change
-    ) async throws -> MessageView where Change.Answer == MessageView {
+    private func change(
+        _ message: MessageID, by actor: Actor, _ command: @Sendable (MessageSnapshot) -> any Command<MessageView>
+    ) async throws -> MessageView {
         let end = ContinuousClock.now + Self.patience
         var pause = Self.pauseFirst
         while true {
@@ -107,7 +112,7 @@ package struct MessageChanges: Sendable {
             content.root = nil
             let snapshot = MessageSnapshot(content: content, editedAt: view.editedAt, version: view.version)
             do throws(ServiceError) {
-                return try await self.chat.perform(command(snapshot))
+                return try await self.perform(command(snapshot))
             } catch .refused(.conflict) {
                 // Somebody came in between.
             }
@@ -115,6 +120,10 @@ package struct MessageChanges: Sendable {
             try await Task.sleep(for: .milliseconds(Int.random(in: 0...pause)))
             pause = min(2 * pause, Self.pauseMax)
         }
+    }
+
+    private func perform(_ command: some Command<MessageView>) async throws(ServiceError) -> MessageView {
+        try await self.chat.perform(command)
     }
 
     /// A live message; a tombstone can not be changed and is as if it were not there.
@@ -305,6 +314,7 @@ extension MessageDraft {
             content: MessageContent(
                 text: self.content.text, clientID: self.content.clientID, thread: self.content.thread,
                 mentions: mentions, broadcast: broadcast, files: self.content.files,
-                attachments: self.content.attachments, isAlsoInChannel: self.content.isAlsoInChannel))
+                attachments: self.content.attachments, blocks: self.content.blocks,
+                isAlsoInChannel: self.content.isAlsoInChannel))
     }
 }

@@ -150,4 +150,6 @@ package enum UserNotice: Hashable, Sendable {
     indirect case commandInvoked(CommandInvocation)
     /// For who asked.
     indirect case commandAnswered(CommandAnswer)
+    /// A complete frame about what a bot shows to the user. Since data version 4.
+    case surfaceChanged(frame: [UInt8])
 }

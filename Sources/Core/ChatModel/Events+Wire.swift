@@ -139,6 +139,7 @@ extension UserNotice: Wire {
         case threadReadUpdated = 9
         case commandInvoked = 20
         case commandAnswered = 21
+        case surfaceChanged = 161
         static var wireName: StaticStringName { "UserNotice" }
     }
 
@@ -187,6 +188,9 @@ extension UserNotice: Wire {
         case .commandAnswered(let answer):
             writer.write(Kind.commandAnswered)
             writer.write(answer)
+        case .surfaceChanged(let frame):
+            writer.write(Kind.surfaceChanged)
+            writer.write(frame)
         }
     }
 
@@ -207,6 +211,7 @@ extension UserNotice: Wire {
             self = .threadReadUpdated(try reader.read(), seq: try reader.readVariable(), unread: try reader.read())
         case .commandInvoked: self = .commandInvoked(try reader.read())
         case .commandAnswered: self = .commandAnswered(try reader.read())
+        case .surfaceChanged: self = .surfaceChanged(frame: try reader.readBytes(max: Surface.bytesMax))
         }
     }
 }

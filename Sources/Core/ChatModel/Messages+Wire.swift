@@ -128,7 +128,10 @@ extension MessageContent: Wire {
         writer.write(self.broadcast)
         writer.write(self.files)
         writer.write(self.attachments)
-        writer.write((self.root == nil ? 0 : Flag.hasRoot) | (self.isAlsoInChannel ? Flag.isAlsoInChannel : 0))
+        writer.write(
+            (self.root == nil ? 0 : Flag.hasRoot) | (self.isAlsoInChannel ? Flag.isAlsoInChannel : 0)
+                | (self.blocks.isEmpty ? 0 : Flag.hasBlocks))
+        if !self.blocks.isEmpty { writer.write(self.blocks) }
         if let root = self.root { writer.write(root) }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
@@ -138,10 +141,14 @@ extension MessageContent: Wire {
         let files: [AttachedFile] = try reader.readArray(bytesEach: 20)
         let attachments = try reader.read(String.self, max: WireLimits.text)
         let flags = try reader.read(UInt8.self)
-        guard flags <= Flag.hasRoot | Flag.isAlsoInChannel else { throw .invalid("MessageContent.flags") }
+        guard flags <= Flag.hasRoot | Flag.isAlsoInChannel | Flag.hasBlocks else {
+            throw .invalid("MessageContent.flags")
+        }
+        let blocks = flags & Flag.hasBlocks == 0 ? "" : try reader.read(String.self, max: Self.blocksBytesMax)
+        guard blocks.isEmpty == (flags & Flag.hasBlocks == 0) else { throw .invalid("MessageContent.blocks") }
         self.init(
             text: plain.text, clientID: plain.clientID, thread: plain.thread, mentions: mentions, broadcast: broadcast,
-            files: files, attachments: attachments,
+            files: files, attachments: attachments, blocks: blocks,
             root: flags & Flag.hasRoot == 0 ? nil : try reader.read(ThreadSummary.self),
             isAlsoInChannel: flags & Flag.isAlsoInChannel != 0)
     }
@@ -150,6 +157,7 @@ extension MessageContent: Wire {
     private enum Flag {
         static let hasRoot: UInt8 = 1
         static let isAlsoInChannel: UInt8 = 2
+        static let hasBlocks: UInt8 = 4
     }
 
     /// Text, client id and thread.

@@ -159,23 +159,25 @@ package struct MessageContent: Hashable, Sendable {
         let broadcast: Broadcast?
         let files: [AttachedFile]
         let attachments: String
+        let blocks: String
         let root: ThreadSummary?
         let isAlsoInChannel: Bool
 
         /// - Returns: nil when there is nothing to hold.
         init?(
             mentions: [Mention], broadcast: Broadcast?, files: [AttachedFile], attachments: String,
-            root: ThreadSummary?,
+            blocks: String, root: ThreadSummary?,
             isAlsoInChannel: Bool
         ) {
             guard
                 !mentions.isEmpty || broadcast != nil || !files.isEmpty || !attachments.isEmpty || root != nil
-                    || isAlsoInChannel
+                    || isAlsoInChannel || !blocks.isEmpty
             else { return nil }
             self.mentions = mentions
             self.broadcast = broadcast
             self.files = files
             self.attachments = attachments
+            self.blocks = blocks
             self.root = root
             self.isAlsoInChannel = isAlsoInChannel
         }
@@ -184,13 +186,14 @@ package struct MessageContent: Hashable, Sendable {
             left === right
                 || left.mentions == right.mentions && left.broadcast == right.broadcast && left.files == right.files
                     && left.attachments == right.attachments && left.root == right.root
-                    && left.isAlsoInChannel == right.isAlsoInChannel
+                    && left.isAlsoInChannel == right.isAlsoInChannel && left.blocks == right.blocks
         }
         func hash(into hasher: inout Hasher) {
             hasher.combine(self.mentions)
             hasher.combine(self.broadcast)
             hasher.combine(self.files)
             hasher.combine(self.attachments)
+            hasher.combine(self.blocks)
             hasher.combine(self.root)
             hasher.combine(self.isAlsoInChannel)
         }
@@ -198,13 +201,15 @@ package struct MessageContent: Hashable, Sendable {
 
     package init(
         text: String, clientID: String?, thread: MessageID?, mentions: [Mention] = [], broadcast: Broadcast? = nil,
-        files: [AttachedFile] = [], attachments: String = "", root: ThreadSummary? = nil, isAlsoInChannel: Bool = false
+        files: [AttachedFile] = [], attachments: String = "", blocks: String = "", root: ThreadSummary? = nil,
+        isAlsoInChannel: Bool = false
     ) {
         self.text = text
         self.clientID = clientID
         self.thread = thread
         self.rest = Rest(
-            mentions: mentions, broadcast: broadcast, files: files, attachments: attachments, root: root,
+            mentions: mentions, broadcast: broadcast, files: files, attachments: attachments, blocks: blocks,
+            root: root,
             isAlsoInChannel: isAlsoInChannel)
     }
 
@@ -222,7 +227,7 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: newValue, broadcast: self.broadcast, files: self.files, attachments: self.attachments,
-                root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
         }
     }
     package var broadcast: Broadcast? {
@@ -230,7 +235,7 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: newValue, files: self.files, attachments: self.attachments,
-                root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
         }
     }
     /// At most 10. Whoever posts gives ids; apply adds the rest.
@@ -239,7 +244,7 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: self.broadcast, files: newValue, attachments: self.attachments,
-                root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
         }
     }
     /// Canonical JSON, at most 32 KiB; empty when there are none.
@@ -248,7 +253,16 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: self.broadcast, files: self.files, attachments: newValue,
-                root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+        }
+    }
+    /// A bot's interactive form of the text, as a JSON array; empty when there is none. Since data version 4.
+    package var blocks: String {
+        get { self.rest?.blocks ?? "" }
+        set {
+            self.rest = Rest(
+                mentions: self.mentions, broadcast: self.broadcast, files: self.files, attachments: self.attachments,
+                blocks: newValue, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
         }
     }
     /// The root as this reply leaves it: set by apply, in the event of a reply.
@@ -257,7 +271,8 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: self.broadcast, files: self.files,
-                attachments: self.attachments, root: newValue, isAlsoInChannel: self.isAlsoInChannel)
+                attachments: self.attachments, blocks: self.blocks, root: newValue,
+                isAlsoInChannel: self.isAlsoInChannel)
         }
     }
     /// A reply that the channel shows and counts as well. Since data version 4.
@@ -275,6 +290,7 @@ package struct MessageContent: Hashable, Sendable {
     package static let mentionsMax = 50
     package static let filesMax = 10
     package static let attachmentsBytesMax = 32 * 1024
+    package static let blocksBytesMax = 64 * 1024
     /// People that `Broadcast.here` names.
     package static let onlineMax = 1000
 }

@@ -45,6 +45,7 @@ extension QueryAnswer: Wire {
         case reminders = 23
         case devices = 172
         case saved = 160
+        case surface = 162
         case sidebar = 24
         case channelViews = 25
         case views = 26
@@ -189,6 +190,9 @@ extension QueryAnswer: Wire {
         case .scheduled(let scheduledMessages):
             writer.write(Kind.scheduled)
             writer.write(scheduledMessages)
+        case .surface(let surface):
+            writer.write(Kind.surface)
+            writer.write(surface)
         case .saved(let messages):
             writer.write(Kind.saved)
             writer.write(messages)
@@ -319,6 +323,7 @@ extension QueryAnswer: Wire {
         case .scheduled: self = .scheduled(try reader.readArray(bytesEach: 49))
         case .devices: self = .devices(try reader.readArray(bytesEach: 47))
         case .reminders: self = .reminders(try reader.readArray(bytesEach: 26))
+        case .surface: self = .surface(try reader.readOptional())
         case .saved: self = .saved(try reader.readArray(bytesEach: 25))
         case .sidebar: self = .sidebar(try reader.readArray(bytesEach: 16), try reader.read())
         case .channelViews: self = .channelViews(try reader.readArray(bytesEach: 52))

@@ -76,6 +76,7 @@ package enum QueryAnswer: Hashable, Sendable {
     case reminders([Reminder])
     case devices([PushDevice])
     case saved([SavedMessage])
+    indirect case surface(Surface?)
     /// Ids of the channels the user is in, and its settings, at one moment.
     case sidebar([ChannelID], UserSettings)
     case channelViews([ChannelView])

@@ -9,7 +9,7 @@ extension MessageContent {
             && (self.clientID ?? "").fits(0...Self.clientIDBytesMax)
             && Mention.areWellFormed(self.mentions) && self.broadcast.isWellFormed
             && self.files.count <= Self.filesMax && self.attachments.fits(0...Self.attachmentsBytesMax)
-            && (self.thread != nil || !self.isAlsoInChannel)
+            && self.blocks.fits(0...Self.blocksBytesMax) && (self.thread != nil || !self.isAlsoInChannel)
     }
 }
 

@@ -229,7 +229,7 @@ extension ValueGenerator {
         .putOutgoingHook, .removeOutgoingHook, .pauseOutgoingHook, .redeliverEvent, .hooksDelivered, .tellUser,
         .putBotCommands, .configureWorkspace,
         .updateProfileDetails, .createUserGroup, .changeUserGroup, .deleteUserGroup, .changeSidebarLayout,
-        .setSaved, .endTokenSession,
+        .setSaved, .endTokenSession, .replaceMessage, .putSurface, .announceSurface,
         .registerDevice, .removeDevice, .reportPushes, .reportPushTest,
         .requestMail, .confirmAddress, .resetPasswordByLink, .claimAddress, .mailInvite, .reportMails,
         .importAccounts, .importChannel, .importMessages, .importMembers, .finishImport,
@@ -248,7 +248,7 @@ extension ValueGenerator {
         .settled, .ownChannels, .followedThreads, .messages, .historyPage, .hooks, .hook, .bots,
         .userGroups, .namedUserGroups, .userGroupMembers, .sidebarLayout,
         .outgoingHooks, .hookEvents, .deliveries, .offers, .checkInvite,
-        .saved, .earlierReplies,
+        .saved, .earlierReplies, .surface,
         .devices,
         .mailAccount, .addressClaim, .inviteMails,
         .backupLease, .exportPart,
@@ -485,6 +485,7 @@ extension ValueGenerator {
         samples.append(Sample("any", bots.botRecord()))
         samples.append(Sample("bots", QueryAnswer.bots([bots.botRecord(), bots.botRecord()])))
         samples += Self.savedSamples
+        samples += Self.surfaceSamples
         samples += Self.pushSamples
         samples += Self.mailSamples
         samples += ImportSamples.all

@@ -291,6 +291,9 @@ extension ValueGenerator {
         case .reportPushTest: return ReportPushTest(Self.pushReport)
         case .setReminder: return SetReminder(self.id(), self.reminder())
         case .cancelReminder: return CancelReminder(self.id(), self.id())
+        case .replaceMessage: return ReplaceMessage(Self.blocksEdit)
+        case .putSurface: return PutSurface(self.id(), Self.surface, lifeSeconds: 60, replacing: self.number())
+        case .announceSurface: return AnnounceSurface(self.id(), frame: Array("{}".utf8))
         case .setSaved: return SetSaved(self.id(), MessageID(channel: self.id(), seq: self.number()), isSaved: true)
         case .readNotifications:
             return ReadNotifications(self.id(), [self.number(), self.number()], through: self.optional(self.number()))
@@ -452,6 +455,7 @@ extension ValueGenerator {
         case .devices: return ListDevices(self.id())
         case .reminders: return ListReminders(self.id())
         case .saved: return ListSaved(self.id())
+        case .surface: return GetSurface(self.id(), Self.surface.key)
         case .earlierReplies:
             return GetEarlierReplies(
                 MessageID(channel: self.id(), seq: self.number()), viewer: self.actor(), before: self.number(),

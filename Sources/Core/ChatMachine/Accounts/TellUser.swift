@@ -25,7 +25,7 @@ package struct TellUser: UserCommand {
             answer.id.fits(1...CommandInvocation.idBytesMax) && answer.text.fits(1...MessageContent.textBytesMax)
         case .channelJoined, .channelLeft, .sessionRevoked, .notificationCreated, .notificationsRead, .settingsUpdated,
             .draftUpdated,
-            .savedUpdated,
+            .savedUpdated, .surfaceChanged,
             .sidebarUpdated, .userUpdated, .readUpdated, .threadReadUpdated:
             false
         }

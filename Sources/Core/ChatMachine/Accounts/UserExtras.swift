@@ -35,6 +35,7 @@ struct UserExtras: Sendable, Equatable {
     var devices: [PushDevice] = []
     /// When each message was saved for later.
     var saved: [MessageID: Timestamp] = [:]
+    var surfaces: [Surface.Key: SurfaceMark] = [:]
     var presenceChoice: PresenceChoice?
 
     /// The record of kind `profileExtra`.

@@ -5,7 +5,7 @@ import ClusterModel
 ///
 /// Each command is a type in a file of its own that says all there is to say of it: number, shard, size check, binary
 /// form, answer and rule. What could be forgotten has no default. ARCHITECTURE.md shows how to add one.
-package protocol Command: Sendable {
+package protocol Command<Answer>: Sendable {
     /// What a caller gets. Refusals are thrown.
     associatedtype Answer: Sendable
 

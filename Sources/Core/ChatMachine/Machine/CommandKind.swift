@@ -78,6 +78,8 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case setReminder = 49
     case cancelReminder = 50
     case setSaved = 160
+    case putSurface = 162
+    case announceSurface = 163
     case readNotifications = 51
     case choosePresence = 52
     case changeScheduled = 54
@@ -110,6 +112,7 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     /// `PostMessage` whose content is not plain.
     case postRichMessage = 71
     case editMessage = 72
+    case replaceMessage = 161
     case deleteMessage = 73
     case react = 74
     case unreact = 75
@@ -232,6 +235,8 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .reportPushes: ReportPushes.self
         case .reportPushTest: ReportPushTest.self
         case .setSaved: SetSaved.self
+        case .putSurface: PutSurface.self
+        case .announceSurface: AnnounceSurface.self
         case .readNotifications: ReadNotifications.self
         case .choosePresence: ChoosePresence.self
         case .changeScheduled: ChangeScheduled.self
@@ -258,6 +263,7 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .removeMember: RemoveMember.self
         case .postMessage, .postRichMessage: PostMessage.self
         case .editMessage: EditMessage.self
+        case .replaceMessage: ReplaceMessage.self
         case .deleteMessage: DeleteMessage.self
         case .react: React.self
         case .unreact: Unreact.self

@@ -131,6 +131,8 @@ extension ItemAnswer {
             for row in rows { pieces.append(try FilePiece(encoded: row.value)) }
             return .filePieces(file, pieces)
         case .keptFiles(let limit): return .keptFiles(try ItemPage.keptFiles(rows, limit: limit))
+        case .surface:
+            return .surface(try rows.first.map { (row) throws(WireError) in try Surface(encoded: row.value) })
         case .keyed:
             return .keyedAnswer(try rows.first.map { (row) throws(WireError) in try StoredAnswer(encoded: row.value) })
         }

@@ -47,6 +47,7 @@ package enum QueryKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case scheduled = 41
     case reminders = 42
     case saved = 160
+    case surface = 162
     case sidebar = 43
     case sidebarLayout = 151
     case keyedAnswer = 44
@@ -132,6 +133,7 @@ package enum QueryKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .reminders: ListReminders.self
         case .devices: ListDevices.self
         case .saved: ListSaved.self
+        case .surface: GetSurface.self
         case .sidebar: GetSidebar.self
         case .sidebarLayout: GetSidebarLayout.self
         case .keyedAnswer: GetStoredAnswer.self

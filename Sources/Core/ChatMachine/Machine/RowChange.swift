@@ -105,6 +105,7 @@ package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
     case pushDevice = 172
     /// A message that a user saved for later.
     case saved = 160
+    case surface = 162
 }
 
 /// The number of an item's kind; docs/internals/schema.md says what stands in each.
@@ -119,6 +120,7 @@ package enum ItemKind: UInt8, Hashable, Sendable, CaseIterable {
     case draftText = 8
     case hookDelivery = 9
     case filePiece = 10
+    case surface = 162
 }
 
 /// An idempotency key as it is remembered: a hash of its scope and text, and what the request meant.

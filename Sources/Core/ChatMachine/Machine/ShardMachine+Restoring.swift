@@ -191,6 +191,7 @@ extension ShardMachine {
         case .scheduled: return try self.restoreUserExtra(.scheduled, key, value)
         case .reminder: return try self.restoreUserExtra(.reminder, key, value)
         case .saved: return try self.restoreSaved(key, value)
+        case .surface: return try self.restoreSurface(key, value)
         case .inbox: return try self.restoreUserExtra(.inbox, key, value)
         case .presenceChoice: return try self.restoreUserExtra(.presenceChoice, key, value)
         case .pushDevice: return try self.restoreDevice(key, value)

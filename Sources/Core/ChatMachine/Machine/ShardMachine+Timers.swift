@@ -52,6 +52,7 @@ extension ShardMachine {
         case .redaction: self.redactionDue(timer.key, &effects)
         case .inviteMailEnd: self.inviteMailExpired(timer.key, &effects)
         case .file: self.fileDue(timer.key, &effects)
+        case .surfaceEnd: self.surfaceExpired(timer.key, &effects)
         }
         return 0
     }

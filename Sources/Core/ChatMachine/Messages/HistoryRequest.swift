@@ -50,6 +50,7 @@ package enum ItemAnswer: Hashable, Sendable {
     /// The texts of the drafts, whose places and times the machine knows.
     case drafts([Draft])
     case keyed
+    case surface
     case deliveries(before: Timestamp?, since: Timestamp?, HookDelivery.State?, limit: Int)
     case filePieces(FileRecord)
     case keptFiles(limit: Int)

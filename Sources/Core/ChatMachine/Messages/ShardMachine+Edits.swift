@@ -10,12 +10,15 @@ extension ShardMachine {
     /// The author changes the text; the snapshot must be what the message is.
     mutating func editMessage(
         _ message: MessageID, _ text: String, _ mentions: [Mention], _ broadcast: Broadcast?,
-        _ snapshot: MessageSnapshot, _ actor: Actor, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
+        _ snapshot: MessageSnapshot, _ actor: Actor, _ key: IdempotencyKey?, setsBlocks: Bool = false,
+        _ effects: inout ApplyEffects
     ) throws(Refusal) -> MessageView {
+        // Blocks describe one text, so an edit of the text alone removes them.
+        let blocks = setsBlocks ? snapshot.content.blocks : ""
         let key = try self.recall(key, as: .editMessage, in: message.channel)
         if let earlier = key.earlier {
             guard let found = self.find(message) else { throw .notFound }
-            let content = self.edited(found, text, mentions, broadcast, snapshot, by: actor)
+            let content = self.edited(found, text, mentions, broadcast, snapshot, blocks: blocks, by: actor)
             var view = self.view(found, content, editedAt: earlier.at)
             if view.deletedAt == nil { view.version = earlier.seq }
             return view
@@ -23,15 +26,15 @@ extension ShardMachine {
         guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
         guard found.author == actor.user else { throw .forbidden }
         if let refusal = self.refusal(ofWritingTo: found.index, by: actor) { throw refusal }
-        guard !self.isEditWindowOver(found.mark.at) else { throw .editWindowOver }
+        guard setsBlocks || !self.isEditWindowOver(found.mark.at) else { throw .editWindowOver }
         let state = self.state(of: message.seq, in: found.index)
         guard snapshot.version == state.edits.last ?? 0 else { throw .conflict }
-        guard !snapshot.content.text.utf8.elementsEqual(text.utf8) else {
+        guard setsBlocks || !snapshot.content.text.utf8.elementsEqual(text.utf8) else {
             return self.view(found, snapshot.content, editedAt: snapshot.editedAt)
         }
         guard state.edits.count < Self.editsMax else { throw .quota }
         guard !self.isCongested else { throw .congested }
-        let content = self.edited(found, text, mentions, broadcast, snapshot, by: actor)
+        let content = self.edited(found, text, mentions, broadcast, snapshot, blocks: blocks, by: actor)
         return self.apply(content, to: found, instead: snapshot, state, key.stored, &effects)
     }
 
@@ -43,7 +46,7 @@ extension ShardMachine {
     /// What the message says afterwards.
     private func edited(
         _ found: FoundMessage, _ text: String, _ mentions: [Mention], _ broadcast: Broadcast?,
-        _ snapshot: MessageSnapshot, by actor: Actor
+        _ snapshot: MessageSnapshot, blocks: String, by actor: Actor
     ) -> MessageContent {
         let allowed = self.channels.values[found.index].allowed(
             mentions, broadcast, by: actor, self.broadcastRight, keepsChannels: self.rules >= .third)
@@ -52,7 +55,7 @@ extension ShardMachine {
             thread: found.mark.root.map { MessageID(channel: found.id.channel, seq: $0) },
             mentions: allowed.mentions, broadcast: allowed.broadcast,
             files: self.withoutDeletedFiles(snapshot.content).files,
-            attachments: snapshot.content.attachments, isAlsoInChannel: found.mark.isAlsoInChannel)
+            attachments: snapshot.content.attachments, blocks: blocks, isAlsoInChannel: found.mark.isAlsoInChannel)
     }
 
     private mutating func apply(

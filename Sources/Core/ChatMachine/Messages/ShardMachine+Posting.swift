@@ -83,6 +83,7 @@ extension ShardMachine {
         return MessageContent(
             text: content.text, clientID: content.clientID, thread: content.thread, mentions: allowed.mentions,
             broadcast: allowed.broadcast, files: content.files, attachments: content.attachments,
+            blocks: content.blocks,
             isAlsoInChannel: content.isAlsoInChannel)
     }
 

@@ -54,6 +54,8 @@ extension ShardMachine {
             self.dropSessions(of: user, &effects)
             self.settleOverdue(of: user, &effects)
             self.dropMails(of: user, &effects)
+            // The old cluster may have submitted an open form.
+            self.dropSurfaces(of: user, keeping: .page, &effects)
             if let later { self.spendRecoveryCodes(of: user, asIn: later, &effects) }
         }
         for file in lostFiles { self.fileDue(RecordKey.of(file), &effects) }

@@ -59,7 +59,8 @@ extension ShardMachine {
             content: MessageContent(
                 text: text.text, clientID: known.content.clientID, thread: known.content.thread,
                 mentions: text.mentions, broadcast: text.broadcast, files: known.content.files,
-                attachments: known.content.attachments, isAlsoInChannel: known.content.isAlsoInChannel),
+                attachments: known.content.attachments, blocks: content?.blocks ?? known.content.blocks,
+                isAlsoInChannel: known.content.isAlsoInChannel),
             sendAt: sendAt ?? known.sendAt, createdAt: known.createdAt)
         self.users.values[index].extras.scheduled[place] = changed
         let key = RecordKey.of(user, id)

@@ -22,6 +22,8 @@ extension Component {
             .described(.bool, "True for a reply that was also sent to the channel. Otherwise absent.")),
         .init("files", .array(Self.attachedFileSchema, count: 0...MessageContent.filesMax)),
         .init("attachments", .array(.any, count: 0...MessageContent.attachmentsMax)),
+        .optional(
+            "blocks", .described(.array(.any), "An app's Block Kit blocks. Clients show them instead of `text`.")),
         .init("reactions", .described(.array(.ref(.reaction)), "Each reaction lists its first 20 users.")),
         .init("reply_count", .count),
         .init("last_reply_at", .nullable(.time)),

@@ -263,7 +263,7 @@ extension SocketLoop {
         case .notificationsRead, .settingsUpdated, .draftUpdated, .sidebarUpdated, .savedUpdated, .userUpdated,
             .readUpdated,
             .threadReadUpdated,
-            .commandInvoked, .commandAnswered:
+            .commandInvoked, .commandAnswered, .surfaceChanged:
             let accounts = self.services.service.directory.accounts
             let (bot, hasSecondFactor) = (accounts.bot(socket.user), accounts.hasSecondFactor(socket.user))
             if let frame = ServerFrame.notice(notice, bot: bot, hasSecondFactor: hasSecondFactor) {

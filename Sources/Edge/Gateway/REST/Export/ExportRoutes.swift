@@ -167,7 +167,7 @@ extension RestService {
             if view.reactions.contains(where: { $0.count > $0.users.count }) {
                 view.reactions = try await self.read(.reactions(view.id), as: .reactions)
             }
-            bytes += view.content.text.utf8.count + view.content.attachments.utf8.count
+            bytes += view.content.text.utf8.count + view.content.attachments.utf8.count + view.content.blocks.utf8.count
             bytes += view.reactions.reduce(0) { $0 + 16 * $1.users.count }
             views.append(view)
         }
