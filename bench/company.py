@@ -1,0 +1,237 @@
+#!/usr/bin/env python3
+"""What everyday work costs in a company of 1,000, 10,000 and 100,000 people, on three nodes.
+
+  company.py [--sizes 1000,10000,100000] [--rows join,history] [--connected 15000] [--keep DIR] [--json FILE]
+
+Everybody is in #general. Up to --connected people have signed in, and each of them is in eight channels of 80. CPU is
+that of all three nodes, for one request at a time. With --keep, the data is made once in DIR/company-SIZE, and later
+runs start from a copy of it.
+"""
+
+import argparse
+import json
+import random
+import resource
+import statistics
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "ThirdParty"))
+
+from company_crowd import Bystanders, Crowd
+from company_data import CHANNELS_A_PERSON, Company, company_of, person, say
+
+MESSAGES_A_SECOND, TYPING_SECONDS, READ_SECONDS = 20, 2.0, 0.5
+# What the web client requests when it opens, beside its socket and the channel's messages.
+FIRST_VIEW = [
+    "/v1/users?limit=200",
+    "/v1/notifications?limit=1&unread=true",
+    "/v1/users/me/settings",
+    "/v1/users/me/sidebar",
+    "/v1/users/me/drafts",
+    "/v1/saved-ids",
+    "/v1/groups",
+    "/v1/emoji",
+]
+
+Figures = Iterator[tuple[str, float]]
+
+
+class Run:
+    """Each method in ROWS yields the figures of one or more rows, with the unit in the row's name."""
+
+    def __init__(self, company: Company, options: argparse.Namespace) -> None:
+        self.company, self.records = company, company.records
+        self.requests: int = min(options.requests, self.records.active - 1)
+        self.seconds: float = options.seconds
+        self.connected: int = min(options.connected, self.records.active)
+        self.general = f"/v1/channels/{self.records.general}"
+        self.crowd: Crowd | None = None
+
+    def cost(self, request: Callable[[int], object]) -> tuple[float, float]:
+        """The CPU and the median time of a request, in milliseconds. The CPU includes what the nodes do later."""
+        numbers = range(1, self.requests + 1)
+        # A node checks a token's signature once, which is not the request's cost.
+        for number in numbers:
+            self.company.call(number, "GET", "/v1/users/me")
+        self.company.settle()
+        before, times = self.company.cpu(), []
+        for number in numbers:
+            began = time.perf_counter()
+            request(number)
+            times.append(time.perf_counter() - began)
+        self.company.settle()
+        return 1000 * (self.company.cpu() - before) / self.requests, 1000 * statistics.median(times)
+
+    def read(self, name: str, *paths: str) -> Figures:
+        cpu, median = self.cost(lambda number: [self.company.call(number, "GET", path) for path in paths])
+        yield f"{name}: CPU, ms", cpu
+        yield f"{name}: time, ms", median
+
+    def history(self) -> Figures:
+        path = f"/v1/messages?channel_id={self.records.general}&limit=50"
+        if len(self.company.call(1, "GET", path)["items"]) != 50:
+            raise SystemExit("the page of history is not full")
+        yield from self.read("a page of #general's history", path)
+
+    def lists(self) -> Figures:
+        yield from self.read("a page of #general's members", f"{self.general}/members?limit=100")
+        yield from self.read("one's channels with unread counts", "/v1/users/me/channels")
+        yield from self.read("the lists of the first view", *FIRST_VIEW)
+
+        def search(number: int) -> None:
+            """As someone types a name."""
+            for length in 1, 2, 4:
+                self.company.call(number, "GET", f"/v1/users?limit=50&query={person(number)['username'][:length]}")
+
+        yield "a search for people: CPU, ms", self.cost(search)[0] / 3
+
+    def join(self) -> Figures:
+        for verb in "leave", "join":
+            yield f"one {verb} of #general: CPU, ms", self.change_membership(verb)
+
+    def change_membership(self, verb: str) -> float:
+        return self.cost(lambda number: self.company.call(number, "POST", f"{self.general}/{verb}", {}))[0]
+
+    def signup(self) -> Figures:
+        yield "one sign-up: CPU, ms", self.cost(lambda number: self.company.sign_in(self.records.size + number))[0]
+
+    def people(self) -> Crowd:
+        """Connects them for the first row that needs them."""
+        if not self.crowd:
+            self.crowd = Crowd(self.company)
+            self.crowd.connect_all(self.connected)
+            self.crowd.wait_quiet()
+        return self.crowd
+
+    def connect(self) -> Figures:
+        self.company.settle()
+        before = self.company.cpu()
+        self.people()
+        yield "one connect: CPU, ms", 1000 * (self.company.cpu() - before) / self.connected
+
+    def frames(self) -> Figures:
+        crowd = self.people()
+        self.company.call(1, "POST", f"{self.general}/leave", {})
+        crowd.wait_quiet()
+        before = crowd.counts["bytes"]
+        self.company.call(1, "POST", f"{self.general}/join", {})
+        crowd.wait_quiet()
+        yield "sent to all clients when one person joins #general, MB", (crowd.counts["bytes"] - before) / 1e6
+
+    def chat(self) -> Figures:
+        for name, is_whole in ("a message alone", False), ("a message with typing and read markers", True):
+            crowd = self.people()
+            plan = self.conversation(is_whole)
+            self.company.settle(5)
+            cpu, written, received = self.company.cpu(), self.company.written(), crowd.counts["messages"]
+            began = time.monotonic() - plan[0][0]
+            for at, number, kind, fields in plan:
+                time.sleep(max(0, began + at - time.monotonic()))
+                crowd.send(number, kind, **fields)
+            crowd.wait_quiet()
+            count = sum(kind == "send" for _, _, kind, _ in plan)
+            yield f"20 a second, {name}: CPU, ms", 1000 * (self.company.cpu() - cpu) / count
+            yield f"20 a second, {name}: written to disk, kB", (self.company.written() - written) / 1000 / count
+            yield f"20 a second, {name}: readers", (crowd.counts["messages"] - received) / count
+
+    def conversation(self, is_whole: bool) -> list[tuple[float, int, str, dict[str, object]]]:
+        """Who sends which frame when. Each person has one of their channels open, and marks that one as read."""
+        chance = random.Random(is_whole)
+        teams = [(channel, [n for n in team if n < self.connected]) for channel, team in self.records.teams.items()]
+        teams = [team for team in teams if team[1]]
+        plan: list[tuple[float, int, str, dict[str, object]]] = []
+        for number in range(int(self.seconds * MESSAGES_A_SECOND)):
+            at = number / MESSAGES_A_SECOND
+            channel, members = chance.choice(teams)
+            author = chance.choice(members)
+            text = " ".join(person(chance.randrange(2000))["display_name"] for _ in range(8))
+            plan.append((at, author, "send", {"channel_id": channel, "text": text, "client_id": f"{is_whole}{number}"}))
+            if is_whole:
+                plan.append((at - TYPING_SECONDS, author, "typing.start", {"channel_id": channel}))
+                for reader in chance.sample(members, len(members) // (CHANNELS_A_PERSON + 1)):
+                    # The node stops a marker at the channel's last event.
+                    plan.append((at + READ_SECONDS, reader, "read", {"channel_id": channel, "seq": 1 << 31}))
+        return sorted(plan, key=lambda step: step[0])
+
+    def mention(self) -> Figures:
+        crowd = self.people()
+        with Bystanders(self.company) as others:
+            time.sleep(1)
+            self.company.call(0, "POST", "/v1/messages", {"channel_id": self.records.general, "text": "@channel Hello"})
+            time.sleep(self.seconds)
+        crowd.wait_quiet()
+        yield "slowest other message during an @channel, s", others.slowest
+
+    def memory(self) -> Figures:
+        self.people()
+        yield "memory of a node, people connected, MB", max(n.rss_kb() for n in self.company.cluster.nodes) / 1000
+
+    def restart(self) -> Figures:
+        self.disconnect()
+        node = self.company.cluster.nodes[1]
+        self.company.settle()
+        node.terminate()
+        began = time.monotonic()
+        node.start().wait_ready(600)
+        yield "a node restarts: time, s", time.monotonic() - began
+        yield "a node restarts: its CPU, s", self.company.cpu([node])
+
+    def disconnect(self) -> None:
+        if self.crowd:
+            self.crowd.close()
+            if self.crowd.counts["errors"] or self.crowd.counts["closed"]:
+                raise SystemExit(f"the sockets had trouble: {dict(self.crowd.counts)} {self.crowd.last_error!r}")
+            self.crowd = None
+
+
+# In the order in which they run. People are connected from `connect` to `memory`.
+ROWS = ["history", "lists", "join", "signup", "connect", "frames", "chat", "mention", "memory", "restart"]
+
+
+def measure(size: int, folder: Path, options: argparse.Namespace) -> dict[str, float]:
+    figures = {}
+    with company_of(size, options.connected, folder / f"company-{size}") as company:
+        company.spread_leaders()
+        run = Run(company, options)
+        for row in (row for row in ROWS if row in options.rows):
+            for name, value in getattr(run, row)():
+                figures[name] = value
+                say(f"{size:,}: {name}: {value:.2f}")
+        run.disconnect()
+    return figures
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--sizes", type=lambda text: list(map(int, text.split(","))), default=[1000, 10_000, 100_000])
+    parser.add_argument("--rows", type=lambda text: text.split(","), default=ROWS, help=",".join(ROWS))
+    parser.add_argument("--connected", type=int, default=15_000)
+    parser.add_argument("--requests", type=int, default=300, help="for each row that measures one request")
+    parser.add_argument("--seconds", type=float, default=10, help="for each row that measures a stream of messages")
+    parser.add_argument("--keep", type=Path)
+    parser.add_argument("--json", type=Path)
+    options = parser.parse_args()
+    if unknown := set(options.rows) - set(ROWS):
+        parser.error(f"unknown rows: {', '.join(sorted(unknown))}")
+    _, limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
+    if min(options.connected, max(options.sizes)) + 1000 > limit:
+        parser.error(f"the limit of {limit} open files is too low for --connected {options.connected}")
+
+    with tempfile.TemporaryDirectory() as scratch:
+        table = {size: measure(size, options.keep or Path(scratch), options) for size in options.sizes}
+    if options.json:
+        options.json.write_text(json.dumps(table, indent=1))
+    print("| | " + " | ".join(f"{size:,} people" for size in table) + " |")
+    print("| --- |" + " ---: |" * len(table))
+    for name in table[options.sizes[0]]:
+        cells = (f"{row[name]:.{2 if row[name] < 10 else 0}f}" for row in table.values())
+        print(f"| {name} | " + " | ".join(cells) + " |")
+
+
+if __name__ == "__main__":
+    main()
