@@ -2,17 +2,18 @@
 """Roost, NATS JetStream and etcd under the same work, on this machine, one after the other.
 
   compare.py [--cases log,a16k] [--peers nats-ids,nats-default-ids,nats,nats-default,etcd] [--runs 2] [--seconds 6] [--shards 32] [--led all,one]
-             [--calm] [--rates 1000,5000] [--hooks 1000] [--json]
+             [--calm] [--rates 1000,5000] [--warmup 2] [--hooks 1000] [--json]
 
 Cases: aN = N connections with 64 in flight each, sN = N connections with one; the suffix k = 1,000 channels
 (subjects), else one a connection. `log` and `logk` are Roost below its HTTP edge, in the peers' protocol, beside the
-same NATS and etcd runs as a16 and a16k; `log1k` and `log256k` are `logk` with 1 and 256 in flight each. --calm adds Roost at a tenth of its rate, to see the latency; --rates measures Roost at these rates only, whatever is in
-flight, and no peers. Of each NATS there is one with `-streams` at the end, 32 of them, as Roost has 32 shards; NATS places
+same NATS and etcd runs as a16 and a16k; `log1k` and `log256k` are `logk` with 1 and 256 in flight each. --calm adds Roost at a tenth of its rate, to see the latency; --rates measures at these rates only, whatever is in
+flight: Roost, and each NATS that --peers names. Of each NATS there is one with `-streams` at the end, 32 of them, as Roost has 32 shards; NATS places
 their leaders; and one with `-tls` at the end, whose servers encrypt what they say to each other, as Roost's always do.
 --hooks adds Roost while it also makes so many deliveries a second to outgoing webhooks. Both rows get the messages
 that cause them. Single runs differ by a tenth, so its share of the rate without webhooks needs about 20 runs; ± is the
 standard error."""
 import argparse
+import bisect
 import contextlib
 import json
 import os
@@ -20,8 +21,10 @@ import re
 import statistics
 import sys
 import tempfile
+import threading
 import time
 import urllib.request
+from collections.abc import Iterator
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -38,6 +41,7 @@ CASES = {"s16": (16, 1, 16, False), "s16k": (16, 1, 1000, False), "a16": (16, 64
          "logk": (16, 64, 1000, True), "log1": (1, 256, 1, True),
          "log1k": (16, 1, 1000, True), "log256k": (16, 256, 1000, True)}
 WITH_HOOKS = ", with webhooks"
+PEERS = "nats-ids,nats-default-ids,nats,nats-default,etcd"
 
 
 def written_bytes(pids):
@@ -71,16 +75,47 @@ def settle(pids):
     return time.monotonic() - began - 3
 
 
-def measured(argv, pids, beside=None):
+@contextlib.contextmanager
+def sampling(pids: list[int]) -> Iterator[list[tuple[float, int]]]:
+    """The time and the bytes written so far, four times a second."""
+    samples = [(time.monotonic(), written_bytes(pids))]
+    ended = threading.Event()
+
+    def sample() -> None:
+        while not ended.wait(0.25):
+            samples.append((time.monotonic(), written_bytes(pids)))
+
+    thread = threading.Thread(target=sample)
+    thread.start()
+    try:
+        yield samples
+    finally:
+        ended.set()
+        thread.join()
+
+
+def written_per_second(samples: list[tuple[float, int]], seconds: float) -> float:
+    """Over the last `seconds` of the samples."""
+    end, after = samples[-1]
+    begin, before = samples[min(bisect.bisect(samples, (end - seconds, 0)), len(samples) - 2)]
+    return (after - before) / (end - begin)
+
+
+def measured(argv, pids, seconds, warmup, beside=None, rate=0):
     """Runs the load client. Adds bytes written and CPU a message until the servers are idle again, with what they put off
-    until after the load; warm-up included on both sides of the division."""
+    until after the load; warm-up included on both sides of the division.
+
+    At a given rate only the measured seconds count, because creating the channels can cost more than all the messages."""
     written, used = written_bytes(pids), cpu_seconds(pids)
-    with beside or contextlib.nullcontext():
-        figures = tool([*argv, "--pids", ",".join(map(str, pids))], timeout=300)
+    with beside or contextlib.nullcontext(), sampling(pids) as samples:
+        figures = tool([*argv, "--duration", seconds, "--warmup", warmup, "--pids", ",".join(map(str, pids))],
+                       timeout=300 + seconds + warmup)
     if beside:
         figures |= beside.figures(figures["wall_s"])
+    if rate:
+        return figures | {"written_per_message": written_per_second(samples, seconds) / max(1, figures["acked_per_s"])}
     figures["settled_s"] = settle(pids)
-    messages = max(1, figures["acked_per_s"] * (figures["wall_s"] + 2))
+    messages = max(1, figures["acked_per_s"] * (figures["wall_s"] + warmup))
     figures["written_per_message"] = (written_bytes(pids) - written) / messages
     figures["settled_cpu_us_per_message"] = (cpu_seconds(pids) - used) * 1e6 / messages
     return figures
@@ -104,7 +139,7 @@ def fetch(port, token):
         return answer.read().decode()
 
 
-def roost(load, case, rate, seconds, shards, is_spread=True, deliveries=0, has_hooks=False):
+def roost(load, case, rate, seconds, warmup, shards, is_spread=True, deliveries=0, has_hooks=False):
     """One fresh three-node cluster, one run. The messages for `deliveries` a second are written with and without webhooks."""
     connections, window, channels, through_log = CASES[case]
     options = ["--registration", "open", "--rate-limits", "off", "--log-level", "warning", "--shards", str(shards)]
@@ -117,14 +152,13 @@ def roost(load, case, rate, seconds, shards, is_spread=True, deliveries=0, has_h
         else:
             time.sleep(1)
         argv = [load, "log" if through_log else "measure", "--servers", ",".join(f"127.0.0.1:{n.http_port}" for n in cluster.nodes), "--sockets",
-                connections, "--window", window, "--channels", channels, "--rate", rate, "--duration", seconds,
-                "--warmup", 2]
+                connections, "--window", window, "--channels", channels, "--rate", rate]
         if through_log:
             argv += ["--peers", ",".join(n.peer for n in cluster.nodes), "--cluster-key-file", cluster.key_file, "--shards", shards]
         beside = None
         if deliveries:
             beside = Deliveries(admin, deliveries, receiver) if has_hooks else Messages(admin, deliveries)
-        return measured(argv, [n.pid for n in cluster.nodes], beside)
+        return measured(argv, [n.pid for n in cluster.nodes], seconds, warmup, beside, rate)
 
 
 def route_tls(folder):
@@ -133,7 +167,7 @@ def route_tls(folder):
     return f', tls {{ cert_file: "{chain}", key_file: "{key}", ca_file: "{chain}", verify: true, timeout: 10 }}'
 
 
-def nats(load, case, seconds, sync, has_ids, streams, is_encrypted=False):
+def nats(load, case, rate, seconds, warmup, sync, has_ids, streams, is_encrypted=False):
     """One fresh three-node JetStream cluster, one run. `sync` is `always` (fsync before every ack) or `default`; with ids a
     message that is sent again is recognised, as every message of Roost's is, for two minutes. Subjects are dealt out to the streams.
     Encrypted are the servers' connections to each other; the client's are in the clear."""
@@ -162,13 +196,13 @@ def nats(load, case, seconds, sync, has_ids, streams, is_encrypted=False):
             for number in range(streams):
                 publish_once(port, f"b.{number}")
         figures = measured([load, "--servers", ",".join(f"127.0.0.1:{p}" for p in client), "--conns", connections,
-                            "--window", window, "--subjects", subjects, "--prefix", "b.", "--duration", seconds,
-                            "--warmup", 2, *(["--msgid"] if has_ids else [])], processes.pids())
+                            "--window", window, "--subjects", subjects, "--prefix", "b.", "--rate", rate,
+                            *(["--msgid"] if has_ids else [])], processes.pids(), seconds, warmup, rate=rate)
         figures["srv_cpu_us_per_message"] = figures.pop("srv_cpu_s_per_1m")
         return figures
 
 
-def etcd(load, case, seconds):
+def etcd(load, case, seconds, warmup):
     """One fresh three-node etcd, puts of 256 bytes to unique keys, each fsynced on a quorum before its answer."""
     connections, window, _, _ = CASES[case]
     ports = free_ports(6)
@@ -186,8 +220,7 @@ def etcd(load, case, seconds):
             wait_port(port)
         time.sleep(2.5)
         figures = measured([load, "--servers", ",".join(f"127.0.0.1:{p}" for p in client), "--clients",
-                            connections * window, "--conns", min(connections, 12), "--duration", seconds, "--warmup",
-                            2], processes.pids())
+                            connections * window, "--conns", min(connections, 12)], processes.pids(), seconds, warmup)
         figures["srv_cpu_us_per_message"] = figures.pop("srv_cpu_s_per_1m")
         return figures
 
@@ -256,23 +289,28 @@ def share(runs, others):
     return {"ratio": ratio, "error": spread and spread / other_mean / len(pairs) ** 0.5}
 
 
-def peer(name, case, seconds):
+def at_rate(rate: float) -> str:
+    return f", at {rate:,.0f}/s" if rate else ""
+
+
+def peer(name, case, rate, seconds, warmup):
     if name == "etcd":
         need_deb("etcd-server", "libnghttp2-dev")
-        return etcd(need_tool("etcdload", ["nghttp2"]), case, seconds)
+        return etcd(need_tool("etcdload", ["nghttp2"]), case, seconds, warmup)
     kind = {"nats": "always", "nats-default": "default"}
     plain = re.fullmatch(r"(.+?)(-ids)?(-streams)?(-tls)?", name)
     if plain[1] not in kind:
         raise SystemExit(f"no peer is called {name}: see --help")
-    return nats(need_tool("natsload"), case, seconds, kind[plain[1]], bool(plain[2]), 32 if plain[3] else 1, bool(plain[4]))
+    return nats(need_tool("natsload"), case, rate, seconds, warmup, kind[plain[1]], bool(plain[2]), 32 if plain[3] else 1, bool(plain[4]))
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--cases", default="log,logk,a16k")
-    parser.add_argument("--peers", default="nats-ids,nats-default-ids,nats,nats-default,etcd")
+    parser.add_argument("--peers", help=f"by default {PEERS}, or none with --rates")
     parser.add_argument("--runs", type=int, default=2)
     parser.add_argument("--seconds", type=float, default=6)
+    parser.add_argument("--warmup", type=float, default=2, help="seconds of load before those that are measured")
     parser.add_argument("--shards", default="32", help="of Roost; comma-separated: one row each")
     parser.add_argument("--led", default="all", help="by all nodes, by one as in a cluster's first half minute, or `all,one`")
     parser.add_argument("--calm", action="store_true")
@@ -283,12 +321,15 @@ def main():
     options = parser.parse_args()
     load = os.environ.get("ROOST_LOAD", str(HERE.parent / ".build" / "release" / "roost-load"))
     rates = [float(r) for r in options.rates.split(",") if r] or [0.0]
-    peers = [] if options.roost_only or options.rates else [p for p in options.peers.split(",") if p]
+    named = options.peers if options.peers is not None else "" if options.rates else PEERS
+    peers = {name + at_rate(rate): (name, rate) for name in named.split(",") if name and not options.roost_only for rate in rates}
+    if any(name == "etcd" and rate for name, rate in peers.values()):
+        parser.error("the client of etcd cannot send at a given rate")
     probe = fsync_us(tempfile.gettempdir())
     results = {}
     for case in options.cases.split(","):
         # Alternating, so that a slow minute of the machine meets all.
-        ours = {f"roost, {shards} shards, led by {led}" + (f", at {rate:,.0f}/s" if rate else "")
+        ours = {f"roost, {shards} shards, led by {led}" + at_rate(rate)
                 + (WITH_HOOKS if has_hooks else ""): (rate, shards, led == "all", has_hooks)
                 for rate in rates for shards in options.shards.split(",") for led in options.led.split(",")
                 for has_hooks in ([False, True] if options.hooks else [False])}
@@ -297,9 +338,10 @@ def main():
             for name in runs:
                 if name in ours:
                     rate, shards, is_spread, has_hooks = ours[name]
-                    figures = roost(load, case, rate, options.seconds, shards, is_spread, options.hooks, has_hooks)
+                    figures = roost(load, case, rate, options.seconds, options.warmup, shards, is_spread, options.hooks, has_hooks)
                 else:
-                    figures = peer(name, case, options.seconds)
+                    kind, rate = peers[name]
+                    figures = peer(kind, case, rate, options.seconds, options.warmup)
                 runs[name].append(figures)
                 log(case, name, figures)
         results[case] = {name: middle(figures) for name, figures in runs.items()}
@@ -309,7 +351,7 @@ def main():
         if options.calm:
             first, (_, shards, is_spread, _) = next(iter(ours.items()))
             rate = results[case][first]["acked_per_s"] / 10
-            results[case]["roost at a tenth"] = roost(load, case, rate, options.seconds, shards, is_spread)
+            results[case]["roost at a tenth"] = roost(load, case, rate, options.seconds, options.warmup, shards, is_spread)
 
     if options.json:
         return print(json.dumps({"fdatasync_us": probe, "results": results}))
@@ -319,9 +361,10 @@ def main():
     print("| --- | --- |" + " ---: |" * 8)
     for case, sides in results.items():
         for who, r in sides.items():
+            settled = f"{r['settled_cpu_us_per_message']:.1f} | {r['settled_s']:.0f}" if "settled_s" in r else " | "
             print(f"| {case} | {who} | {r['acked_per_s']:,.0f} | {r['lat_us']['p50'] / 1000:.2f} | "
                   f"{r['lat_us']['p99'] / 1000:.2f} | {r.get('srv_cpu_us_per_message', float('nan')):.1f} | "
-                  f"{r['settled_cpu_us_per_message']:.1f} | {r['settled_s']:.0f} | {r['written_per_message']:,.0f} | {r['cli_cores']:.2f} |")
+                  f"{settled} | {r['written_per_message']:,.0f} | {r['cli_cores']:.2f} |")
             if "deliveries_per_s" in r:
                 print(f"| {case} | its deliveries | {r['deliveries_per_s']:,.0f} | {r['delay_ms']['p50']:.2f} | "
                       f"{r['delay_ms']['p99']:.2f} |" + " |" * 5)
