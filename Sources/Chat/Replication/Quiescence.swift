@@ -1,4 +1,4 @@
-// Groups in which nothing happens have no ticks and no heartbeats of their own.
+// Groups whose members keep up have no ticks and no heartbeats of their own.
 
 import ClusterModel
 import DequeModule
@@ -7,10 +7,13 @@ import Raft
 
 /// Lets groups fall quiet, wakes them, and speaks for the quiet ones to other nodes.
 ///
-///                 for a second nothing happens, and all its nodes are heard
+///            for a second its members keep up, and all their nodes are heard
 ///     awake ────────────────────────────────────────────────────────────────────▶ quiet
 ///       ◀───────────────────────────────────────────────────────────────────────────
-///         whatever its core is given but a heartbeat; a node falls silent; a follower is not where its leader is
+///         anything but routine; a write or read is late; a node falls silent; a follower is not where its leader is
+///
+/// Writes and reads are routine: they need no clock unless a message is lost. The leader checks at its node's next tick that
+/// they have ended. All this only withholds ticks, on which no safety depends.
 ///
 /// The leader's node names its quiet groups in each of its heartbeats. A follower that is where the leader says falls quiet
 /// as well, and waits for the node instead of the group. When the node is silent, its followers here wake with that silence
@@ -50,6 +53,7 @@ final class Quiescence {
             guard before <= self.settings.silentTicks, silence > self.settings.silentTicks else { continue }
             self.fellSilent(self.peers[place].node, silence)
         }
+        for case let replica? in self.host.replicas where replica.routine != .none { self.checkRoutine(of: replica) }
         self.ticksToHeartbeat -= ticks
         guard self.ticksToHeartbeat <= 0 else { return }
         self.ticksToHeartbeat = self.settings.heartbeatTicks
@@ -65,7 +69,10 @@ final class Quiescence {
     /// Whether nothing here needs a tick soon. Where a heartbeat is late each tick counts.
     var isEverythingQuiet: Bool {
         guard self.peers.allSatisfy({ ($0.silence ?? 0) <= self.settings.heartbeatTicks }) else { return false }
-        return self.host.replicas.allSatisfy { $0.map { $0.quiet != nil || $0.isDetached || $0.isLeaving } ?? true }
+        return self.host.replicas.allSatisfy { replica in
+            guard let replica, !replica.isDetached, !replica.isLeaving else { return true }
+            return replica.quiet != nil && replica.routine != .unfinished
+        }
     }
 
     // MARK: Falling quiet
@@ -76,10 +83,8 @@ final class Quiescence {
         for node in replica.otherNodes where self.place(of: node) == nil { self.add(node) }
         guard replica.isLeader else { return replica.restingSince = nil }
         guard self.mayBeQuiet(replica), let point = replica.raft.quietPoint else { return replica.restingSince = nil }
-        guard let since = replica.restingSince, since.point == point else {
-            return replica.restingSince = (point, self.host.tickCount)
-        }
-        if self.host.tickCount - since.tick >= UInt64(self.settings.restTicks) {
+        guard let since = replica.restingSince else { return replica.restingSince = self.host.tickCount }
+        if self.host.tickCount - since >= UInt64(self.settings.restTicks) {
             replica.quiet = point
             self.host.statistics.groupsQuieted += 1
         }
@@ -108,10 +113,30 @@ final class Quiescence {
 
     // MARK: Waking
 
-    /// Something happens in the group.
+    /// Before the core of a quiet replica is given `input`.
+    func note(_ input: RaftInput, for replica: ShardReplica) {
+        if replica.raft.staysQuiet(at: input) { return }
+        guard input.isRoutine(in: replica.raft.term) else { return self.wake(replica) }
+        if replica.isLeader, replica.routine == .none { replica.routine = .begun }
+    }
+
+    /// What is under way at one tick may have just begun. At the next it may be lost, and only a group with ticks repeats it.
+    private func checkRoutine(of replica: ShardReplica) {
+        if self.mayBeQuiet(replica), let point = replica.raft.quietPoint {
+            replica.quiet = point
+            replica.routine = .none
+        } else if replica.routine == .begun {
+            replica.routine = .unfinished
+        } else {
+            self.wake(replica)
+        }
+    }
+
+    /// The group needs its clock.
     func wake(_ replica: ShardReplica) {
         guard replica.quiet != nil else { return }
         replica.quiet = nil
+        replica.routine = .none
         replica.restingSince = nil
         if let leader = replica.leaderNode, let place = self.place(of: leader) { self.peers[place].isSettled = false }
         self.host.quicken()
@@ -148,7 +173,12 @@ final class Quiescence {
 
     private func follow(_ group: QuietGroup, of node: NodeID) -> Bool {
         guard let replica = self.replica(of: group.shard), !replica.isDetached, !replica.isLeaving else { return false }
-        if replica.quiet == group.point, replica.leaderNode == node { return true }
+        // Routine may have taken this replica further than its leader has checked.
+        if let known = replica.quiet, known.isOfSameLeader(as: group.point), replica.leaderNode == node,
+            replica.raft.commitIndex >= group.point.index
+        {
+            return true
+        }
         guard replica.raft.follow(group.point, of: node) else { return false }
         replica.quiet = group.point
         return true
@@ -177,6 +207,44 @@ final class Quiescence {
     }
 }
 
+/// The writes and reads that a quiet leader has served since it last found its group at rest.
+enum QuietRoutine {
+    case none
+    case begun
+    /// The last tick found some under way.
+    case unfinished
+}
+
+extension RaftInput {
+    /// Whether this is a step of a write or a read that succeeds, under the leader of `term`.
+    fileprivate func isRoutine(in term: Term) -> Bool {
+        switch self {
+        case .propose, .persisted, .read: true
+        case .received(let message): message.term == term && message.body.isRoutine
+        case .tick, .changeConfiguration, .transferLeadership, .peerUnreachable, .peerRestarted, .nodeWasSilent,
+            .fetched, .compacted, .snapshotReady, .snapshotDelivered, .snapshotFailed, .forceQuorum:
+            false
+        }
+    }
+}
+
+extension RaftMessage.Body {
+    fileprivate var isRoutine: Bool {
+        switch self {
+        case .append, .appendAccepted, .commit: true
+        case .preVote, .preVoteReply, .vote, .voteReply, .appendRejected, .heartbeat, .heartbeatReply, .timeoutNow,
+            .newerTerm, .removed, .repairQuery, .repairTarget:
+            false
+        }
+    }
+}
+
+extension QuietPoint {
+    fileprivate func isOfSameLeader(as other: QuietPoint) -> Bool {
+        self.leader == other.leader && self.term == other.term && self.incarnation == other.incarnation
+    }
+}
+
 /// In ticks.
 package struct QuiescenceSettings: Sendable {
     /// Between two heartbeats of a node, and while everything on it is quiet also between two ticks that it performs.
@@ -184,7 +252,7 @@ package struct QuiescenceSettings: Sendable {
     /// Without a heartbeat for longer than this, quiet groups of the silent node wake. More than twice the time between two:
     /// both ends count in steps of that, so that two steps may lie between two heartbeats that are on time.
     package var silentTicks = 16
-    /// A group falls quiet when nothing has happened in it for so long.
+    /// A group falls quiet when each heartbeat of its leader's node has found it at rest for so long.
     package var restTicks = 20
 
     package init() {}

@@ -33,14 +33,22 @@ extension ReplicationHost {
         self.scheduleTick(after: 1)
     }
 
+    /// On the loop: the next ticks come on time, until an answer that waits for its effects is overdue.
+    func hurry() {
+        self.hurriedTicks = Int(self.settings.effectsAwaitedMillisecondsMax) / Int(self.settings.tickMilliseconds) + 1
+        self.quicken()
+    }
+
     private var isAtRest: Bool {
-        self.disk.state == .sound && self.opening.isEmpty && self.snapshots.isIdle && self.quiescence.isEverythingQuiet
+        self.hurriedTicks == 0 && self.disk.state == .sound && self.opening.isEmpty && self.snapshots.isIdle
+            && self.quiescence.isEverythingQuiet
             && self.observer?.isAtRest != false
     }
 
     /// - Parameter ticks: how many have passed since the last call: more than one only while all was quiet.
     private func tick(_ ticks: Int) {
         self.tickCount += UInt64(ticks)
+        self.hurriedTicks = max(0, self.hurriedTicks - 1)
         if self.isDue(every: 100, ticks) { self.watchDisk() }
         self.quiescence.tick(ticks)
         for case let replica? in self.replicas where !replica.isDetached && !replica.isLeaving {
@@ -52,7 +60,7 @@ extension ReplicationHost {
         // Groups at rest are where they should be, or the registry's news says that they are not.
         let looks = self.settings.reconcileMilliseconds * (self.quiescence.isEverythingQuiet ? 4 : 1)
         if self.isDue(every: looks, ticks) { self.reconciling.look() }
-        if self.isDue(every: self.settings.projectionMilliseconds, ticks) { self.projectAll() }
+        if self.isDue(every: self.settings.projectionMilliseconds, ticks) { self.projectWhatIsDue() }
         if self.isDue(every: 1_000, ticks) { self.tickSlowly() }
         self.observer?.ticked(ticks)
     }

@@ -93,8 +93,9 @@ extension ReplicationHost {
     /// Reads go on; writes wait until SQLite has caught up.
     var isProjectionBehind: Bool { self.projectionBacklogRows > self.settings.projectionBacklogRowsMax }
 
-    func projectAll() {
-        for case let replica? in self.replicas where !replica.rowMarks.isEmpty { replica.project() }
+    func projectWhatIsDue() {
+        let now = self.milliseconds
+        for case let replica? in self.replicas where replica.isProjectionDue(at: now) { replica.project() }
     }
 
     /// Runs `work` on a pool and gives its result back on the loop.

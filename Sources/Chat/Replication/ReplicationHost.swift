@@ -75,6 +75,8 @@ package final class ReplicationHost: @unchecked Sendable {
     var ticking: Scheduled<Void>?
     var clock = TickClock()
     var tickCount: UInt64 = 0
+    /// Ticks that still come one by one, even if everything is quiet.
+    var hurriedTicks = 0
     private var tokens: UInt64 = 0
 
     /// What the node above wants to hear; set before `start`, called on the loop.

@@ -15,9 +15,9 @@ package struct ReplicationSettings: Sendable {
     package var turnsSpacedFullyFromCommands = 9_000
     /// Every led group is compared with its ideal placement this often.
     package var reconcileMilliseconds: Int64 = 500
-    /// Rows wait at most about this long for their transaction, unless a read wants them: a transaction costs its
-    /// pages, and a second's rows of a channel share theirs.
+    /// The interval at which a shard's rows are written, unless `rowPatience` lets them wait or a read needs them sooner.
     package var projectionMilliseconds: Int64 = 2_000
+    package var rowPatience = RowPatience()
     /// Rows of one shard that make a transaction worth while at once: the more there are, the longer a channel's runs
     /// and the fewer pages are written twice.
     package var projectionRowsMax = 4_096

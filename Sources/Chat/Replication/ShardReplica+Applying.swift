@@ -66,8 +66,10 @@ extension ShardReplica {
             bytes += entry.byteCount
             let proposals = self.takeProposals(for: entry)
             switch entry.payload {
-            case .noop: break
-            case .configuration(let configuration): self.machine.incarnation = configuration.incarnation
+            case .noop: self.pressingIndex = entry.index
+            case .configuration(let configuration):
+                self.machine.incarnation = configuration.incarnation
+                self.pressingIndex = entry.index
             case .command(let bytes):
                 do throws(WireError) {
                     try self.apply(bytes, at: entry.index, proposals ?? [], host, &applying)
@@ -82,13 +84,15 @@ extension ShardReplica {
                 applying.witnessed.removeAll()
             }
         }
+        let now = host.milliseconds
         self.rowMarks.append(
-            RowMark(index: self.appliedIndex, end: self.pendingRows.end, stateHash: self.machine.stateHash))
+            RowMark(
+                index: self.appliedIndex, end: self.pendingRows.end, stateHash: self.machine.stateHash, appliedAt: now))
         swap(&applying.effects, &self.applyEffects)
         swap(&applying.commandsRead, &host.commandsRead)
         host.didQueueRows(applying.rows)
         self.retention.applied(
-            self.appliedIndex, bytes: bytes, nodeBytes: host.disk.logBytes, milliseconds: host.milliseconds)
+            self.appliedIndex, bytes: bytes, nodeBytes: host.disk.logBytes, milliseconds: now)
         host.didApply(entries: entries.count, commands: applying.commands)
         Failpoints.hit(.applyAfter)
         self.serveReadsAwaitingApply()
@@ -133,6 +137,9 @@ extension ShardReplica {
                     encoded: bytes, in: place, at: index, into: &applying.effects)
             }
             awaitsEffects = applying.effects.outboxAdded && kind.type.awaitsEffects
+            if !kind.isOrdinary { self.pressingIndex = index }
+            // Duties may have work now, and an answer that waits has a deadline.
+            if awaitsEffects || !kind.isOrdinary, self.isLeader { host.hurry() }
         }
         self.pendingRows.append(applying.effects.changes)
         applying.rows += applying.effects.changes.count
@@ -150,6 +157,7 @@ extension ShardReplica {
         for aside in applying.effects.asides { self.feed(aside.2, to: aside.1, in: aside.0) }
         if applying.effects.outboxAdded || applying.effects.hasHookNews { host.outboxGrew(self) }
         for (kind, user) in applying.effects.deliveries where self.isLeader {
+            host.hurry()
             host.observer?.deliveryWaits(kind, for: user, in: self.shard)
         }
         if applying.effects.registryChanged || applying.effects.directoryChanged || applying.effects.accountsChanged {
@@ -180,5 +188,12 @@ extension ShardReplica {
         }
         if isHeard { applying.effects.events.append(event) }
         return .applied(.message(event))
+    }
+}
+
+extension CommandKind {
+    /// Messages and read markers: most of what a cluster logs. They take no right away, erase nothing and start no duty.
+    fileprivate var isOrdinary: Bool {
+        self == .postMessage || self == .postRichMessage || self == .readChannel || self == .readThread
     }
 }

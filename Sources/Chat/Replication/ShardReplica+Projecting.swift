@@ -96,6 +96,15 @@ extension ShardReplica {
         if !self.projectionWaiters.isEmpty || self.isTransactionFull { self.project() }
     }
 
+    /// At the host's interval.
+    func isProjectionDue(at now: UInt64) -> Bool {
+        guard let oldest = self.rowMarks.first, let newest = self.rowMarks.last else { return false }
+        guard self.pressingIndex <= self.projectedIndex else { return true }
+        return self.host.disk.state != .sound
+            || !self.host.settings.rowPatience.waits(
+                rows: self.pendingRows.count, oldest: oldest.appliedAt, newest: newest.appliedAt, now: now)
+    }
+
     /// Enough rows wait to be written at once.
     var isTransactionFull: Bool {
         self.pendingRows.count >= self.host.settings.projectionRowsMax

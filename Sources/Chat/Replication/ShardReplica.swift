@@ -43,10 +43,11 @@ final class ShardReplica {
     /// Its tombstone is on its way to the disk; nothing reaches it any more.
     var isLeaving = false
     var removal: RemovalCase
-    /// Nothing happens in the group: it gets no ticks (`Quiescence`).
+    /// Set while the group gets no ticks (`Quiescence`). Its log may have grown beyond the point.
     var quiet: QuietPoint?
-    /// While this replica leads and the group is awake: since which tick nothing has happened in it.
-    var restingSince: (point: QuietPoint, tick: UInt64)?
+    var routine = QuietRoutine.none
+    /// While this replica leads and the group is awake: since which tick it has been found at rest.
+    var restingSince: UInt64?
     /// The other nodes of the group. Kept up while the group is awake; it can not change in a quiet one.
     var otherNodes: [NodeID] = []
     /// Of the members, while this replica leads: those that have lost their vote.
@@ -81,6 +82,8 @@ final class ShardReplica {
     // Rows on their way to the projection.
     var pendingRows = QueuedRows()
     var rowMarks: Deque<RowMark> = []
+    /// The last entry that is not a message or a read marker. A restart should find it in the projection.
+    var pressingIndex = LogIndex.zero
     var isProjecting = false
     var isIndexing = false
     var projectionWaiters: [ProjectionWaiter] = []
@@ -132,6 +135,8 @@ final class ShardReplica {
         let index: LogIndex
         let end: QueuedRows.Place
         let stateHash: UInt64
+        /// When the entries were applied, in milliseconds of the loop's clock.
+        let appliedAt: UInt64
     }
 
     init(
@@ -162,7 +167,7 @@ final class ShardReplica {
 
     /// Feeds one input and obeys what comes out, in order.
     func step(_ input: RaftInput) {
-        if self.quiet != nil, !self.raft.staysQuiet(at: input) { self.host.quiescence.wake(self) }
+        if self.quiet != nil { self.host.quiescence.note(input, for: self) }
         // A completion may step again (a read that is served proposes); each call has a list of its own.
         var effects = self.effects
         self.effects = []
@@ -191,9 +196,11 @@ final class ShardReplica {
             self.membershipQuestions[token] = nil
             self.readsByToken.removeValue(forKey: token)?.complete(.notLeader(leader?.node))
         case .roleChanged(let role, let term, let leader):
+            self.host.quiescence.wake(self)
             self.host.roleChanged(self, role: role, term: term, leader: leader)
         case .configurationChanged(let configuration, let index, let committed):
             Failpoints.hit(committed ? .raftConfigurationCommit : .raftConfigurationAppend)
+            self.host.quiescence.wake(self)
             guard committed else { break }
             self.configurations.committed(configuration, at: index)
             self.host.configurationCommitted(self, configuration)

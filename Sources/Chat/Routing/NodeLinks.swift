@@ -50,7 +50,17 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
         self.post(.routingSubmit, .routing, batch.commands, to: node) { CommandBatch(from: batch.from, commands: $0) }
     }
     package func send(_ batch: ResultBatch, to node: NodeID) {
-        self.post(.routingResults, .routing, batch.results, to: node) { ResultBatch(from: batch.from, results: $0) }
+        // A few results share the write of the commit notice, and reach the router without a change of threads.
+        let bytes = batch.encoded
+        let address = ActorAddress(node: node, kind: .routing)
+        if bytes.count <= Self.controlBytesMax,
+            self.system.post(.routingResults, to: address, bytes: bytes, on: .control) == .queued
+        {
+            return
+        }
+        self.post(.routingResults, .routing, batch.results, encoded: bytes, to: node) {
+            ResultBatch(from: batch.from, results: $0)
+        }
     }
     package func send(_ changes: [InterestChange], to node: NodeID) {
         let from = self.system.node
@@ -78,9 +88,10 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
     /// One message, or as many as the frame limit asks for: a batch that is too large is halved until its parts
     /// fit. A single item always does, since a command's bytes are bounded far below a frame.
     private func post<Item, Batch: Wire>(
-        _ target: CallTarget, _ kind: ActorKind, _ items: [Item], to node: NodeID, _ batch: ([Item]) -> Batch
+        _ target: CallTarget, _ kind: ActorKind, _ items: [Item], encoded: [UInt8]? = nil, to node: NodeID,
+        _ batch: ([Item]) -> Batch
     ) {
-        let bytes = batch(items).encoded
+        let bytes = encoded ?? batch(items).encoded
         guard bytes.count > Self.batchBytesMax, items.count > 1 else {
             _ = self.system.post(target, to: ActorAddress(node: node, kind: kind), bytes: bytes)
             return
@@ -92,6 +103,8 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
 
     /// Below the transport's frame limit of 1 MiB, with room for the message's head.
     private static let batchBytesMax = 900 << 10
+    /// Small enough not to delay the heartbeats and votes of the control connection.
+    private static let controlBytesMax = 4 << 10
 
     package func isConnected(_ node: NodeID) -> Bool { self.connected.withLock { $0.contains(node) } }
 

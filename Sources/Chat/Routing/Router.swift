@@ -170,7 +170,6 @@ package final class Router: @unchecked Sendable {
         let command = self.recognisable(command, by: self.requests)
         self.pending[self.requests] = PendingCommand(
             shard: shard, command: command, complete: completion, deadline: deadline, state: .parked)
-        self.host.quicken()
         self.route(self.requests)
     }
 
@@ -209,10 +208,8 @@ package final class Router: @unchecked Sendable {
             return
         }
         guard let leader = self.leaders.leader(of: shard), leader != self.nodeID, self.links.isConnected(leader) else {
-            entry.state = .parked
             self.pending[request] = entry
-            self.parked[shard, default: []].append(request)
-            return
+            return self.park(request, shard)
         }
         entry.state = .forwarded(leader, since: self.loop.now)
         self.pending[request] = entry
@@ -265,6 +262,7 @@ package final class Router: @unchecked Sendable {
     private func park(_ request: UInt64, _ shard: ShardID) {
         self.pending[request]?.state = .parked
         self.parked[shard, default: []].append(request)
+        self.host.quicken()
     }
 
     func finish(_ request: UInt64, _ result: Result<CommandResult, ServiceError>) {

@@ -48,10 +48,14 @@ extension ClusterActorSystem {
     }
 
     /// To an actor, with an argument that is encoded already.
-    package func post(_ target: CallTarget, to address: ActorAddress, bytes: [UInt8]) -> SendVerdict {
+    ///
+    /// - Parameter connection: in place of the target's own. Calls on different connections overtake each other.
+    package func post(
+        _ target: CallTarget, to address: ActorAddress, bytes: [UInt8], on connection: ConnectionKind? = nil
+    ) -> SendVerdict {
         precondition(!target.delivery.hasAnswer, "\(target.name) has an answer: call it")
         let head = CallMessage.Head.oneWay(target: target.number, instance: address.instance)
-        return self.link.send(CallMessage.message(head, bytes), to: address.node, on: target.connection)
+        return self.link.send(CallMessage.message(head, bytes), to: address.node, on: connection ?? target.connection)
     }
 
     /// To a direct target, which has no actor.

@@ -206,7 +206,8 @@ final class NodeWire: ReplicationLinks, RouterLinks, CutLinks, @unchecked Sendab
     }
     func send(_ batch: ResultBatch, to node: NodeID) {
         let batch = self.passed(batch)
-        self.send(to: node, .calls) { $0.router?.received(batch) }
+        // A node chooses by bytes. Batches are small here, and some should overtake others.
+        self.send(to: node, batch.results.count == 1 ? .control : .calls) { $0.router?.received(batch) }
     }
     func send(_ changes: [InterestChange], to node: NodeID) {
         let batch = self.passed(InterestBatch(from: self.node.id, changes: changes))

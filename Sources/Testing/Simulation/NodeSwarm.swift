@@ -144,6 +144,8 @@ package struct NodeSwarm: Sendable {
     var replication: ReplicationSettings {
         var settings = ReplicationSettings()
         settings.projectionMilliseconds = self.projectionMilliseconds
+        // Messages wait for their transaction in half of the runs.
+        settings.rowPatience.rowsMin = self.users % 2 == 0 ? 0 : 16
         settings.feedPageMax = self.feedPageMax
         settings.segmentBytes = self.segmentBlocks * NodeDisk.blockBytes
         settings.retention.keepEntries = self.keepEntries

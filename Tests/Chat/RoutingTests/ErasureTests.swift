@@ -19,6 +19,7 @@ import Testing
     private static var settings: ReplicationSettings {
         var settings = ReplicationSettings()
         settings.projectionMilliseconds = 200
+        settings.rowPatience.rowsMin = 0
         settings.retention.keepMilliseconds = 2_000
         settings.retention.checkpointMilliseconds = 300
         settings.checkpointsPerSecondMax = 1_000

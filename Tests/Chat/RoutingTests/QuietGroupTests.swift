@@ -71,6 +71,37 @@ import Testing
         try await cluster.finish()
     }
 
+    @Test func `a message does not wake its group`() async throws {
+        let cluster = try await self.grown()
+        let replicas = 3 * (cluster.shardMap.shardCount + 1)
+        // On a busy machine a message can be late, which wakes the group for good reason.
+        #expect(
+            await cluster.eventually(60) {
+                guard await self.quiet(cluster) == replicas else { return false }
+                let quieted = await self.sum(cluster) { $0.groupsQuieted }
+                guard await self.say("hello", at: 2, of: cluster), await self.quiet(cluster) == replicas else {
+                    return false
+                }
+                return await self.sum(cluster) { $0.groupsQuieted } == quieted
+            })
+        try await cluster.finish()
+    }
+
+    @Test func `a follower that missed a message of a quiet group gets it`() async throws {
+        let cluster = try await self.grown()
+        let replicas = 3 * (cluster.shardMap.shardCount + 1)
+        #expect(await cluster.eventually(30) { await self.quiet(cluster) == replicas })
+        let shard = cluster.shardMap.shard(of: .channel(self.channel))
+        let host = cluster.member(InProcessCluster.id(1))!.host
+        let leader = Int(try #require(try await host.loop.submit { host.leader(of: shard) }.get()).low)
+        let follower = leader % 3 + 1
+        cluster.cut(follower)
+        #expect(await self.say("missed", at: leader, of: cluster))
+        cluster.join(follower)
+        #expect(await cluster.eventually(30) { await cluster.isAlike(3) })
+        try await cluster.finish()
+    }
+
     @Test func `a node that falls silent loses the quiet groups that it led`() async throws {
         let cluster = try await self.grown()
         let replicas = 3 * (cluster.shardMap.shardCount + 1)
@@ -120,11 +151,15 @@ import Testing
         try await cluster.finish()
     }
 
-    private func elections(_ cluster: InProcessCluster) async -> UInt64 {
+    private func elections(_ cluster: InProcessCluster) async -> UInt64 { await self.sum(cluster) { $0.electionsWon } }
+
+    private func sum(
+        _ cluster: InProcessCluster, _ figure: @escaping @Sendable (ReplicationStatistics) -> UInt64
+    ) async -> UInt64 {
         var count: UInt64 = 0
         for node in cluster.connected {
             guard let host = cluster.member(node)?.host else { continue }
-            count += (try? await host.loop.submit { host.statistics.electionsWon }.get()) ?? 0
+            count += (try? await host.loop.submit { figure(host.statistics) }.get()) ?? 0
         }
         return count
     }

@@ -19,6 +19,7 @@ extension ReplicationSettings {
     static var forgetful: ReplicationSettings {
         var settings = ReplicationSettings()
         settings.projectionMilliseconds = 200
+        settings.rowPatience.rowsMin = 0
         settings.retention.keepEntries = 8
         settings.retention.keepBytes = 1 << 10
         settings.retention.checkpointEntries = 16
