@@ -93,7 +93,6 @@ package func buildRouter(
         }
     }
     addObjects(rest, to: router)
-    addUnknownSlackMethods(rest, to: router)
     addSCIM(rest, to: router)
     addMCP(rest, to: router)
     addPage(settings.page, nodes: nodes, to: router)
@@ -118,7 +117,7 @@ extension RestService {
             self.followedThreadRoutes, self.flaggingRoutes, self.searchRoutes, self.linkRoutes, self.markdownRoutes,
             self.fileRoutes, self.fileListRoutes, self.fileUsageRoutes, self.mediaRoutes,
             self.hookRoutes, self.hookEntrance, self.outgoingHookRoutes, self.deliveryRoutes, self.botRoutes,
-            self.botCommandRoutes, self.slackRoutes, self.slackRoutes.map(\.byGet),
+            self.botCommandRoutes, self.slackRoutes,
             self.accountRoutes, self.workspaceRoutes, self.auditRoutes, self.flagQueueRoutes, self.emojiRoutes,
             self.importRoutes,
             self.exportRoutes,

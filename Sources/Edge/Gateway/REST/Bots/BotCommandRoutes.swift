@@ -6,6 +6,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import SlackAPI
 import UseCases
 
 // Commands with a slash: who types one asks a bot, whose sockets hear of it. Nothing is kept on the way.
@@ -76,7 +77,7 @@ extension RestService {
         guard let named = request.thread else { return nil }
         // Older nodes would reject the bot's response.
         guard self.chat.directory.registry.activeVersion >= .fourth else { throw Problem(.unsupportedVersion) }
-        guard let root = try await self.threadRoot(of: named, for: actor) else {
+        guard let root = try await self.actions.threadRoot(of: named, for: actor) else {
             throw Problem([FieldError(field: "thread_id", detail: "must be a message in this channel")])
         }
         return root
@@ -110,7 +111,7 @@ extension RestService {
             let content = MessageContent(text: request.text, clientID: nil, thread: claim.thread)
             let draft = MessageDraft(channel: claim.channel, content: content)
             let addressed = try await self.messageChanges.addressed(draft, by: actor)
-            _ = try await self.postJoining(addressed.command(by: actor, key: try call.idempotencyKey()))
+            try await self.actions.postJoining(addressed.command(by: actor, key: try call.idempotencyKey()))
         } else {
             // Both must still see the channel: the response may quote it.
             let asker = try await self.account(claim.user)

@@ -4,20 +4,34 @@ import ClientProtocol
 // What the contract says of Slack's Web API. The arguments are Slack's: those that are not told here are ignored.
 
 extension RouteDoc {
+    /// The methods whose arguments are described here.
+    static let slackMethods: [(name: String, doc: RouteDoc)] = [
+        ("auth.test", .testSlackToken), ("chat.postMessage", .postAsSlack), ("chat.update", .updateAsSlack),
+        ("chat.delete", .deleteAsSlack), ("files.getUploadURLExternal", .beginSlackUpload),
+        ("files.completeUploadExternal", .completeSlackUpload),
+    ]
+
+    private static func id(_ kind: (some PrefixedID).Type) -> Schema {
+        .anyOf([.id(kind), .described(.string(TextForm(pattern: "^[A-Z][0-9A-Z]{26}$")), "For an app's token.")])
+    }
+
+    private static let timestamp = Schema.anyOf([
+        .messageID, .described(.string(TextForm(pattern: "^[0-9]+\\.[0-9]{6}$")), "For an app's token."),
+    ])
     private static let channel = Schema.Field(
         "channel", .described(.text, "A channel id or name, or a user id or `@username` for a direct message."))
     private static let text = Schema.Field.optional("text", .text)
     private static let token = Schema.Field.optional(
         "token", .described(.text, "The token, if there is no `Authorization` header."))
-    private static let ts = Schema.Field("ts", .messageID)
+    private static let ts = Schema.Field("ts", RouteDoc.timestamp)
 
     private static func slack(
-        _ operation: String, _ summary: String, body: Body, _ fields: [Schema.Field]
+        _ operation: String, _ summary: String, _ parameters: [Parameter] = [], body: Body, _ fields: [Schema.Field]
     ) -> RouteDoc {
         let answer = Schema.object(
             [.init("ok", .bool), .sometimes("error", .described(.text, "The Slack error code."))] + fields)
         return RouteDoc(
-            operation, .bots, summary, body: body,
+            operation, .bots, summary, parameters, body: body,
             answers: [
                 .ok(answer, "The result. On failure, `ok` is false."), .json(429, answer, "`ratelimited`"),
                 .json(503, answer, "`service_unavailable`"),
@@ -25,26 +39,33 @@ extension RouteDoc {
     }
 
     private static let message: [Schema.Field] = [
-        .sometimes("channel", .id(ChannelID.self)), .sometimes("ts", .messageID),
+        .sometimes("channel", RouteDoc.id(ChannelID.self)), .sometimes("ts", RouteDoc.timestamp),
         .sometimes(
             "message",
             .object([
-                .init("type", .choice(["message"])), .init("user", .id(UserID.self)), .init("text", .text),
-                .init("ts", .messageID), .sometimes("thread_ts", .messageID),
+                .init("type", .choice(["message"])), .init("user", RouteDoc.id(UserID.self)), .init("text", .text),
+                .init("ts", RouteDoc.timestamp), .sometimes("thread_ts", RouteDoc.timestamp),
             ])),
     ]
+
+    static let callSlackMethod = Self.slack(
+        "callSlackMethod", "Call any other method of Slack's Web API, with Slack's arguments and results.",
+        [.path("method", .text, "The method, such as `users.info`. An unknown one is the error `unknown_method`.")],
+        body: .init(schema: .object([token]), isRequired: false, isForm: true), [])
 
     static let testSlackToken = Self.slack(
         "testSlackToken", "Identify a token's owner (Slack's `auth.test`).",
         body: .init(schema: .object([token]), isRequired: false, isForm: true),
         [
             .sometimes("url", .uri), .sometimes("team", .text), .sometimes("user", .text),
-            .sometimes("user_id", .id(UserID.self)), .sometimes("bot_id", .id(UserID.self)),
+            .sometimes("user_id", RouteDoc.id(UserID.self)), .sometimes("bot_id", RouteDoc.id(UserID.self)),
         ])
 
     static let postAsSlack = Self.slack(
         "postAsSlack", "Post a message with text, attachments or blocks (Slack's `chat.postMessage`).",
-        body: .jsonOrForm([channel, text, token, .optional("thread_ts", .messageID), .optional("markdown_text", .text)]
+        body: .jsonOrForm([
+            channel, text, token, .optional("thread_ts", RouteDoc.timestamp), .optional("markdown_text", .text),
+        ]
         ), message)
 
     static let updateAsSlack = Self.slack(
@@ -60,7 +81,7 @@ extension RouteDoc {
         body: .jsonOrForm([
             .init("filename", .text), .init("length", .described(.count, "The file size in bytes.")), token,
         ]),
-        [.sometimes("upload_url", .uri), .sometimes("file_id", .id(FileID.self))])
+        [.sometimes("upload_url", .uri), .sometimes("file_id", RouteDoc.id(FileID.self))])
 
     static let completeSlackUpload = Self.slack(
         "completeSlackUpload", "Complete uploads and post the files (Slack's `files.completeUploadExternal`).",
@@ -69,7 +90,7 @@ extension RouteDoc {
             .init(
                 "channel_id",
                 .described(.text, "A channel id or name, or a user id or `@username` for a direct message.")),
-            .optional("initial_comment", .text), .optional("thread_ts", .messageID), token,
+            .optional("initial_comment", .text), .optional("thread_ts", RouteDoc.timestamp), token,
         ]),
-        [.sometimes("files", .array(.object([.init("id", .id(FileID.self)), .init("title", .text)])))])
+        [.sometimes("files", .array(.object([.init("id", RouteDoc.id(FileID.self)), .init("title", .text)])))])
 }

@@ -1,61 +1,82 @@
-import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
-import ClusterModel
 import HTTPTypes
-import HookPayloads
 import Hummingbird
 import Identity
+import SlackAPI
 import UseCases
 
-// As much of Slack's Web API as tools need that post alerts and change them later. What says no is a 200 too, with
-// Slack's word for it.
+// Slack's Web API over HTTP. The methods are in `SlackAPI`. An error is a 200 too, with Slack's word for it.
 
 extension RestService {
-    var slackRoutes: [RestRoute] {
+    private var slackMethods: [SlackMethod] {
         [
-            self.slackRoute("auth.test", [], .testSlackToken) { try await self.identify($0) },
-            self.slackRoute("chat.postMessage", .write, .postAsSlack) { try await self.postAsSlack($0) },
-            self.slackRoute("chat.update", .write, .updateAsSlack) { try await self.updateAsSlack($0) },
-            self.slackRoute("chat.delete", .write, .deleteAsSlack) { request in
-                let message = try await self.message(of: request)
-                try await self.orRefuse("cant_delete_message") {
-                    try await self.perform(DeleteMessage(message, asModerator: false, by: request.actor, nil))
-                }
-                return .slack { writer in
-                    writer.field("channel", message.channel)
-                    writer.field("ts", message)
-                }
-            },
-        ] + self.slackFileRoutes
+            SlackMethod.standard,
+            UploadMethods(self.files, self.actions) { try await self.transfers.wait(for: $0) }.all,
+        ].flatMap(\.self)
     }
 
-    func slackRoute(
-        _ method: String, _ scope: Scopes, _ doc: RouteDoc,
-        _ carryOut: @escaping @Sendable (SlackRequest) async throws -> RestAnswer
-    ) -> RestRoute {
-        RestRoute(.post, "/api/\(method)", .open, doc: doc) { call in
-            do {
-                return try await carryOut(try await self.slackRequest(call, scope))
-            } catch let refusal as SlackRefusal {
-                return refusal.answer
-            } catch let refusal as HookRefusal {
-                return SlackRefusal(refusal.word, refusal.detail).answer
-            } catch let error as ServiceError {
-                return SlackRefusal(Problem(error)).answer
-            } catch let problem as Problem where problem.code != .tooLarge && problem.code != .timeout {
-                // Those end the connection, which is not for a route to say.
-                return SlackRefusal(problem).answer
-            }
+    /// One route serves all methods. Some also have their own, which describes their arguments in the contract.
+    var slackRoutes: [RestRoute] {
+        let methods = Dictionary(uniqueKeysWithValues: self.slackMethods.map { ($0.name, $0) })
+        let described = RouteDoc.slackMethods.map { name, doc in
+            RestRoute(.post, "/api/\(name)", .open, doc: doc) { try await self.call(name, among: methods, $0) }
         }
+        let any = RestRoute(.post, "/api/:method", .open, doc: .callSlackMethod) { call in
+            // Each of Slack's methods has a dot in its name.
+            guard let name = call.context.parameters.get("method"), name.contains(".") else { throw Problem(.notFound) }
+            return try await self.call(name, among: methods, call)
+        }
+        return (described + [any]).flatMap { [$0, $0.byGet] }
+    }
+
+    private func call(_ name: String, among methods: [String: SlackMethod], _ call: RestCall) async throws -> RestAnswer
+    {
+        guard let method = methods[name] else {
+            let names = methods.keys.sorted().joined(separator: ", ")
+            return SlackRefusal("unknown_method", "Roost has these methods: \(names).").answer
+        }
+        var scopes: [String]?
+        var answer: RestAnswer
+        do {
+            let arguments = try await call.slackArguments()
+            let authenticated = try await self.authenticate(arguments, call)
+            let actor = authenticated.actor
+            let readsEmail = actor.isApp && self.chat.directory.accounts.app(actor.user)?.readsEmail == true
+            let given = authenticated.scopes.slackNames(readsEmail: readsEmail)
+            scopes = given
+            if let problem = Problem(of: authenticated.scopes, without: method.scope) {
+                var refusal = SlackRefusal("missing_scope", problem.text)
+                if actor.isApp {
+                    refusal.fields = JSONObject(fields: [
+                        "needed": method.scope.names.joined(separator: ","), "provided": given.joined(separator: ","),
+                    ])
+                }
+                throw refusal
+            }
+            let slack = SlackActions(
+                self.actions, as: actor, baseURL: self.publicURL(call), ids: actor.isApp ? .slack : .native)
+            let request = SlackCall(arguments, slack, readsEmail: readsEmail, logger: call.context.logger) {
+                try self.addresses(call).post(upload: $0, for: actor).url
+            }
+            answer = .slack(try await method.handler(request))
+        } catch let problem as Problem where problem.code == .tooLarge || problem.code == .timeout {
+            // These close the connection, which a route cannot do.
+            throw problem
+        } catch  where SlackRefusal.covers(error) {
+            answer = SlackRefusal(anyOf: error).answer
+        }
+        answer.headers[.oauthScopes] = scopes?.joined(separator: ",")
+        return answer
     }
 
     /// The token comes as the bearer or among the arguments.
-    private func slackRequest(_ call: RestCall, _ scope: Scopes) async throws -> SlackRequest {
-        let arguments = try await SlackRequest.arguments(of: call)
+    private func authenticate(
+        _ arguments: SlackArguments, _ call: RestCall
+    ) async throws -> Authenticated {
         let header = call.request.headers[.authorization].flatMap(Authenticator.bearerToken)
-        guard let token = header ?? arguments["token"]?.asString else {
+        guard let token = header ?? arguments.object["token"]?.asString else {
             throw SlackRefusal("not_authed", "Send the bot's token in the Authorization header or as 'token'.")
         }
         switch await self.authenticator.authenticate(token: token) {
@@ -70,170 +91,53 @@ extension RestService {
             guard try await !self.chat.lacksSecondFactor(authenticated.actor) else {
                 throw SlackRefusal("two_factor_setup_required", ProblemCode.secondFactorRequired.title)
             }
-            if let problem = Problem(of: authenticated.scopes, without: scope) {
-                throw SlackRefusal("missing_scope", problem.text)
-            }
-            return SlackRequest(
-                call: call, arguments: arguments, actor: authenticated.actor,
-                names: self.mrkdwnNames(for: authenticated.actor))
-        }
-    }
-
-    // MARK: Methods
-
-    private func identify(_ request: SlackRequest) async throws -> RestAnswer {
-        let user = try await self.actions.user(request.actor.user)
-        let directory = self.chat.directory
-        return .slack { writer in
-            writer.field("url", self.publicURL(request.call) + "/")
-            writer.field("team", directory.workspace.name)
-            writer.field("user", user.username)
-            writer.field("user_id", user.id)
-            if directory.accounts.bot(user.id) != nil { writer.field("bot_id", user.id) }
-        }
-    }
-
-    private func postAsSlack(_ request: SlackRequest) async throws -> RestAnswer {
-        let post = try await request.post()
-        let (channel, thread) = try await self.destination(of: request, in: "channel")
-        let hasFourthVersion = self.chat.directory.registry.activeVersion >= .fourth
-        let message = try await self.post(
-            post, [], to: channel, thread: thread,
-            isAlsoInChannel: thread != nil && hasFourthVersion && request.flag("reply_broadcast"), by: request.actor)
-        return .slack { $0.slackMessage(message, post.text, request.actor.user, thread: thread) }
-    }
-
-    /// Posts the message, and the rest of a long text into its thread.
-    ///
-    /// - Parameter post: nil for files without a word.
-    func post(
-        _ post: HookPost?, _ files: [FileID], to channel: ChannelID, thread: MessageID?, isAlsoInChannel: Bool = false,
-        by actor: Actor
-    ) async throws -> MessageID {
-        let post = post ?? HookPost("")
-        var content = await self.content(
-            of: post, in: channel, thread: thread, attachments: post.attachments(), isAlsoInChannel: isAlsoInChannel,
-            by: actor)
-        content.files = files.map { AttachedFile($0) }
-        let message: MessageID
-        do {
-            message = try await self.postJoining(PostMessage(channel, content, by: actor))
-        } catch let problem as Problem where problem.code == .invalid && thread != nil {
-            throw SlackRefusal("thread_not_found", "'thread_ts' must be a message that can be replied to.")
-        }
-        for piece in post.continuations {
-            _ = try await self.post(piece, [], to: channel, thread: thread ?? message, by: actor)
-        }
-        return message
-    }
-
-    /// Tools post into public channels that nobody has asked their bot into: it joins them.
-    func postJoining(_ command: PostMessage) async throws -> MessageID {
-        try await self.joining(command.channel, by: command.actor) { try await self.perform(command).messageID }
-    }
-
-    func joining<Result>(
-        _ channel: ChannelID, by actor: Actor, _ work: () async throws -> Result
-    ) async throws -> Result {
-        do {
-            return try await work()
-        } catch let problem as Problem where problem.code == .forbidden {
-            try await self.performRepeatedly(JoinChannel(channel, by: actor))
-            return try await work()
-        }
-    }
-
-    private func updateAsSlack(_ request: SlackRequest) async throws -> RestAnswer {
-        let message = try await self.message(of: request)
-        let post = try await request.post().inOneMessage
-        let content = await self.content(
-            of: post, in: message.channel, thread: nil, attachments: post.attachments(), by: request.actor)
-        try await self.orRefuse("cant_update_message") {
-            _ = try await self.messageChanges.replace(message, by: content, actor: request.actor)
-        }
-        return .slack { writer in
-            writer.field("text", post.text)
-            writer.slackMessage(message, post.text, request.actor.user, thread: nil)
-        }
-    }
-
-    // MARK: What is meant
-
-    /// Where a new message goes. A user in place of a channel opens a direct message, and a reply stands for its root.
-    func destination(of request: SlackRequest, in argument: String) async throws -> (
-        channel: ChannelID, thread: MessageID?
-    ) {
-        // One answer for all: whether a hidden channel is there is not told.
-        guard let channel = try await self.channel(of: request, in: argument) else { throw SlackRefusal.noChannel }
-        guard let text = request.text("thread_ts") else {
-            if let user = try await self.user(request.text(argument) ?? "", for: request.actor) {
-                _ = try await self.actions.openDirect(with: [user], by: request.actor)
-            }
-            return (channel, nil)
-        }
-        guard let named = MessageID(text), named.channel == channel else { throw SlackRefusal.noChannel }
-        return (channel, try await self.threadRoot(of: named, for: request.actor) ?? named)
-    }
-
-    /// By its id, by its name with or without `#`, or by the other user of a direct message. Not whether the bot may see it.
-    private func channel(of request: SlackRequest, in argument: String = "channel") async throws -> ChannelID? {
-        let text = request.text(argument) ?? ""
-        if let id = ChannelID(text) { return id }
-        if let user = try await self.user(text, for: request.actor) {
-            return ChannelID.direct(of: Set([user, request.actor.user]).sorted())
-        }
-        let name = FoldedName.channel(text.hasPrefix("#") ? String(text.dropFirst()) : text)
-        guard TextRule.channelName.complaint(about: name) == nil,
-            case .channel(let id) = try await self.answer(GetNameOwner(UniqueName(kind: .channel, name: name)))
-        else { return nil }
-        return id
-    }
-
-    /// By id or `@username`. A guest cannot look up users.
-    private func user(_ text: String, for actor: Actor) async throws -> UserID? {
-        guard actor.role > .guest else { return nil }
-        guard text.hasPrefix("@") else { return UserID(text) }
-        let name = text.dropFirst().lowercased()
-        if let account = self.chat.directory.accounts.account(named: name) { return account.id }
-        guard TextRule.username.complaint(about: name) == nil,
-            case .user(let id) = try await self.answer(GetNameOwner(UniqueName(kind: .user, name: name)))
-        else { return nil }
-        return id
-    }
-
-    private func message(of request: SlackRequest) async throws -> MessageID {
-        let channel = try await self.channel(of: request)
-        guard let message = request.arguments["ts"]?.asString.flatMap({ MessageID($0) }), message.channel == channel
-        else { throw SlackRefusal.noMessage }
-        return message
-    }
-
-    private func orRefuse(_ word: String, _ change: () async throws -> Void) async throws {
-        do {
-            try await change()
-        } catch {
-            let problem = Problem(anyOf: error)
-            switch problem.code {
-            case .notFound: throw SlackRefusal.noMessage
-            case .forbidden: throw SlackRefusal(word, problem.text)
-            default: throw error
-            }
+            return authenticated
         }
     }
 }
 
-extension JSONWriter {
-    /// The fields of an answer that names a message: its id is what Slack's time stamp is, the name by which it is changed.
-    fileprivate mutating func slackMessage(_ id: MessageID, _ text: String, _ user: UserID, thread: MessageID?) {
-        self.field("channel", id.channel)
-        self.field("ts", id)
-        self.key("message")
-        self.beginObject()
-        self.field("type", "message")
-        self.field("user", user)
-        self.field("text", text)
-        self.field("ts", id)
-        if let thread { self.field("thread_ts", thread) }
-        self.endObject()
+extension RestRoute {
+    /// The same Slack method by GET, as Grafana and some scripts call it.
+    var byGet: RestRoute {
+        let doc = self.operation.doc
+        let fields: [Schema.Field] = if case .object(let fields)? = doc.body?.schema { fields } else { [] }
+        let parameters = fields.map { RouteDoc.Parameter.query($0.name, .text, "As in the body of the POST.") }
+        let getDoc = RouteDoc(
+            doc.operation + "ByGet", doc.tag, doc.summary, doc.parameters + parameters, answers: doc.answers)
+        return RestRoute(.get, self.path, .open, doc: getDoc) { call in
+            // The router also sends HEAD here, which must not post a message.
+            guard call.request.method == .get else { return .slack(JSONObject()) }
+            return try await self.handler(call)
+        }
     }
+}
+
+extension RestCall {
+    func slackArguments() async throws -> SlackArguments {
+        let body = Array(try await RestBody.collect(self.request).readableBytesView)
+        let (type, query) = (self.request.headers[.contentType] ?? "", self.request.uri.query)
+        // A large body is not parsed on the connection's event loop, where others would wait for it.
+        return try await withTaskExecutorPreference(body.count > 16 << 10 ? globalConcurrentExecutor : nil) {
+            try SlackArguments(body: body, contentType: type, query: query)
+        }
+    }
+}
+
+extension SlackRefusal {
+    var answer: RestAnswer {
+        var answer = RestAnswer.json(HTTPResponse.Status(code: self.status)) { $0.value(JSONValue.object(self.body)) }
+        if let seconds = self.retryAfterSeconds { answer.headers[.retryAfter] = "\(seconds)" }
+        return answer
+    }
+}
+
+extension RestAnswer {
+    /// `{"ok":true,…}`
+    static func slack(_ fields: JSONObject) -> RestAnswer {
+        .json { $0.value(JSONValue.object(JSONObject(JSONObject(fields: ["ok": true]).members + fields.members))) }
+    }
+}
+
+extension HTTPField.Name {
+    fileprivate static let oauthScopes = Self("X-OAuth-Scopes")!
 }

@@ -7,6 +7,7 @@ import HTTPTypes
 import HookPayloads
 import Hummingbird
 import NIOCore
+import SlackAPI
 import UseCases
 
 /// The addresses that tools post to. Answers are Slack's words in plain text, because some tools compare them.
@@ -98,10 +99,10 @@ extension RestService {
         let creator = Actor(user: hook.createdBy, role: .member, session: SessionID(high: 0, low: 0))
         var thread: MessageID?
         if let named = post.thread.flatMap({ MessageID($0) }), named.channel == channel {
-            thread = try await self.threadRoot(of: named, for: creator)
+            thread = try await self.actions.threadRoot(of: named, for: creator)
         }
         for (part, piece) in ([post] + post.continuations).enumerated() {
-            let content = await self.content(
+            let content = await self.actions.content(
                 of: piece, in: channel, thread: thread, attachments: piece.attachments(hook.id, name: hook.name),
                 by: creator)
             let event = try await self.perform(
@@ -126,15 +127,6 @@ extension HookPost {
             members.append(.init(name: "icon", value: .string(icon)))
         }
         return self.attachments(after: [.object(JSONObject(members))])
-    }
-
-    /// In canonical JSON; empty if there are none.
-    func attachments(after others: [JSONValue] = []) -> String {
-        let all = others + [self.layoutAttachment].compactMap { $0 }
-        guard !all.isEmpty else { return "" }
-        var writer = JSONWriter()
-        writer.value(JSONValue.array(all).canonical)
-        return String(decoding: writer.bytes, as: UTF8.self)
     }
 }
 

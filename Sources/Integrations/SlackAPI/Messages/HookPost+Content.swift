@@ -10,13 +10,17 @@ import UseCases
 // person's message.
 
 extension MrkdwnNames {
-    /// Users by id or username, and groups by handle.
-    init(_ accounts: AccountTable) {
+    /// Users by id or username, channels by id, and groups by id or handle.
+    package init(_ accounts: AccountTable, groups: [UserGroup] = []) {
         self.init(
             user: { id, _ in
-                (UserID(id).flatMap { accounts[$0] } ?? Self.name(id).flatMap(accounts.account(named:)))?.username
+                (UserID(slack: id).flatMap { accounts[$0] } ?? Self.name(id).flatMap(accounts.account(named:)))?
+                    .username
             },
-            group: { id, label in label.flatMap(Self.name) ?? (id.contains(where: \.isUppercase) ? nil : Self.name(id))
+            channel: { id, _ in ChannelID(slack: id) },
+            group: { id, label in
+                UserGroupID(slack: id).flatMap { id in groups.first { $0.id == id }?.handle }
+                    ?? label.flatMap(Self.name) ?? (id.contains(where: \.isUppercase) ? nil : Self.name(id))
             })
     }
 
@@ -29,8 +33,17 @@ extension MrkdwnNames {
 }
 
 extension HookPost {
+    /// In canonical JSON; empty if there are none.
+    package func attachments(after others: [JSONValue] = []) -> String {
+        let all = others + [self.layoutAttachment].compactMap { $0 }
+        guard !all.isEmpty else { return "" }
+        var writer = JSONWriter()
+        writer.value(JSONValue.array(all).canonical)
+        return String(decoding: writer.bytes, as: UTF8.self)
+    }
+
     /// The users that this node's copy of the directory knows. It needs no query, but finds no groups.
-    func mentions(among accounts: AccountTable) -> [Mention] {
+    package func mentions(among accounts: AccountTable) -> [Mention] {
         guard self.linksNames || !self.mentioned.isEmpty else { return [] }
         let referenced = Set(self.mentioned)
         var mentions: [Mention] = []
@@ -45,14 +58,9 @@ extension HookPost {
     }
 }
 
-extension RestService {
-    /// A guest must not learn usernames from ids, so its references stay text.
-    func mrkdwnNames(for actor: Actor) -> MrkdwnNames {
-        actor.role == .guest ? MrkdwnNames() : MrkdwnNames(self.chat.directory.accounts)
-    }
-
+extension ChatActions {
     /// The post as a message with its mentions, as far as `actor` can see them.
-    func content(
+    package func content(
         of post: HookPost, in channel: ChannelID, thread: MessageID?, attachments: String,
         isAlsoInChannel: Bool = false,
         by actor: Actor
@@ -61,7 +69,7 @@ extension RestService {
         if post.call == .channel {
             broadcast = .channel
         } else if post.call == .here, broadcast == nil {
-            broadcast = .here(await self.messageChanges.present(in: channel, by: actor))
+            broadcast = .here(await MessageChanges(self.chat).present(in: channel, by: actor))
         }
         return MessageContent(
             text: post.text, clientID: nil, thread: thread, mentions: mentions, broadcast: broadcast,
@@ -75,7 +83,7 @@ extension RestService {
         let draft = MessageDraft(
             channel: channel, content: MessageContent(plain: post.text, clientID: nil, thread: nil))
         do throws(ServiceError) {
-            let content = try await self.messageChanges.addressed(draft, by: actor).content
+            let content = try await MessageChanges(self.chat).addressed(draft, by: actor).content
             if post.linksNames { return (content.mentions, content.broadcast) }
             let referenced = Set(post.mentioned)
             return (content.mentions.filter { referenced.contains(String($0.name.trimmingPrefix("@"))) }, nil)
@@ -88,7 +96,7 @@ extension RestService {
     /// The message that a reply to `message` belongs under: its thread's root, or the message itself.
     ///
     /// - Returns: nil if `actor` cannot see such a message.
-    func threadRoot(of message: MessageID, for actor: Actor) async throws -> MessageID? {
+    package func threadRoot(of message: MessageID, for actor: Actor) async throws -> MessageID? {
         do {
             return try await self.answer(GetMessage(message, viewer: actor)).map { $0.content.thread ?? message }
         } catch let problem as Problem where problem.code == .notFound {

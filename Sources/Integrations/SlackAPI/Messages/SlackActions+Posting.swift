@@ -1,0 +1,129 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import HookPayloads
+import UseCases
+
+/// Where a new message goes.
+package struct SlackDestination: Sendable {
+    package let channel: ChannelRecord
+    package let root: MessageView?
+}
+
+extension SlackActions {
+    /// Larger messages are not translated on the connection's event loop, where others would wait for it.
+    private static let bytesOnLoopMax = 16 << 10
+
+    /// - Parameter arguments: those of `chat.postMessage`.
+    package func draft(_ arguments: JSONObject) async throws -> SlackDraft {
+        let (names, isApp) = (self.names, self.encoder.ids == .slack)
+        let isSmall = JSONValue.object(arguments).size <= Self.bytesOnLoopMax
+        return try await withTaskExecutorPreference(isSmall ? nil : globalConcurrentExecutor) {
+            try SlackDraft(arguments, names: names, isApp: isApp)
+        }
+    }
+
+    /// A guest must not learn usernames from ids, so its references stay text.
+    package var names: MrkdwnNames {
+        let directory = self.encoder.directory
+        return self.actor.role == .guest ? MrkdwnNames() : MrkdwnNames(directory.accounts, groups: directory.userGroups)
+    }
+
+    /// A user in place of a channel opens a direct message, and a reply stands for its root.
+    package func destination(_ name: String?, thread ts: String?) async throws -> SlackDestination {
+        guard let ts else {
+            if let user = try await self.userID(name ?? "") {
+                return SlackDestination(
+                    channel: try await self.actions.openDirect(with: [user], by: self.actor).channel, root: nil)
+            }
+            return SlackDestination(channel: try await self.channel(name).channel, root: nil)
+        }
+        let channel = try await self.channel(name).channel
+        if self.encoder.ids == .native, MessageID(ts)?.channel != channel.id, SlackTimestamp(ts) == nil {
+            throw SlackRefusal.noChannel
+        }
+        guard let named = try await self.find(ts, in: channel.id), let root = try await self.root(of: named) else {
+            throw SlackRefusal.noThread
+        }
+        return SlackDestination(channel: channel, root: root)
+    }
+
+    /// Posts the message, and the rest of a long text into its thread.
+    @discardableResult
+    package func post(
+        _ draft: SlackDraft, to channel: ChannelID, thread: MessageID?, files: [FileID] = [],
+        isAlsoInChannel: Bool = false
+    ) async throws -> MessageView {
+        var content = await self.content(of: draft, in: channel, thread: thread, isAlsoInChannel: isAlsoInChannel)
+        content.files = files.map { AttachedFile($0) }
+        let event: DurableEvent
+        do {
+            event = try await self.actions.postJoining(PostMessage(channel, content, by: self.actor))
+        } catch let problem as Problem where problem.code == .invalid && thread != nil {
+            throw SlackRefusal.noThread
+        }
+        guard let message = MessageView(created: event) else { throw ServiceError.foreignAnswer }
+        for piece in draft.post.continuations {
+            try await self.post(SlackDraft(piece), to: channel, thread: thread ?? message.id)
+        }
+        return message
+    }
+
+    @discardableResult
+    package func update(_ message: MessageID, to draft: SlackDraft) async throws -> MessageView {
+        var draft = draft
+        draft.post = draft.post.inOneMessage
+        let content = await self.content(of: draft, in: message.channel, thread: nil)
+        return try await SlackRefusal.translating([.notFound: "message_not_found", .forbidden: "cant_update_message"]) {
+            try await MessageChanges(self.actions.chat).replace(message, by: content, actor: self.actor)
+        }
+    }
+
+    package func delete(_ message: MessageID) async throws {
+        try await SlackRefusal.translating([.notFound: "message_not_found", .forbidden: "cant_delete_message"]) {
+            try await self.actions.perform(DeleteMessage(message, asModerator: false, by: self.actor, nil))
+        }
+    }
+
+    package func content(
+        of draft: SlackDraft, in channel: ChannelID, thread: MessageID?, isAlsoInChannel: Bool = false
+    ) async -> MessageContent {
+        let hasFourthVersion = self.encoder.directory.registry.activeVersion >= .fourth
+        return await self.actions.content(
+            of: draft.post, in: channel, thread: thread, attachments: draft.attachments,
+            isAlsoInChannel: isAlsoInChannel && thread != nil && hasFourthVersion, by: self.actor)
+    }
+}
+
+extension ChatActions {
+    /// Tools post into public channels that nobody has added their bot to, so it joins them.
+    @discardableResult
+    package func postJoining(_ command: PostMessage) async throws -> DurableEvent {
+        try await self.joining(command.channel, by: command.actor) { try await self.perform(command) }
+    }
+
+    package func joining<Result>(
+        _ channel: ChannelID, by actor: Actor, _ work: () async throws -> Result
+    ) async throws -> Result {
+        do {
+            return try await work()
+        } catch let problem as Problem where problem.code == .forbidden {
+            try await self.performRepeatedly(JoinChannel(channel, by: actor))
+            return try await work()
+        }
+    }
+}
+
+extension JSONValue {
+    /// About the length of its JSON text.
+    fileprivate var size: Int {
+        switch self {
+        case .string(let text): text.utf8.count + 2
+        case .array(let values): values.reduce(2) { $0 + $1.size }
+        case .object(let object): object.members.reduce(2) { $0 + $1.name.utf8.count + $1.value.size }
+        case .null, .bool, .integer, .number: 4
+        }
+    }
+}

@@ -1,0 +1,143 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import HookPayloads
+import UseCases
+
+/// Slack's way to send files. Its first call does not name the channel, so the bytes wait in the channel that a bot has
+/// with itself, and the last call copies them to where they belong. What is never completed is removed after a day.
+package struct UploadMethods: Sendable {
+    /// Waits for a place among the node's transfers, which is held as long as the result; nil if none became free.
+    package typealias Admission = @Sendable (UserID) async throws -> (any Sendable)?
+
+    /// Pieces on their way from one shard's disks to another's.
+    private static let piecesUnderWayMax = 4
+
+    private let files: FileActions
+    private let actions: ChatActions
+    private let admit: Admission
+
+    package init(_ files: FileActions, _ actions: ChatActions, admit: @escaping Admission) {
+        self.files = files
+        self.actions = actions
+        self.admit = admit
+    }
+
+    package var all: [SlackMethod] {
+        [
+            SlackMethod("files.getUploadURLExternal", .write) { try await self.begin($0) },
+            SlackMethod("files.completeUploadExternal", .write) { try await self.complete($0) },
+        ]
+    }
+
+    private func begin(_ call: SlackCall) async throws -> JSONObject {
+        guard let name = call.arguments.object["filename"]?.asString, let size = try call.arguments.integer("length"),
+            size >= 0
+        else { throw SlackRefusal("invalid_arguments", "'filename' and 'length' (in bytes) are required.") }
+        let own = try await self.actions.openDirect(with: [], by: call.actor).channel.id
+        let asked = try NewFile(
+            name: name, size: UInt64(size), contentType: "application/octet-stream", sha256: nil, place: .channel(own))
+        let file = try await SlackRefusal.translating([.tooLarge: "file_upload_size_restricted"]) {
+            try await self.files.begin(asked, by: call.actor, id: self.newFileID)
+        }
+        return JSONObject(fields: ["upload_url": try call.uploadURL(file.id), "file_id": call.ids.file(file.id)])
+    }
+
+    private func newFileID(in shard: ShardID) -> FileID {
+        var generator = SystemRandomNumberGenerator()
+        return FileID(now: self.actions.now(), in: shard, using: &generator)
+    }
+
+    private func complete(_ call: SlackCall) async throws -> JSONObject {
+        // Older clients call the argument `channels`. Without either, an app's file stays private.
+        let name = call.arguments.text("channel_id") ?? call.arguments.text("channels")
+        let place = try await call.slack.destination(
+            name ?? (call.isApp ? call.actor.user.description : nil), thread: call.arguments.text("thread_ts"))
+        var draft = SlackDraft(HookPost(""))
+        if let text = call.arguments.text("initial_comment") {
+            draft = try await call.slack.draft(JSONObject(fields: ["text": text]))
+        } else if call.isApp, let blocks = try call.arguments.json("blocks") {
+            draft = try await call.slack.draft(JSONObject(fields: ["blocks": blocks]))
+        }
+        var arrived: [(file: FileRecord, pieces: [FilePiece])] = []
+        for file in try Self.files(call.arguments) { arrived.append(try await self.arrived(file, by: call.actor)) }
+        var files: [FileRecord] = []
+        for (file, pieces) in arrived {
+            files.append(try await self.copy(file, pieces, to: place.channel.id, by: call.actor))
+        }
+        let message = try await call.slack.post(
+            draft, to: place.channel.id, thread: place.root?.id, files: files.map(\.id))
+        for (file, _) in arrived { try await self.actions.performRepeatedly(RemoveFile(file.id, by: call.actor)) }
+        let described = files.map { file in
+            guard call.isApp else { return JSONObject(fields: ["id": file.id.description, "title": file.name]) }
+            var file = file
+            file.message = message.id
+            return call.encoder.file(file)
+        }
+        return JSONObject(fields: ["files": described])
+    }
+
+    private static func files(_ arguments: SlackArguments) throws(SlackRefusal) -> [FileID] {
+        let list = try arguments.json("files")?.asArray ?? []
+        let files = list.compactMap { $0.asObject?["id"]?.asString.flatMap { FileID(slack: $0) } }
+        guard (1...MessageContent.filesMax).contains(list.count), Set(files).count == list.count else {
+            throw SlackRefusal(
+                "invalid_arguments",
+                "'files' must be a list of 1 to \(MessageContent.filesMax) objects, each with a distinct file 'id'.")
+        }
+        return files
+    }
+
+    /// A file whose bytes have all arrived, and the pieces that they are in.
+    private func arrived(_ id: FileID, by actor: Actor) async throws -> (file: FileRecord, pieces: [FilePiece]) {
+        let refusal = SlackRefusal("file_not_found", "'\(id)' is not a pending upload of this bot.")
+        guard id.shard == .directory || self.actions.chat.channelShards.contains(id.shard) else { throw refusal }
+        do {
+            let (file, pieces) = try await self.actions.answer(GetFilePieces(id, for: actor))
+            guard file.uploader == actor.user, file.state == .pending else { throw refusal }
+            guard let whole = ArrivedPieces(size: file.size, pieces: pieces).whole else {
+                throw SlackRefusal(
+                    "file_not_found", "The upload of '\(id)' is incomplete. Send all \(file.size) bytes.")
+            }
+            return (file, whole)
+        } catch let problem as Problem where problem.code == .notFound {
+            throw refusal
+        }
+    }
+
+    // MARK: Copying
+
+    /// The same file in a channel, complete.
+    private func copy(
+        _ file: FileRecord, _ pieces: [FilePiece], to channel: ChannelID, by actor: Actor
+    ) async throws -> FileRecord {
+        guard let place = try await self.admit(actor.user) else { throw Problem(.overloaded) }
+        defer { withExtendedLifetime(place) {} }
+        let record = FileRecord(
+            id: self.newFileID(in: self.actions.chat.shard(of: channel)), home: .channel(channel), uploader: actor.user,
+            createdAt: self.actions.now(), name: file.name, contentType: file.contentType, size: file.size)
+        let made = try await self.actions.joining(channel, by: actor) {
+            try await self.files.create(record, by: actor)
+        }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for (place, piece) in pieces.enumerated() {
+                if place >= Self.piecesUnderWayMax { try await group.next() }
+                group.addTask { try await self.copy(piece, from: file.id.shard, to: made.id, by: actor) }
+            }
+            try await group.waitForAll()
+        }
+        return try await self.files.complete(made, pieces, by: actor)
+    }
+
+    private func copy(_ piece: FilePiece, from shard: ShardID, to file: FileID, by actor: Actor) async throws {
+        if shard != file.shard {
+            let store = try self.files.chunks()
+            try await store.read(piece.chunks, of: shard) { _, bytes in
+                _ = try await store.put(bytes, of: file.shard)
+            }
+        }
+        try await self.actions.performRepeatedly(PutFilePiece(file, piece, by: actor))
+    }
+}

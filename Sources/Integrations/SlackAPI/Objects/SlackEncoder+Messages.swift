@@ -1,0 +1,114 @@
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import HookPayloads
+
+extension SlackEncoder {
+    /// The text in `mrkdwn`.
+    package func text(_ content: MessageContent) -> String {
+        var content = content
+        // The log keeps only mentions of members, but apps also need the ids of people outside the channel.
+        if self.resolvesNames, MentionText.mayName(content.text) {
+            let known = Set(content.mentions.map(\.name))
+            content.mentions += MentionText.words(content.text).compactMap { word in
+                word.candidates.lazy.compactMap(self.directory.accounts.account(named:)).first
+            }.filter { !known.contains($0.username) }.map { Mention(user: $0.id, name: $0.username) }
+        }
+        return MrkdwnWriting.text(of: content, id: self.ids.reference)
+    }
+
+    /// Slack's name for a reaction, without colons.
+    package static func reactionName(_ emoji: String) -> String {
+        SlackEmoji.name(of: emoji) ?? emoji.filter { $0 != ":" }
+    }
+
+    package func reaction(_ group: ReactionGroup) -> JSONObject {
+        JSONObject(fields: [
+            "name": Self.reactionName(group.emoji), "users": group.users.map(self.ids.user), "count": group.count,
+        ])
+    }
+
+    /// - Parameters:
+    ///   - root: the root of a reply's thread. Without it the reply has no `thread_ts`.
+    ///   - latestReply: the last reply of a root.
+    package func message(
+        _ view: MessageView, in type: ChannelType, root: MessageView? = nil, latestReply: MessageView? = nil
+    ) -> JSONObject {
+        var object = JSONObject(fields: ["type": "message", "ts": self.ids.ts(view), "team": self.team])
+        if let root {
+            object.add(["thread_ts": self.ids.ts(root), "parent_user_id": self.ids.user(root.author)])
+        } else if let thread = view.thread, thread.replyCount > 0 {
+            object.add([
+                "thread_ts": self.ids.ts(view), "reply_count": thread.replyCount,
+                "reply_users": thread.participants.map(self.ids.user), "reply_users_count": thread.participants.count,
+                "latest_reply": latestReply.map { self.ids.ts($0) },
+            ])
+        }
+        guard view.deletedAt == nil else {
+            object.add([
+                "subtype": "tombstone", "user": self.ids.user(view.author), "text": "This message was deleted.",
+                "hidden": true,
+            ])
+            return object
+        }
+        object.add(contentsOf: self.author(of: view))
+        let edit = view.editedAt.map {
+            JSONObject(fields: [
+                "user": self.ids.user(view.author), "ts": SlackTimestamp($0, seq: view.version).description,
+            ])
+        }
+        object.add([
+            "subtype": view.content.isAlsoInChannel ? "thread_broadcast" : nil, "text": self.text(view.content),
+            "edited": edit, "pinned_to": view.pinnedAt.map { _ in [self.ids.channel(view.id.channel, type)] },
+            "reactions": view.reactions.isEmpty ? nil : view.reactions.map(self.reaction),
+            "files": view.content.files.isEmpty ? nil : view.content.files.map { self.file($0, of: view) },
+        ])
+        object.add(contentsOf: SlackDraft.storedFields(of: view.content))
+        return object
+    }
+
+    private func file(_ file: AttachedFile, of view: MessageView) -> JSONObject {
+        var object = self.file(file)
+        guard !file.isDeleted else { return object }
+        object.add([
+            "created": view.createdAt.unixSeconds, "timestamp": view.createdAt.unixSeconds,
+            "user": self.ids.user(view.author), "permalink": self.permalink(view.id, thread: view.content.thread),
+        ])
+        return object
+    }
+
+    private func author(of view: MessageView) -> JSONObject {
+        if let sender = view.webhookSender {
+            let icon = sender["icon"]?.asString.map {
+                $0.hasPrefix("http") ? JSONObject(fields: ["image_48": $0]) : JSONObject(fields: ["emoji": $0])
+            }
+            return JSONObject(fields: [
+                "subtype": "bot_message", "bot_id": self.ids.bot(view.author), "username": sender["name"],
+                "icons": icon,
+            ])
+        }
+        var object = JSONObject(fields: ["user": self.ids.user(view.author)])
+        if let profile = self.botProfile(view.author) {
+            object.add([
+                "bot_id": self.ids.bot(view.author), "app_id": self.ids.app(view.author), "bot_profile": profile,
+            ])
+        }
+        return object
+    }
+}
+
+extension MessageView {
+    /// The message that the event created; nil for other events.
+    package init?(created event: DurableEvent) {
+        guard case .messageCreated(let content) = event.body else { return nil }
+        self.init(id: event.messageID, author: event.actor, createdAt: event.at, content: content)
+    }
+
+    /// A webhook has no account. Its message starts with an attachment that has its name and the author's id.
+    fileprivate var webhookSender: JSONObject? {
+        let hook = HookID(high: self.author.high, low: self.author.low)
+        guard self.content.attachments.utf8.starts(with: "[{\"hook_id\":\"\(hook)\"".utf8) else { return nil }
+        return (try? JSONValue(parsing: self.content.attachments))?.asArray?.first?.asObject
+    }
+}

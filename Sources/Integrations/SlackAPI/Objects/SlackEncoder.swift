@@ -1,0 +1,148 @@
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import Foundation
+import HookPayloads
+
+/// Writes Slack's objects. It reads only this node's copy of the directory, and checks no rights.
+package struct SlackEncoder: Sendable {
+    package let ids: SlackIDs
+    package let team: String
+    /// Without a slash at its end.
+    package let baseURL: String
+    package let directory: DirectorySnapshot
+    /// False for a guest, who must not learn from a name whether an account has it.
+    var resolvesNames = true
+
+    package init(_ chat: any ChatService, baseURL: String, ids: SlackIDs = .slack) {
+        self.init(chat.directory, cluster: chat.clusterID, baseURL: baseURL, ids: ids)
+    }
+
+    package init(_ directory: DirectorySnapshot, cluster: ClusterID, baseURL: String, ids: SlackIDs = .slack) {
+        self.ids = ids
+        self.team = ids.team(cluster)
+        self.baseURL = baseURL
+        self.directory = directory
+    }
+
+    /// Slack's name for the workspace in addresses and in `team_domain`.
+    package var teamDomain: String {
+        let words = self.directory.workspace.name.lowercased().split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
+        return words.isEmpty ? "roost" : words.joined(separator: "-")
+    }
+
+    // MARK: Users
+
+    package func user(_ user: UserRecord, _ profile: ProfileExtra, showsEmail: Bool = false) -> JSONObject {
+        // The directory is the authority on roles and on deactivation.
+        let account = self.directory.accounts[user.id]
+        let role = account?.role ?? user.role
+        let zone = profile.timeZone.flatMap(TimeZone.init(identifier:))
+        return JSONObject(fields: [
+            "id": self.ids.user(user.id), "team_id": self.team, "name": user.username,
+            "deleted": (account.map(\.deactivatedAt) ?? user.deactivatedAt) != nil, "color": "9f9f9f",
+            "real_name": user.shownName, "tz": profile.timeZone ?? "UTC", "tz_label": profile.timeZone ?? "UTC",
+            "tz_offset": zone?.secondsFromGMT() ?? 0, "profile": self.profile(user, profile, showsEmail: showsEmail),
+            "is_admin": role == .admin, "is_owner": role == .admin, "is_primary_owner": false,
+            "is_restricted": role == .guest, "is_ultra_restricted": false,
+            "is_bot": self.directory.accounts.bot(user.id) != nil, "is_app_user": false,
+            "is_email_confirmed": showsEmail ? profile.isEmailVerified : nil, "updated": user.createdAt.unixSeconds,
+        ])
+    }
+
+    package func profile(_ user: UserRecord, _ profile: ProfileExtra, showsEmail: Bool = false) -> JSONObject {
+        let name = user.shownName
+        let words = name.split(separator: " ", maxSplits: 1).map(String.init)
+        let isBot = self.directory.accounts.bot(user.id) != nil
+        var object = JSONObject(fields: [
+            "title": profile.title, "phone": "", "real_name": name, "real_name_normalized": name,
+            "display_name": name, "display_name_normalized": name, "first_name": words.first ?? "",
+            "last_name": words.dropFirst().first ?? "", "fields": JSONObject(), "status_text": profile.statusText,
+            "status_emoji": "", "status_expiration": profile.statusUntil?.unixSeconds ?? 0,
+            "email": showsEmail ? user.email : nil, "bot_id": isBot ? self.ids.bot(user.id) : nil,
+            "api_app_id": isBot ? self.ids.app(user.id) : nil, "team": self.team,
+        ])
+        object.add(contentsOf: self.images(profile.avatar, sizes: [24, 32, 48, 72, 192, 512]))
+        return object
+    }
+
+    /// nil for a person.
+    package func botProfile(_ id: UserID) -> JSONObject? {
+        guard let bot = self.directory.accounts.bot(id), let account = self.directory.accounts[id] else { return nil }
+        return JSONObject(fields: [
+            "id": self.ids.bot(id), "app_id": self.ids.app(id), "user_id": self.ids.user(id),
+            "name": account.displayName.isEmpty ? account.username : account.displayName,
+            "icons": self.images(account.avatar, sizes: [36, 48, 72]), "deleted": account.deactivatedAt != nil,
+            "updated": bot.createdAt.unixSeconds, "team_id": self.team,
+        ])
+    }
+
+    /// Apps expect every size to be there, so an account without a picture gets Roost's icon.
+    func images(_ avatar: FileID?, sizes: [Int]) -> JSONObject {
+        let url = self.baseURL + (avatar.map { "/media/\($0)" } ?? "/icon-192.png")
+        return JSONObject(sizes.map { .init(name: "image_\($0)", value: .string(url)) })
+    }
+
+    // MARK: Channels
+
+    /// - Parameter partner: the other user of a direct channel.
+    package func channel(_ view: ChannelView, partner: UserID? = nil) -> JSONObject {
+        var object = self.channel(view.channel)
+        object.add(["is_member": view.member != nil, "user": partner.map(self.ids.user)])
+        return object
+    }
+
+    package func channel(_ channel: ChannelRecord) -> JSONObject {
+        // Roost has one description of a channel, and does not keep who set it.
+        let topic = JSONObject(fields: ["value": MrkdwnWriting.escaped(channel.topic), "creator": "", "last_set": 0])
+        let name = channel.type == .group ? "mpdm-" + Base32.text(channel.id.high, channel.id.low) : channel.name
+        var object = JSONObject(fields: [
+            "id": self.ids.channel(channel), "created": channel.createdAt.unixSeconds,
+            "is_archived": channel.archivedAt != nil, "is_im": channel.type == .direct, "is_org_shared": false,
+            "context_team_id": self.team,
+        ])
+        guard channel.type != .direct else { return object }
+        object.add([
+            "name": name, "name_normalized": name.lowercased(), "creator": self.ids.user(channel.createdBy),
+            "is_channel": !channel.type.isDirectOrGroup, "is_group": false, "is_mpim": channel.type == .group,
+            "is_private": channel.type != .public,
+            "is_general": self.directory.workspace.defaultChannels.first == channel.id, "is_shared": false,
+            "is_ext_shared": false, "is_pending_ext_shared": false, "topic": topic, "purpose": topic,
+            "previous_names": [String](), "num_members": channel.memberCount,
+        ])
+        return object
+    }
+
+    // MARK: Files
+
+    package func file(_ file: FileRecord) -> JSONObject {
+        var object = self.file(file.attached)
+        object.add([
+            "created": file.createdAt.unixSeconds, "timestamp": file.createdAt.unixSeconds,
+            "user": self.ids.user(file.uploader), "permalink": file.message.map { self.permalink($0, thread: nil) },
+        ])
+        return object
+    }
+
+    package func file(_ file: AttachedFile) -> JSONObject {
+        guard !file.isDeleted else { return JSONObject(fields: ["id": self.ids.file(file.id), "mode": "tombstone"]) }
+        let url = "\(self.baseURL)/v1/files/\(file.id)/download"
+        let suffix = file.name.lastIndex(of: ".").map { file.name[$0...].dropFirst().lowercased() } ?? "binary"
+        return JSONObject(fields: [
+            "id": self.ids.file(file.id), "name": file.name, "title": file.name, "mimetype": file.contentType,
+            "filetype": suffix, "pretty_type": suffix.uppercased(), "size": file.size, "mode": "hosted",
+            "is_external": false, "url_private": url, "url_private_download": url, "permalink": url,
+            "original_w": file.picture.map { Int($0.width) }, "original_h": file.picture.map { Int($0.height) },
+        ])
+    }
+
+    /// The message's address in the web client.
+    package func permalink(_ message: MessageID, thread: MessageID?) -> String {
+        "\(self.baseURL)/#/c/\(message.channel)/\(thread.map { "t/\($0.seq)/" } ?? "")\(message.seq)"
+    }
+}
+
+extension UserRecord {
+    fileprivate var shownName: String { self.displayName.isEmpty ? self.username : self.displayName }
+}

@@ -1,0 +1,141 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import UseCases
+
+/// `ChatActions` for one bot, with Slack's ways to name things. The bot's rights are the limit of everything here.
+package struct SlackActions: Sendable {
+    package let actions: ChatActions
+    package let actor: Actor
+    package let encoder: SlackEncoder
+
+    package init(_ actions: ChatActions, as actor: Actor, baseURL: String, ids: SlackIDs = .slack) {
+        var encoder = SlackEncoder(actions.chat, baseURL: baseURL, ids: ids)
+        encoder.resolvesNames = actor.role > .guest
+        self.actions = actions
+        self.actor = actor
+        self.encoder = encoder
+    }
+
+    // MARK: Channels and users
+
+    /// A channel that the bot can see. Whether a hidden one exists is not revealed.
+    package func channel(_ text: String?) async throws -> ChannelView {
+        guard let id = try await self.channelID(text) else { throw SlackRefusal.noChannel }
+        return try await self.actions.channel(id, viewer: self.actor)
+    }
+
+    /// By its id, by its name with or without `#`, or by the other user of a direct message. It checks no rights.
+    package func channelID(_ text: String?) async throws -> ChannelID? {
+        guard let text else { return nil }
+        if let id = ChannelID(slack: text) { return id }
+        if let user = try await self.userID(text) { return ChannelID.direct(of: [user, self.actor.user]) }
+        let name = FoldedName.channel(text.hasPrefix("#") ? String(text.dropFirst()) : text)
+        guard TextRule.channelName.complaint(about: name) == nil,
+            case .channel(let id) = try await self.actions.answer(GetNameOwner(UniqueName(kind: .channel, name: name)))
+        else { return nil }
+        return id
+    }
+
+    /// By id or `@username`. A guest cannot look up users.
+    package func userID(_ text: String) async throws -> UserID? {
+        guard self.actor.role > .guest else { return nil }
+        guard text.hasPrefix("@") else { return UserID(slack: text) }
+        let name = text.dropFirst().lowercased()
+        if let account = self.encoder.directory.accounts.account(named: name) { return account.id }
+        guard TextRule.username.complaint(about: name) == nil,
+            case .user(let id) = try await self.actions.answer(GetNameOwner(UniqueName(kind: .user, name: name)))
+        else { return nil }
+        return id
+    }
+
+    // MARK: Messages
+
+    /// A message that is not deleted.
+    package func message(_ ts: String?, in channel: ChannelID) async throws -> MessageView {
+        guard let view = try await self.find(ts, in: channel), view.deletedAt == nil else {
+            throw SlackRefusal.noMessage
+        }
+        return view
+    }
+
+    /// The message with this `ts` or id, which may be deleted.
+    package func find(_ ts: String?, in channel: ChannelID) async throws -> MessageView? {
+        guard let ts else { return nil }
+        if let id = MessageID(ts) {
+            return id.channel == channel ? try await self.messages([id.seq], in: channel).first : nil
+        }
+        guard let stamp = SlackTimestamp(ts) else { return nil }
+        // One query covers a channel of up to 64 million events.
+        let (step, count) = (SlackTimestamp.fractionCount, UInt64(64))
+        var first = stamp.fraction
+        while true {
+            let seqs = (0..<count).map { first + $0 * step }.filter { $0 > 0 }
+            let (views, head) = try await self.actions.answer(GetMessages(channel, seqs: seqs, viewer: self.actor))
+            if let view = views.first(where: { $0.createdAt.unixSeconds == stamp.seconds }) { return view }
+            first += count * step
+            guard first <= head else { return nil }
+        }
+    }
+
+    /// The root of the thread that the message is in, or the message itself.
+    package func root(of message: MessageView) async throws -> MessageView? {
+        guard let root = message.content.thread else { return message }
+        return try await self.messages([root.seq], in: root.channel).first
+    }
+
+    /// Slack's objects for messages of one channel. It fetches the roots of replies and the last replies of roots.
+    package func encode(_ views: [MessageView], in type: ChannelType) async throws -> [JSONObject] {
+        guard let channel = views.first?.id.channel else { return [] }
+        var roots = Dictionary(views.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
+        let missing = Set(views.compactMap(\.content.thread)).filter { roots[$0] == nil }.map(\.seq)
+        if !missing.isEmpty {
+            for root in try await self.messages(missing, in: channel) { roots[root.id] = root }
+        }
+        let latest = try await views.concurrentMap { try await self.latestReply(to: $0) }
+        // Translating a page of long texts is too slow for an event loop.
+        return await withTaskExecutorPreference(views.count > 1 ? globalConcurrentExecutor : nil) {
+            zip(views, latest).map { view, latest in
+                self.encoder.message(
+                    view, in: type, root: view.content.thread.flatMap { roots[$0] }, latestReply: latest)
+            }
+        }
+    }
+
+    package func encode(_ view: MessageView, in type: ChannelType) async throws -> JSONObject {
+        try await self.encode([view], in: type)[0]
+    }
+
+    private func latestReply(to view: MessageView) async throws -> MessageView? {
+        guard view.thread?.replyCount ?? 0 > 0, self.encoder.directory.registry.activeVersion >= .fourth else {
+            return nil
+        }
+        // A few, because deleted replies keep their places.
+        let query = GetEarlierReplies(view.id, viewer: self.actor, before: UInt64(Int64.max), limit: 5)
+        let replies = try await self.actions.answer(query).replies
+        return replies.last { $0.deletedAt == nil } ?? replies.last
+    }
+
+    private func messages(_ seqs: [UInt64], in channel: ChannelID) async throws -> [MessageView] {
+        try await self.actions.answer(GetMessages(channel, seqs: seqs, viewer: self.actor)).messages
+    }
+}
+
+extension Array where Element: Sendable {
+    /// Keeps the order. A bounded number run at once, so that one call cannot fill the queues of the shards.
+    func concurrentMap<Result: Sendable>(
+        _ transform: @escaping @Sendable (Element) async throws -> Result
+    ) async throws -> [Result] {
+        try await withThrowingTaskGroup(of: (Int, Result).self) { tasks in
+            var results: [(Int, Result)] = []
+            for (place, element) in self.enumerated() {
+                if place >= 16, let result = try await tasks.next() { results.append(result) }
+                tasks.addTask { (place, try await transform(element)) }
+            }
+            for try await result in tasks { results.append(result) }
+            return results.sorted { $0.0 < $1.0 }.map(\.1)
+        }
+    }
+}

@@ -1,0 +1,77 @@
+import ChatModel
+import ClientProtocol
+import Logging
+
+/// One method of Slack's Web API.
+package struct SlackMethod: Sendable {
+    package let name: String
+    package let scope: Scopes
+    /// Returns the fields of the response besides `ok`.
+    package let handler: @Sendable (SlackCall) async throws -> JSONObject
+
+    package init(
+        _ name: String, _ scope: Scopes, _ handler: @escaping @Sendable (SlackCall) async throws -> JSONObject
+    ) {
+        self.name = name
+        self.scope = scope
+        self.handler = handler
+    }
+
+    /// The methods that need nothing but `UseCases`.
+    package static let standard: [SlackMethod] = [
+        TeamMethods.all, ChatMethods.all,
+    ].flatMap(\.self)
+}
+
+/// A call whose token is valid and has the method's scope.
+package struct SlackCall: Sendable {
+    package let arguments: SlackArguments
+    package let slack: SlackActions
+    /// Whether an administrator has let the app read email addresses.
+    package let readsEmail: Bool
+    /// Signs the URL to which the caller sends the bytes of a file.
+    package let uploadURL: @Sendable (FileID) throws -> String
+    package let logger: Logger
+
+    package init(
+        _ arguments: SlackArguments, _ slack: SlackActions, readsEmail: Bool, logger: Logger,
+        uploadURL: @escaping @Sendable (FileID) throws -> String
+    ) {
+        self.arguments = arguments
+        self.slack = slack
+        self.readsEmail = readsEmail
+        self.logger = logger
+        self.uploadURL = uploadURL
+    }
+
+    package var actor: Actor { self.slack.actor }
+    package var encoder: SlackEncoder { self.slack.encoder }
+    package var ids: SlackIDs { self.slack.encoder.ids }
+    package var isApp: Bool { self.ids == .slack }
+}
+
+extension Scopes {
+    /// Slack's names for what these scopes allow, as in the header `X-OAuth-Scopes`.
+    package func slackNames(readsEmail: Bool) -> [String] {
+        let names: [(isGiven: Bool, names: String)] = [
+            (
+                self.contains(.read),
+                """
+                app_mentions:read channels:history channels:read emoji:read files:read groups:history groups:read \
+                im:history im:read mpim:history mpim:read pins:read reactions:read team:read usergroups:read \
+                users.profile:read users:read
+                """
+            ),
+            (
+                self.contains(.write),
+                """
+                channels:join chat:write chat:write.public commands files:write im:write mpim:write pins:write \
+                reactions:write users:write
+                """
+            ),
+            (self.contains(.manage), "channels:manage groups:write"),
+            (readsEmail && self.contains(.read), "users:read.email"),
+        ]
+        return names.filter(\.isGiven).flatMap { $0.names.split(separator: " ").map(String.init) }
+    }
+}
