@@ -33,7 +33,10 @@ extension ReplicationHost {
     package var hookBacklog: HookBacklog {
         var backlog = HookBacklog()
         for case let replica? in self.replicas where replica.isLeader {
-            for queue in self.hookQueues(of: replica.shard) { backlog.add(queue, of: replica.machine) }
+            // An app that is offline is no reason to alert an operator.
+            for queue in self.hookQueues(of: replica.shard) where !queue.hook.isSubscription {
+                backlog.add(queue, of: replica.machine)
+            }
         }
         return backlog
     }

@@ -143,7 +143,13 @@ extension ReplicationHost {
 
     /// The number of a channel's last event, by this node's replica; 0 for one that is not there.
     package func head(of channel: ChannelID, in shard: ShardID) -> UInt64 {
-        self.serving(shard)?.machine.head(of: channel) ?? 0
+        guard channel != .accounts else { return self.serving(shard)?.machine.accountEventsHead ?? 0 }
+        return self.serving(shard)?.machine.head(of: channel) ?? 0
+    }
+
+    /// As `ShardMachine.outline(of:)`, from this node's replica.
+    package func outline(of message: MessageID, in shard: ShardID) -> MessageView? {
+        self.serving(shard)?.machine.outline(of: message)
     }
 
     /// nil also where another node leads.
@@ -154,7 +160,10 @@ extension ReplicationHost {
 
     /// The events that follow `after`, where webhooks wait for them and the leader still has them in memory.
     package func recentEvents(of channel: ChannelID, after: UInt64, limit: Int, in shard: ShardID) -> [DurableEvent]? {
-        self.serving(shard)?.recentEvents.page(of: channel, after: after, limit: limit)
+        guard channel != .accounts else {
+            return self.serving(shard)?.machine.accountEvents(after: after, limit: limit)
+        }
+        return self.serving(shard)?.recentEvents.page(of: channel, after: after, limit: limit)
     }
 
     /// When something is due in a shard that is led here; nil when nothing waits.

@@ -20,6 +20,7 @@ extension AppSettings: Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.writeVariable(UInt64(self.events.count))
         for event in self.events { writer.write(event) }
+        writer.write(self.eventKinds.rawValue)
         writer.write(self.requestURL)
         writer.write(self.interactionURL)
         writer.write(self.suggestionURL)
@@ -34,6 +35,7 @@ extension AppSettings: Wire {
         for _ in 0..<(try reader.readCount(bytesEach: 1)) {
             self.events.append(try reader.read(String.self, max: WireLimits.name))
         }
+        self.eventKinds = EventKinds(rawValue: try reader.read())
         self.requestURL = try reader.readOptionalText(max: WireLimits.text)
         self.interactionURL = try reader.readOptionalText(max: WireLimits.text)
         self.suggestionURL = try reader.readOptionalText(max: WireLimits.text)

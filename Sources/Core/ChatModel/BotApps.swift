@@ -37,6 +37,8 @@ package struct BotApp: Hashable, Sendable {
 package struct AppSettings: Hashable, Sendable {
     /// The names of the events that the app wants. The state machine does not interpret them.
     package var events: [String] = []
+    /// The stored events that `events` are made from. Whoever sets the names sets this too.
+    package var eventKinds: EventKinds = []
     /// Receives everything that has no URL of its own. nil if the app connects by socket.
     package var requestURL: String?
     package var interactionURL: String?

@@ -53,6 +53,11 @@ extension ValueGenerator {
                 PostHookAnswer(
                     MessageContent(text: "a", clientID: nil, thread: nil), of: HookID(high: 1, low: 2),
                     to: MessageID(channel: ChannelID(high: 3, low: 4), seq: 5))),
+            Sample(
+                "recordFailedCall",
+                RecordFailedCall(
+                    UserID(high: 0, low: 0), label: "a",
+                    attempt: HookAttempt(at: .zero, status: 500, failure: nil, milliseconds: 3)) as any Command),
         ]
         return samples
     }

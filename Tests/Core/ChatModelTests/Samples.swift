@@ -364,6 +364,7 @@ extension ValueGenerator {
             return RedeliverEvent(
                 MessageID(channel: self.id(), seq: self.number()), self.pick(EventKind.allCases), to: self.id(),
                 by: self.actor())
+        case .recordFailedCall: return RecordFailedCall(self.id(), label: self.text(), attempt: self.hookAttempt())
         case .hooksDelivered: return HooksDelivered([self.hookReport(), self.hookReport()])
         case .timersDue: return TimersDue()
         case .createFile:

@@ -84,6 +84,7 @@ extension ShardMachine {
             AccountRecord(
                 id: user, username: username, displayName: reservation?.displayName ?? username, avatar: nil,
                 role: role, deactivatedAt: nil, version: self.changeVersion), &effects)
+        self.offerAccountEvent(.accountCreated, of: user, &effects)
         self.sendToDefaultChannels(user, as: role, &effects)
     }
 
@@ -162,6 +163,7 @@ extension ShardMachine {
         if known.deactivatedAt == nil, account.deactivatedAt != nil { self.endTokens(of: account.id, &effects) }
         if account.deactivatedAt == nil { self.forgetDeactivation(of: account.id, &effects) }
         self.auditStanding(from: known, to: account, policy, actor, &effects)
+        self.offerAccountEvent(.accountChanged, of: account.id, &effects)
         self.reviewUserGroups(of: account, by: actor, &effects)
         self.stopCreations(of: account.id, &effects)
         let standing = Standing(
@@ -205,6 +207,7 @@ extension ShardMachine {
         account.displayName = displayName
         account.avatar = avatar
         self.put(account, listing: version, &effects)
+        self.offerAccountEvent(.accountChanged, of: user, &effects)
     }
 
     /// The directory lists (or no longer lists) a channel's name.

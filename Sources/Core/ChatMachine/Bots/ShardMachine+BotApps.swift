@@ -73,6 +73,7 @@ extension ShardMachine {
             self.record(.delete(kind: .botApp, key: RecordKey.of(bot)), &effects)
         }
         effects.accountsChanged = true
+        if let known = app ?? old { self.announceSubscription(of: known, isRemoved: app == nil, &effects) }
         if let secrets = old?.secrets, secrets.id != app?.secrets?.id {
             self.pauseOutgoingHooks(ofReplacedToken: bot, &effects)
         }

@@ -35,6 +35,9 @@ extension ShardMachine {
         self.channels.values[index].extra = changed.extra
         self.moveRetention(in: index, from: due)
         self.emitChange(in: index, by: actor.user, key: key.stored, &effects) { .channelUpdated($0, $1) }
+        if !changed.record.topic.utf8.elementsEqual(entry.record.topic.utf8) {
+            self.noteUpdate(.topic, in: index, &effects)
+        }
         if changesType { self.tellDirectory(ofTypeIn: index, by: actor.user, &effects) }
         return self.view(of: index, for: actor)
     }

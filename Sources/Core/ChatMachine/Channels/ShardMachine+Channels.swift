@@ -150,7 +150,10 @@ extension ShardMachine {
         self.note(MessageIndex.Mark(event), in: index)
         effects.events.append(event)
         self.record(.event(event, idempotency: key), &effects)
-        if !self.hookQueues.isEmpty { self.offer(body.kind, id, in: index, &effects) }
+        if !self.hookQueues.isEmpty {
+            self.offer(body.kind, id, in: index, &effects)
+            self.offerToSubscribers(event, in: index, &effects)
+        }
         return event
     }
 

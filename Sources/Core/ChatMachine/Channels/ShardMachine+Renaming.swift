@@ -32,6 +32,7 @@ extension ShardMachine {
         self.channels.values[index].extra.folded = folded
         self.channels.values[index].extra.nameEpoch += 1
         self.emitChange(in: index, by: actor.user, key: key.stored, &effects) { .channelUpdated($0, $1) }
+        self.noteUpdate(.name, in: index, &effects)
         if isOther {
             self.tellDirectory(keeping: folded, in: index, &effects)
             self.tellDirectory(leaving: old, channel, epoch: entry.extra.nameEpoch + 1, &effects)

@@ -55,7 +55,7 @@ extension ShardMachine {
         let (now, hooked, head) = (self.clock, self.hookedChannels, self.channels.values[index].record.seq)
         var state = before
         state.wasUsed = state.wasUsed || head != state.head
-        (self.clock, self.hookedChannels) = (self.end(of: index), HookedChannels())
+        (self.clock, self.hookedChannels) = (self.end(of: index), .importing)
         change(&self, &state, &effects)
         (self.clock, self.hookedChannels) = (now, hooked)
         if self.channels.values[index].record.seq != head { state.head = self.channels.values[index].record.seq }

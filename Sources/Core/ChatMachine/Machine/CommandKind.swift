@@ -50,6 +50,7 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case putOutgoingHook = 28
     case removeOutgoingHook = 29
     case pauseOutgoingHook = 30
+    case recordFailedCall = 142
     case changeBot = 31
     case putBotApp = 106
     case removeBotApp = 107
@@ -204,6 +205,7 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .putOutgoingHook: PutOutgoingHook.self
         case .removeOutgoingHook: RemoveOutgoingHook.self
         case .pauseOutgoingHook: PauseOutgoingHook.self
+        case .recordFailedCall: RecordFailedCall.self
         case .changeBot: ChangeBot.self
         case .putBotApp: PutBotApp.self
         case .removeBotApp: RemoveBotApp.self

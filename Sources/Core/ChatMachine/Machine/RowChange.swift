@@ -89,6 +89,8 @@ package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
     case hookLane = 51
     case hookRepeat = 52
     case hookRows = 53
+    case subscriber = 142
+    case accountEvent = 143
     case file = 54
     /// The size of a piece, while others are missing.
     case filePiece = 55

@@ -217,6 +217,8 @@ extension ShardMachine {
         case .hookLane: return try self.restoreHookQueue(.lane, key, value)
         case .hookRepeat: return try self.restoreHookQueue(.repeat, key, value)
         case .hookRows: return try self.restoreHookQueue(.rows, key, value)
+        case .subscriber: return try self.restoreSubscriber(key, value)
+        case .accountEvent: return try self.restoreAccountEvent(key, value)
         case .file: return try self.restoreFile(key, value)
         case .filePiece: return try self.restoreFilePiece(key, value)
         case .fileHold: return try self.restoreFileHold(key, value)

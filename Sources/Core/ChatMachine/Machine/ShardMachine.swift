@@ -54,6 +54,10 @@ package struct ShardMachine: Sendable, Equatable {
     package internal(set) var hookQueues: [HookQueue] = []
     /// Follows from `hookQueues`.
     var hookedChannels = HookedChannels()
+    /// Only of channels that a subscribed bot is in. Sorted by id.
+    var subscribers: [ChannelID: [Subscriber]] = [:]
+    /// In the directory, oldest first.
+    var accountEvents: [DurableEvent] = []
     /// Keys of events at or before this time are forgotten; nothing before the shard's first command.
     package internal(set) var keysForgottenThrough = Timestamp(milliseconds: .min)
 

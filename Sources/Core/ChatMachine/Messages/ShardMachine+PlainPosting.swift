@@ -62,7 +62,10 @@ extension ShardMachine {
         let id = self.channels.values[place].takeNumber()
         self.note(mark, in: place)
         self.stateHash = post.hash(after: self.stateHash, id, at, key, of: bytes)
-        if !self.hookQueues.isEmpty { self.offer(.messageCreated, id, in: place, &effects) }
+        if !self.hookQueues.isEmpty {
+            self.offer(.messageCreated, id, in: place, &effects)
+            self.offerToSubscribers(.messageCreated, id, &effects)
+        }
         if let key { self.messageKeys.insert(key, seq: id.seq, at: at) }
         return PlainMessage(seq: id.seq, mark: mark, key: key)
     }

@@ -126,6 +126,10 @@ extension ShardMachine {
     /// Each shard pauses its own copies, because an effect would arrive only after the first deliveries. Copies that are
     /// still on their way are paused too.
     private mutating func pauseHookCopies(_ effects: inout ApplyEffects) {
+        // The directory decides whether an app is paused. What waited for it, the old cluster may have delivered.
+        for place in self.hookQueues.indices where self.hookQueues[place].hook.isSubscription {
+            self.emptyQueue(at: place, &effects)
+        }
         for hook in self.hookQueues.compactMap(\.hook.pausedByRestore) {
             do throws(Refusal) {
                 try self.hookChanged(hook, &effects)
@@ -196,9 +200,9 @@ extension ShardMachine {
 }
 
 extension OutgoingHook {
-    /// nil if it is paused already, since that reason still holds.
+    /// nil if it is paused already, since that reason still holds, and for an app's subscription.
     fileprivate var pausedByRestore: OutgoingHook? {
-        guard self.pause == nil else { return nil }
+        guard self.pause == nil, !self.isSubscription else { return nil }
         var hook = self
         hook.pause = Restoration.pauseReason
         hook.version += 1

@@ -44,14 +44,28 @@ package struct HookHearing: Sendable {
     package let head: UInt64
     /// False once the creator has left the private channel. `checkingRights` also considers the creator's account.
     package internal(set) var isHeard: Bool
-    /// So many events wait for another attempt that no further one may be tried.
-    package let isFull: Bool
-    let channelType: ChannelType
+    /// The events of this shard that wait for another attempt.
+    package let retries: Int
+    package let channelType: ChannelType
     let creatorChannelRole: ChannelRole?
+    let subscriber: Subscriber?
+
+    /// So many events wait for another attempt that no further one may be tried.
+    package var isFull: Bool { self.retries >= HookQueue.repeatsMax }
+
+    /// Whether a subscription's bot was in the channel at an event that has had no attempt yet.
+    package func wasMember(at seq: UInt64) -> Bool { self.subscriber?.wasPresent(at: seq) ?? false }
+
+    /// What a recent `channelUpdated` changed. Known only to subscriptions.
+    package func update(at seq: UInt64) -> ChannelUpdate? { self.subscriber?.update(at: seq) }
 
     /// A channel's shard knows no accounts, so the delivering node supplies the creator from its copy of the directory.
     package func checkingRights(of creator: Creator) -> HookHearing {
         var checked = self
+        guard !self.hook.isSubscription else {
+            checked.isHeard = creator.lostRight(scopes: .read) == nil
+            return checked
+        }
         checked.isHeard =
             self.isHeard && self.hook.lostRight(of: creator) == nil
             && creator.actor.role.manages(self.channelType, as: self.creatorChannelRole)
@@ -63,8 +77,15 @@ package struct HookHearing: Sendable {
 struct HookedChannels: Sendable, Equatable {
     private var named: Set<ChannelID> = []
     private var includesAll = false
+    /// Set while a rule imports history, which subscriptions do not get either.
+    private(set) var isImporting = false
+
+    static let importing = HookedChannels(isImporting: true)
+
+    init(isImporting: Bool = false) { self.isImporting = isImporting }
 
     mutating func add(of hook: OutgoingHook) {
+        guard !hook.isSubscription else { return }
         if let channels = hook.channels { self.named.formUnion(channels) } else { self.includesAll = true }
     }
 
@@ -74,6 +95,7 @@ struct HookedChannels: Sendable, Equatable {
 extension OutgoingHook {
     /// Whether `shard` has, or may have, channels that it hears.
     func concerns(_ shard: ShardID, _ map: ShardMap) -> Bool {
-        self.channels.map { $0.contains { map.owner(of: .channel($0)) == shard } } ?? (shard != .directory)
+        self.channels.map { $0.contains { map.owner(of: .channel($0)) == shard } }
+            ?? (shard != .directory || self.isSubscription)
     }
 }

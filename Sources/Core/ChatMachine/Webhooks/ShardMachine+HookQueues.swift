@@ -18,9 +18,10 @@ extension ShardMachine {
         if isPresent {
             self.hookQueues[place].hook = hook
             // What has happened during a pause is not told later.
-            if hook.pause != nil { self.emptyQueue(at: place, &effects) }
+            if hook.pause != nil || hook.events.isEmpty { self.emptyQueue(at: place, &effects) }
         } else {
             self.hookQueues.insert(HookQueue(hook: hook), at: place)
+            if hook.isSubscription { self.addSubscribers(of: hook, &effects) }
         }
         self.record(.put(kind: .hookCopy, key: RecordKey.of(hook.id), value: hook.encoded), &effects)
     }
@@ -29,6 +30,7 @@ extension ShardMachine {
         self.emptyQueue(at: place, &effects)
         let queue = self.hookQueues.remove(at: place)
         let id = queue.hook.id
+        if queue.hook.isSubscription { self.removeSubscribers(of: id, &effects) }
         for number in queue.firstRow()..<queue.nextNumber {
             self.record(.drop(.hookDelivery, key: ItemKey.of(id, number)), &effects)
         }
@@ -41,12 +43,13 @@ extension ShardMachine {
         self.hookedChannels = self.hookQueues.reduce(into: HookedChannels()) { $0.add(of: $1.hook) }
     }
 
-    private mutating func emptyQueue(at place: Int, _ effects: inout ApplyEffects) {
+    mutating func emptyQueue(at place: Int, _ effects: inout ApplyEffects) {
         let queue = self.hookQueues[place]
         self.hookQueues[place].lanes = []
         self.hookQueues[place].repeats = []
         for lane in queue.lanes {
             self.record(.delete(kind: .hookLane, key: RecordKey.of(queue.hook.id, lane.channel)), &effects)
+            self.laneClosed(lane.channel, of: queue.hook.id, &effects)
         }
         for entry in queue.repeats {
             self.record(.delete(kind: .hookRepeat, key: queue.key(of: entry.delivery.event)), &effects)
@@ -57,22 +60,27 @@ extension ShardMachine {
 
     /// Notes which webhooks have to be told of an event.
     mutating func offer(_ kind: EventKind, _ event: MessageID, in index: ChannelPlace, _ effects: inout ApplyEffects) {
-        let (channel, seq) = (event.channel, event.seq)
+        let channel = event.channel
         guard self.hookedChannels.contains(channel) else { return }
         // The cheap question first: `isHeard` copies the channel's entry.
         for place in self.hookQueues.indices
         where self.hookQueues[place].asksFor(kind, in: channel) && self.isHeard(index, by: place) {
-            effects.hasHookNews = true
-            let (lane, isPresent) = self.hookQueues[place].lanes.place(of: channel, by: \.channel)
-            guard !isPresent else { continue }
-            self.hookQueues[place].lanes.insert(HookQueue.Lane(channel: channel, next: seq), at: lane)
-            self.recordLane(channel, next: seq, of: self.hookQueues[place].hook.id, &effects)
+            self.enqueue(event, for: place, &effects)
         }
+    }
+
+    mutating func enqueue(_ event: MessageID, for place: Int, _ effects: inout ApplyEffects) {
+        effects.hasHookNews = true
+        let (lane, isPresent) = self.hookQueues[place].lanes.place(of: event.channel, by: \.channel)
+        guard !isPresent else { return }
+        self.hookQueues[place].lanes.insert(HookQueue.Lane(channel: event.channel, next: event.seq), at: lane)
+        self.recordLane(event.channel, next: event.seq, of: self.hookQueues[place].hook.id, &effects)
     }
 
     /// A webhook hears of a private channel only while its maker is in it.
     func isHeard(_ index: ChannelPlace, by place: Int) -> Bool {
         guard self.hookQueues[place].hook.pause == nil else { return false }
+        guard !self.hookQueues[place].hook.isSubscription else { return true }
         let isPublic = self.channels.values[index].record.type == .public
         guard let channels = self.hookQueues[place].hook.channels else { return isPublic }
         return channels.place(of: self.channels.values[index].record.id, by: \.self).isPresent
@@ -83,16 +91,22 @@ extension ShardMachine {
     /// that a replica lends its machine instead of copying it.
     package mutating func hearing(of hook: HookID, in channel: ChannelID) -> HookHearing? {
         let (place, isPresent) = self.hookQueues.place(of: hook, by: \.hook.id)
-        guard isPresent, self.hookQueues[place].hook.pause == nil,
-            let index = self.channels.index(forKey: channel)
-        else { return nil }
+        guard isPresent, self.hookQueues[place].hook.pause == nil else { return nil }
+        let retries = self.hookQueues[place].repeats.count
+        guard channel != .accounts else {
+            return HookHearing(
+                hook: self.hookQueues[place].hook, channelName: "", head: self.accountEventsHead, isHeard: true,
+                retries: retries, channelType: .public, creatorChannelRole: nil, subscriber: Subscriber(hook))
+        }
+        guard let index = self.channels.index(forKey: channel) else { return nil }
         let creator = self.hookQueues[place].hook.createdBy
         return HookHearing(
             hook: self.hookQueues[place].hook, channelName: self.channels.values[index].record.name,
             head: self.channels.values[index].record.seq, isHeard: self.isHeard(index, by: place),
-            isFull: self.hookQueues[place].repeats.count >= HookQueue.repeatsMax,
+            retries: retries,
             channelType: self.channels.values[index].record.type,
-            creatorChannelRole: self.channels.values[index].member(creator)?.role)
+            creatorChannelRole: self.channels.values[index].member(creator)?.role,
+            subscriber: self.subscriber(hook, in: channel))
     }
 
     private mutating func recordLane(
@@ -125,9 +139,11 @@ extension ShardMachine {
         let (lane, isPresent) = self.hookQueues[place].lanes.place(of: channel, by: \.channel)
         guard isPresent, through >= self.hookQueues[place].lanes[lane].next else { return }
         let hook = self.hookQueues[place].hook.id
-        if through >= self.head(of: channel) ?? 0 {
+        let head = channel == .accounts ? self.accountEventsHead : self.head(of: channel) ?? 0
+        if through >= self.subscriber(hook, in: channel)?.leftAt ?? head {
             self.hookQueues[place].lanes.remove(at: lane)
             self.record(.delete(kind: .hookLane, key: RecordKey.of(hook, channel)), &effects)
+            self.laneClosed(channel, of: hook, &effects)
         } else {
             self.hookQueues[place].lanes[lane].next = through + 1
             self.recordLane(channel, next: through + 1, of: hook, &effects)
@@ -264,7 +280,7 @@ extension ShardMachine {
 extension HookQueue {
     /// Mutating, so that the array lends its element instead of copying it.
     fileprivate mutating func asksFor(_ kind: EventKind, in channel: ChannelID) -> Bool {
-        self.hook.channels?.place(of: channel, by: { $0 }).isPresent != false
+        !self.hook.isSubscription && self.hook.channels?.place(of: channel, by: { $0 }).isPresent != false
             && self.hook.events.contains(EventKinds(kind))
     }
 
