@@ -282,7 +282,8 @@ let package = Package(
             "Integrations", "SlackApps",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases",
-                "HookPayloads", "HookDelivery", "SlackAPI", nioCore, crypto, log, yams,
+                "HookPayloads", "HookDelivery", "SlackAPI", "ClusterActors", "Telemetry", nioCore, crypto, log, deque,
+                yams,
             ]),
         module(
             "Integrations", "BotRights",

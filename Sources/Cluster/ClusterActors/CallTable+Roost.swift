@@ -161,6 +161,17 @@ extension CallTarget {
     package static let webhookThrottle = CallTarget(
         number: 423, kind: .webhook, name: "OutgoingWebhooks.WebhookActor.throttle(_:)", delivery: .oneWay)
 
+    // MARK: Sockets of apps
+
+    /// Whether the receiver has a working connection of an app.
+    package static let appAvailability = CallTarget(
+        number: 440, kind: .webhook, name: "apps.availability", delivery: .directCall)
+    /// Sends an envelope on one of those connections, and waits for the acknowledgement.
+    package static let appEnvelope = CallTarget(
+        number: 441, kind: .webhook, name: "apps.envelope", delivery: .directCall)
+    /// Redeems a ticket for a connection, which the receiver has issued.
+    package static let appTicket = CallTarget(number: 442, kind: .webhook, name: "apps.ticket", delivery: .directCall)
+
     // MARK: The backup's writer
 
     /// Whether the receiver writes the backup, and how far it is.
@@ -182,6 +193,7 @@ extension CallTable {
         .presenceReport, .presenceWatch, .presenceUpdate, .ephemeralTyping, .presenceAsk,
         .filesKeep, .filesFetch, .filesHave, .filesLeft, .filesPlace,
         .webhookQueues, .webhookPing, .webhookRedeliver, .webhookThrottle,
+        .appAvailability, .appEnvelope, .appTicket,
         .backupReport, .backupPoint,
     ])
 }

@@ -60,8 +60,9 @@ package final class HookSender: OutgoingPosts {
         await self.send(body, to: url, answerBytesMax: OutgoingPost.excerptBytesMax) { headers }
     }
 
-    /// - Parameter headers: called when the request has its slot, so that a signature's time is current.
-    private func send(
+    /// - Parameter headers: called when the request has its slot, so that a signature's time is current. If it throws,
+    ///   nothing is sent.
+    package func send(
         _ body: [UInt8], to url: String, answerBytesMax: Int, headers: () throws -> [(String, String)]
     ) async -> PostOutcome {
         let target: HookTarget

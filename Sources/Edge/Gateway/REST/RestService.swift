@@ -28,6 +28,7 @@ package struct RestSettings: Sendable {
     package var webhooks: (any WebhookOperations)?
     /// Sends commands and interactions to Slack apps; nil where nothing leaves the cluster.
     package var apps: (any AppTransport)?
+    package var socketMode: SocketMode?
     /// Reaches the node that writes the backup.
     package var backups: (any BackupOperations)?
     /// nil where the node does not serve SCIM, as in tests of the gateway.

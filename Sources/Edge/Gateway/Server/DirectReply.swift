@@ -24,6 +24,12 @@ struct DirectReply: Sendable {
     static let overloaded = DirectReply(
         Problem(.overloaded, detail: "This node has too many connections. Try again later."))
     static let badHandshake = DirectReply(Problem(.malformed, detail: "The WebSocket handshake is not valid."))
+    static let badTicket = DirectReply(
+        Problem(
+            .unauthenticated, detail: "The ticket is used, expired or not valid. Call apps.connections.open again."),
+        extraHeaders: [("WWW-Authenticate", "Bearer")])
+    static let uncheckedTicket = DirectReply(
+        Problem(.unavailable, detail: "The ticket's node did not respond. Call apps.connections.open again."))
     static let badHost = DirectReply(Problem(.malformed, detail: "A request must have exactly one Host header."))
     static let upgradeRequired = DirectReply(
         Problem(

@@ -1,3 +1,4 @@
+import ChatModel
 import ClientProtocol
 import HummingbirdCore
 import Logging
@@ -5,6 +6,7 @@ import NIOCore
 import NIOHTTP1
 import NIOHTTPTypes
 import NIOHTTPTypesHTTP1
+import SlackApps
 
 /// Reads a connection's requests and decides what the connection is: HTTP, or a WebSocket from some request on.
 ///
@@ -29,6 +31,8 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
     private enum State {
         case firstHead
         case upgrading(WebSocketHandshake)
+        /// An app's handshake is complete, and its ticket is being checked.
+        case redeeming
         case http
         /// A later request that no route answers. What was asked before it is answered first.
         case last(LastRequest)
@@ -89,7 +93,7 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
             let (handler, context) = bound.value
             switch handler.state {
             case .firstHead, .upgrading: handler.refuse(.timeout, context: context)
-            case .http, .last, .refused: break
+            case .http, .redeeming, .last, .refused: break
             }
         }
     }
@@ -133,7 +137,7 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
         case (.last(.socket(let head, isComplete: false)), .end):
             self.state = .last(.socket(head, isComplete: true))
             self.goOn(context: context)
-        case (.upgrading, _), (.firstHead, _), (.last, _), (.refused, _):
+        case (.upgrading, _), (.redeeming, _), (.firstHead, _), (.last, _), (.refused, _):
             break
         }
     }
@@ -158,6 +162,8 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
             guard parserError != nil else { return context.close(promise: nil) }
             self.state = .last(.refused(reply, head.method))
             self.goOn(context: context)
+        case .redeeming:
+            context.close(promise: nil)
         case .last, .refused:
             break
         }
@@ -166,7 +172,8 @@ final class EdgeRequestHandler: ChannelDuplexHandler, RemovableChannelHandler {
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         switch (event, self.state) {
         case (is ChannelShouldQuiesceEvent, .firstHead), (ChannelEvent.inputClosed, .firstHead),
-            (ChannelEvent.inputClosed, .upgrading), (ChannelEvent.inputClosed, .refused):
+            (ChannelEvent.inputClosed, .upgrading), (ChannelEvent.inputClosed, .redeeming),
+            (ChannelEvent.inputClosed, .refused):
             context.close(promise: nil)
         default:
             context.fireUserInboundEventTriggered(event)
@@ -351,8 +358,25 @@ extension EdgeRequestHandler {
         }
     }
 
-    /// Where requests came before, the connection's task goes on waiting for another one until the connection ends.
     private func upgrade(_ handshake: WebSocketHandshake, context: ChannelHandlerContext) {
+        guard let ticket = handshake.ticket else { return self.becomeSocket(handshake, app: nil, context: context) }
+        guard let socketMode = self.edge.settings.socketMode else { return self.refuse(.badTicket, context: context) }
+        self.state = .redeeming
+        let redeemed = context.eventLoop.makeFutureWithTask { try await socketMode.redeem(ticket) }
+        redeemed.assumeIsolated().whenComplete { result in
+            guard context.channel.isActive else { return }
+            switch result {
+            case .success(let actor?):
+                let app = AppSocket(socketMode, of: actor, settings: self.edge.settings)
+                self.becomeSocket(handshake, app: app, context: context)
+            case .success(nil): self.refuse(.badTicket, context: context)
+            case .failure: self.refuse(.uncheckedTicket, context: context)
+            }
+        }
+    }
+
+    /// Where requests came before, the connection's task goes on waiting for another one until the connection ends.
+    private func becomeSocket(_ handshake: WebSocketHandshake, app: AppSocket?, context: ChannelHandlerContext) {
         guard let loop = self.edge.loops[ObjectIdentifier(context.eventLoop)],
             self.edge.attribute(handshake, on: context.channel)
         else {
@@ -368,15 +392,17 @@ extension EdgeRequestHandler {
             }
             // The order matters: the socket must be there before the decoder goes, since the decoder hands it the
             // frames that came in one packet with the handshake.
-            let socket = ClientSocket(loop: loop, bearer: handshake.bearer, isSecure: self.isSecure)
+            let socket: any ChannelHandler =
+                app ?? ClientSocket(loop: loop, bearer: handshake.bearer, isSecure: self.isSecure)
             try pipeline.addHandler(socket, position: .after(self))
             let head = HTTPResponseHead(version: .http1_1, status: .switchingProtocols, headers: handshake.reply)
             context.write(self.wrapOutboundOut(.head(head)), promise: nil)
             context.writeAndFlush(self.wrapOutboundOut(.end(nil)), promise: nil)
             self.logAccess(.switchingProtocols, requestID: RequestName.make(), context: context)
-            try Self.narrow(context.channel, to: self.edge.settings.socket, isSecure: self.isSecure)
+            if app == nil { try Self.narrow(context.channel, to: self.edge.settings.socket, isSecure: self.isSecure) }
             pipeline.removeHandler(context: context, promise: nil)
             pipeline.removeHandler(self.codec.encoder, promise: nil)
+            app?.start()
             pipeline.removeHandler(self.codec.decoder, promise: nil)
         } catch {
             self.edge.logger.error("Cannot set up a WebSocket", metadata: ["error": "\(error)"])

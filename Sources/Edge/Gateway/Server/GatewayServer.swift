@@ -12,6 +12,7 @@ import NIOCore
 import NIOHTTP1
 import NIOHTTPTypes
 import NIOPosix
+import SlackApps
 import Synchronization
 
 /// A node's client listener: HTTP/1.1, HTTP/2 (over TLS, by ALPN) and WebSockets on one port.
@@ -151,6 +152,7 @@ package final class GatewayServer: Sendable {
         let loops = Array(self.edge.loops.values)
         await withTaskGroup(of: Void.self) { group in
             for loop in loops { group.addTask { await loop.drain() } }
+            await self.settings.socketMode?.drain()
         }
     }
 
@@ -161,6 +163,7 @@ package final class GatewayServer: Sendable {
         let loops = Array(self.edge.loops.values)
         await withTaskGroup(of: Void.self) { group in
             for loop in loops { group.addTask { await loop.stop() } }
+            await self.settings.socketMode?.drain()
         }
         let (serving, ticking) = self.state.withLock { state in
             defer {

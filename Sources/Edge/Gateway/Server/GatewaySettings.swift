@@ -1,4 +1,5 @@
 import NIOCore
+import SlackApps
 
 /// How a node's client listener behaves. A value; fixed for the life of a ``GatewayServer``.
 package struct GatewaySettings: Sendable {
@@ -26,6 +27,8 @@ package struct GatewaySettings: Sendable {
     package var accessLog: AccessLog?
     package var limits: ListenerLimits
     package var socket: SocketSettings
+    /// nil where Slack apps cannot connect.
+    package var socketMode: SocketMode?
     /// Adds to the pipeline of the listening socket what decides when to accept; on its loop, before it is bound.
     package var prepareListener: @Sendable (any Channel) throws -> Void = { _ in }
     /// Whether the process is short of what a connection takes: a new one gets a 503 and is closed. Any thread; cheap.

@@ -7,6 +7,8 @@ struct WebSocketHandshake: Sendable {
     /// The token of an `Authorization: Bearer` header, in place of the first `auth` frame.
     let bearer: String?
     let forwardedFor: [String]
+    /// Makes the socket a Slack app's.
+    let ticket: String?
 
     enum Refusal: Error {
         case notAHandshake
@@ -35,14 +37,18 @@ struct WebSocketHandshake: Sendable {
         guard headers["Content-Length"].allSatisfy({ $0 == "0" }), !headers.contains(name: "Transfer-Encoding") else {
             return .failure(.notAHandshake)
         }
-        guard origins.admits(origins: headers["Origin"], host: headers.first(name: "Host")) else {
+        let query = head.uri.drop { $0 != "?" }.dropFirst()
+        let ticket = QueryParameters(parsing: String(query))?["ticket"]
+        // Slack's Go client names Slack as its origin. No browser adds a ticket by itself, so the origin decides nothing.
+        guard ticket != nil || origins.admits(origins: headers["Origin"], host: headers.first(name: "Host")) else {
             return .failure(.foreignOrigin)
         }
         let reply: HTTPHeaders = [
             "Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Accept": WebSocketAccept.value(for: key),
         ]
         return .success(
-            WebSocketHandshake(reply: reply, bearer: Self.bearer(headers), forwardedFor: headers["X-Forwarded-For"]))
+            WebSocketHandshake(
+                reply: reply, bearer: Self.bearer(headers), forwardedFor: headers["X-Forwarded-For"], ticket: ticket))
     }
 
     /// 16 bytes in base 64.

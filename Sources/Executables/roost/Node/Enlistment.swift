@@ -12,6 +12,7 @@ import PeerTransport
 import Placement
 import Push
 import Routing
+import SlackApps
 import Synchronization
 
 /// How a process becomes a member: by what its disk says, else by founding or joining.
@@ -22,6 +23,7 @@ struct Enlistment {
     let peers: PeerKeeper
     let service: NodeService
     let push: PushDuty
+    let apps: AppSender
     let syncs: [LDAPSyncDuty]
     let inspector: any FileInspecting
     let advertised: PeerAddress
@@ -32,7 +34,7 @@ struct Enlistment {
 
     init(
         settings: ServeSettings, dataDirectory: String, transport: PeerTransport, peers: PeerKeeper,
-        service: NodeService, push: PushDuty, syncs: [LDAPSyncDuty], inspector: any FileInspecting,
+        service: NodeService, push: PushDuty, apps: AppSender, syncs: [LDAPSyncDuty], inspector: any FileInspecting,
         advertised: PeerAddress,
         clientAddress: String,
         loopGroup: MultiThreadedEventLoopGroup, logger: Logger
@@ -43,6 +45,7 @@ struct Enlistment {
         self.peers = peers
         self.service = service
         self.push = push
+        self.apps = apps
         self.syncs = syncs
         self.inspector = inspector
         self.advertised = advertised
@@ -226,7 +229,7 @@ struct Enlistment {
             loopGroup: self.loopGroup, executor: executor,
             advertised: self.advertised, steward: self.settings.steward, posts: self.service.posts,
             mailer: self.service.mailer,
-            push: self.push, syncs: self.syncs, inspector: self.inspector, logger: self.logger)
+            push: self.push, apps: self.apps, syncs: self.syncs, inspector: self.inspector, logger: self.logger)
         self.transport.become(.member(identity.cluster, identity.node, identity.boot))
         self.service.becameMember(
             member.router, files: member.files.store, webhooks: member.webhooks, backups: member.backup.client)

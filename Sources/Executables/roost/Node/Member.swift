@@ -23,6 +23,7 @@ import Raft
 import Replication
 import Routing
 import SWIM
+import SlackApps
 import Telemetry
 import WriteAheadLog
 
@@ -50,7 +51,7 @@ final class Member: Sendable {
         backup: BackupSettings?, system: ClusterActorSystem,
         transport: PeerTransport, peers: PeerKeeper, loopGroup: MultiThreadedEventLoopGroup, executor: LoopExecutor,
         advertised: PeerAddress, steward: StewardSettings, posts: any OutgoingPosts, mailer: Mailer?,
-        push: PushDuty, syncs: [LDAPSyncDuty], inspector: any FileInspecting, logger: Logger
+        push: PushDuty, apps: AppSender, syncs: [LDAPSyncDuty], inspector: any FileInspecting, logger: Logger
     ) async throws {
         self.identity = identity
         self.identityFile = identityFile
@@ -100,6 +101,7 @@ final class Member: Sendable {
         self.router = router
         self.gossip = gossip
         self.webhooks = WebhookClient(router: router, system: system)
+        apps.socketMode.join(system) { router.connectedPeers }
         self.actors = NodeActors(router: router, system: system)
         self.files = try NodeFiles(
             dataDirectory: dataDirectory, bucket: bucket, cluster: identity.cluster, router: router, host: host,

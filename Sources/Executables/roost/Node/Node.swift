@@ -25,6 +25,7 @@ import Replication
 import Routing
 import SCIM
 import SignOn
+import SlackApps
 import Synchronization
 import Telemetry
 import UnixSignals
@@ -43,6 +44,7 @@ final class Node: Sendable {
     private let peers: PeerKeeper
     let service: NodeService
     private let push: PushSender
+    private let apps: AppSender
     private let signOn: SignOnActions
     let gateway: GatewayServer
     private let passwords: PasswordHasher
@@ -55,7 +57,7 @@ final class Node: Sendable {
     private init(
         settings: ServeSettings, logger: Logger, dataDirectory: String, group: MultiThreadedEventLoopGroup,
         replicationLoop: MultiThreadedEventLoopGroup, transport: PeerTransport, peers: PeerKeeper, service: NodeService,
-        push: PushSender, signOn: SignOnActions, gateway: GatewayServer,
+        push: PushSender, apps: AppSender, signOn: SignOnActions, gateway: GatewayServer,
         passwords: PasswordHasher, descriptors: DescriptorReserve, metricsListener: Task<Void, Never>?,
         redirects: (any Channel)?, httpAddress: String
     ) {
@@ -68,6 +70,7 @@ final class Node: Sendable {
         self.peers = peers
         self.service = service
         self.push = push
+        self.apps = apps
         self.signOn = signOn
         self.gateway = gateway
         self.passwords = passwords
@@ -122,10 +125,10 @@ final class Node: Sendable {
 
         // On one loop, the posts of an event to several webhooks share a wake-up, and the log does not wait for them.
         let postLoop = group.next()
+        let postSettings = HookSenderSettings(
+            allowed: settings.webhookAllow, ports: settings.webhookPorts, authorities: OutgoingTLS.authorities)
         let posts = HookSender(
-            settings: HookSenderSettings(
-                allowed: settings.webhookAllow, ports: settings.webhookPorts, authorities: OutgoingTLS.authorities),
-            eventLoopGroup: postLoop,
+            settings: postSettings, eventLoopGroup: postLoop,
             executor: LoopExecutor(postLoop), logger: Logger(label: "roost.webhooks"))
         var linkSettings = HookSenderSettings(
             allowed: settings.previewAllow ?? settings.webhookAllow, ports: settings.webhookPorts,
@@ -154,6 +157,7 @@ final class Node: Sendable {
         let push = PushSender(
             settings: settings.push.settings, posts: posts, tls: OutgoingTLS.configuration, status: service.pushStatus,
             directory: { service.directory }, now: now)
+        let apps = AppSender(chat: service, settings: postSettings, group: group, logger: Logger(label: "roost.apps"))
         let passwords = PasswordHasher(threadCount: max(System.coreCount - 1, 1))
         var restSettings = RestSettings(
             rateLimits: settings.rateLimits, servesMetrics: settings.metricsListen == nil,
@@ -163,6 +167,8 @@ final class Node: Sendable {
         restSettings.accessLog = accessLog
         restSettings.version = RoostVersion.text
         restSettings.webhooks = service
+        restSettings.apps = apps
+        restSettings.socketMode = apps.socketMode
         restSettings.backups = service
         restSettings.scim = scim
         restSettings.mail = mailer
@@ -180,6 +186,7 @@ final class Node: Sendable {
         gatewaySettings.trustedProxies = settings.trustedProxies
         gatewaySettings.hasManagedCertificate = settings.acme != nil
         gatewaySettings.accessLog = accessLog
+        gatewaySettings.socketMode = apps.socketMode
         gatewaySettings.prepareListener = { try descriptors.guardListener($0, for: .clients) }
         gatewaySettings.isShort = { descriptors.admission(of: .clients) != .admitted }
         let gateway = GatewayServer(
@@ -195,7 +202,8 @@ final class Node: Sendable {
         return Node(
             settings: settings, logger: logger, dataDirectory: dataDirectory, group: group,
             replicationLoop: replicationLoop, transport: transport,
-            peers: peers, service: service, push: push, signOn: signOn, gateway: gateway, passwords: passwords,
+            peers: peers, service: service, push: push, apps: apps, signOn: signOn, gateway: gateway,
+            passwords: passwords,
             descriptors: descriptors,
             metricsListener: try await MetricsListener.start(settings.metricsListen, service: service, group: group),
             redirects: redirects, httpAddress: "\(PeerAddress(host: http.host, port: UInt16(http.port)))")
@@ -266,7 +274,7 @@ final class Node: Sendable {
         let enlistment = Enlistment(
             settings: self.settings, dataDirectory: self.dataDirectory, transport: self.transport, peers: self.peers,
             service: self.service, push: PushDuty(sender: self.push, retries: self.settings.deliveryRetries),
-            syncs: LDAPSyncDuty.all(for: self.signOn),
+            apps: self.apps, syncs: LDAPSyncDuty.all(for: self.signOn),
             inspector: FileInspector(store: self.service, scanner: self.settings.scanner, group: self.group),
             advertised: advertised, clientAddress: self.clientAddress, loopGroup: self.replicationLoop,
             logger: self.logger)
@@ -305,7 +313,10 @@ final class Node: Sendable {
         }
         // After the clients, so that the final point has every write that this node acknowledged.
         await deadline.run("backup") { await member?.backup.stop() }
-        await deadline.run("webhooks") { await self.service.posts.shutdown() }
+        await deadline.run("webhooks") {
+            await self.service.posts.shutdown()
+            await self.apps.shutdown()
+        }
         self.service.links?.shutdown()
         await deadline.run("storage") {
             await member?.shutdown()

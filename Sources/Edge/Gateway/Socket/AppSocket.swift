@@ -1,0 +1,121 @@
+import ChatModel
+import ClientProtocol
+import ClusterModel
+import Fanout
+import NIOCore
+import SlackApps
+
+/// The WebSocket of a Slack app in Socket Mode: framing and limits. `AppConnection` has the protocol. Lives on its
+/// channel's event loop.
+final class AppSocket: ChannelInboundHandler, AppSocketOutput {
+    typealias InboundIn = ByteBuffer
+    typealias OutboundOut = ByteBuffer
+
+    /// Only a client that does not read gets here, since `AppConnection` sends less ahead.
+    private static let unsentMax = 4 << 20
+
+    private let socketMode: SocketMode
+    private let actor: Actor
+    private let settings: GatewaySettings
+    private var decoder = WebSocketDecoder(messageBytesMax: AppAnswer.bodyBytesMax)
+    /// For frames that answer nothing.
+    private var budget = TokenBucket(SocketServices.framePolicy, at: SocketServices.now().wall)
+    private var context: ChannelHandlerContext?
+    private var connection: AppConnection?
+    private var unsent = 0
+    private var isClosing = false
+
+    init(_ socketMode: SocketMode, of actor: Actor, settings: GatewaySettings) {
+        self.socketMode = socketMode
+        self.actor = actor
+        self.settings = settings
+    }
+
+    /// Call it once the response to the handshake is written.
+    func start() {
+        guard let context = self.context else { return }
+        self.connection = self.socketMode.connect(self, of: self.actor, on: context.eventLoop)
+        // The greeting may have found the channel closed.
+        if self.context == nil { self.connection.take()?.closed() }
+    }
+
+    // MARK: Channel events
+
+    func handlerAdded(context: ChannelHandlerContext) { self.context = context }
+
+    func handlerRemoved(context: ChannelHandlerContext) {
+        self.context = nil
+        self.connection.take()?.closed()
+    }
+
+    func channelInactive(context: ChannelHandlerContext) {
+        self.handlerRemoved(context: context)
+        context.fireChannelInactive()
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        switch event {
+        case ChannelEvent.inputClosed: context.close(promise: nil)
+        case is ChannelShouldQuiesceEvent: break
+        default: context.fireUserInboundEventTriggered(event)
+        }
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        var input = self.unwrapInboundIn(data)
+        while let output = self.decoder.next(&input) {
+            switch output {
+            case .text(let text): if self.connection?.received(text: text) != true { self.spend() }
+            case .pong: if self.connection?.receivedPong() != true { self.spend() }
+            case .ping(let payload):
+                self.write(opcode: 10, payload)
+                self.spend()
+            case .violation(let code): self.close(code)
+            case .close(let code):
+                self.sendClose(code ?? 1_000, reason: "")
+                context.close(promise: nil)
+            }
+        }
+    }
+
+    private func spend() {
+        guard self.settings.rateLimits else { return }
+        if !self.budget.take(SocketServices.framePolicy, at: SocketServices.now().wall).isAllowed {
+            self.close(.rateLimited)
+        }
+    }
+
+    // MARK: AppSocketOutput
+
+    func send(text: [UInt8]) { self.write(opcode: 1, text) }
+
+    /// Slack's Python client stalls on a frame without a payload until more bytes arrive.
+    func sendPing() { self.write(opcode: 9, Array("roost".utf8)) }
+
+    func close(_ code: CloseCode) { self.sendClose(code.rawValue, reason: "\(code.reason)") }
+
+    private func sendClose(_ code: UInt16, reason: String) {
+        guard !self.isClosing, let context = self.context else { return }
+        self.write(opcode: 8, [UInt8(code >> 8), UInt8(code & 0xFF)] + reason.utf8)
+        self.isClosing = true
+        self.connection.take()?.closed()
+        let channel = context.channel
+        let deadline = context.eventLoop.scheduleTask(in: .milliseconds(self.settings.socket.closeMilliseconds)) {
+            channel.close(promise: nil)
+        }
+        channel.closeFuture.whenComplete { _ in deadline.cancel() }
+    }
+
+    private func write(opcode: UInt8, _ payload: [UInt8]) {
+        guard !self.isClosing, let context = self.context else { return }
+        guard self.unsent <= Self.unsentMax else { return context.close(promise: nil) }
+        var frame = context.channel.allocator.buffer(capacity: payload.count + 10)
+        TextFrame.writeHeader(opcode: opcode, count: payload.count, into: &frame)
+        frame.writeBytes(payload)
+        let count = frame.readableBytes
+        self.unsent += count
+        context.writeAndFlush(self.wrapOutboundOut(frame)).assumeIsolated().whenComplete { _ in self.unsent -= count }
+    }
+}
