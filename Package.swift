@@ -397,6 +397,9 @@ let package = Package(
         tests("Integrations", "HookPayloads", ["ChatModel", "ClientProtocol"]),
         tests("Integrations", "Import", ["ChatModel", "ClientProtocol", "HookPayloads"]),
         tests("Integrations", "OutgoingWebhooks", ["ClusterModel", "ChatModel", "ChatService", nioCore]),
+        tests(
+            "Integrations", "SlackApps",
+            ["ClusterModel", "ChatModel", "ChatService", "ClientProtocol", nioCore, nioEmbedded]),
         tests("Chat", "Identity", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", crypto, jwt]),
         tests("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         tests("Chat", "Fanout", ["ClusterModel", "ChatModel", "ChatService", nioCore]),
