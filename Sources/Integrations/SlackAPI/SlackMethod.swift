@@ -19,7 +19,8 @@ package struct SlackMethod: Sendable {
 
     /// The methods that need nothing but `UseCases`.
     package static let standard: [SlackMethod] = [
-        TeamMethods.all, ChatMethods.all,
+        TeamMethods.all, UserMethods.all, ConversationMethods.all, MemberMethods.all, HistoryMethods.all,
+        ChatMethods.all, ScheduleMethods.all, ItemMethods.all,
     ].flatMap(\.self)
 }
 

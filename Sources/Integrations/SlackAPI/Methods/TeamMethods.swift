@@ -1,12 +1,50 @@
+import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
 import UseCases
 
-/// The token and its workspace.
+/// The token, its workspace, and what the workspace has: bots, user groups and emoji.
 enum TeamMethods {
     static let all = [
-        SlackMethod("auth.test", []) { try await Self.identify($0) }
+        SlackMethod("api.test", []) { call in
+            if let word = call.arguments.text("error") { throw SlackRefusal(word, "The call asked for this error.") }
+            return JSONObject(fields: ["args": JSONObject(call.arguments.object.members.filter { $0.name != "token" })])
+        },
+        SlackMethod("auth.test", []) { try await Self.identify($0) },
+        SlackMethod("team.info", .read) { JSONObject(fields: ["team": $0.encoder.teamInfo]) },
+        SlackMethod("team.profile.get", .read) { _ in
+            // Profiles have no custom fields.
+            JSONObject(fields: ["profile": JSONObject(fields: ["fields": [JSONValue](), "sections": [JSONValue]()])])
+        },
+        SlackMethod("bots.info", .read) { call in
+            let id = call.arguments.text("bot").map { UserID(slack: $0) } ?? call.actor.user
+            guard let id, try await call.knows(id), let bot = call.encoder.botProfile(id) else {
+                throw SlackRefusal("bot_not_found", "There is no such bot.")
+            }
+            return JSONObject(fields: ["bot": bot])
+        },
+        SlackMethod("usergroups.list", .read) { call in
+            let listsUsers = call.arguments.flag("include_users")
+            return JSONObject(fields: [
+                "usergroups": Self.groups(call).map { call.encoder.group($0, listsUsers: listsUsers) }
+            ])
+        },
+        SlackMethod("usergroups.users.list", .read) { call in
+            let id = UserGroupID(slack: try call.arguments.required("usergroup"))
+            guard let group = Self.groups(call).first(where: { $0.id == id }) else {
+                throw SlackRefusal("no_such_subteam", "There is no such user group.")
+            }
+            return JSONObject(fields: ["users": group.members.map(call.ids.user)])
+        },
+        SlackMethod("emoji.list", .read) { call in
+            let emoji = call.encoder.directory.emoji.map { emoji in
+                let picture = FileID(emoji.alias).map { "\(call.encoder.baseURL)/media/\($0)" }
+                return JSONObject.Member(
+                    name: emoji.name, value: .string(picture ?? "alias:" + SlackEncoder.reactionName(emoji.alias)))
+            }
+            return JSONObject(fields: ["emoji": JSONObject(emoji)])
+        },
     ]
 
     private static func identify(_ call: SlackCall) async throws -> JSONObject {
@@ -21,5 +59,33 @@ enum TeamMethods {
             answer.add(["team_id": call.encoder.team, "app_id": call.ids.app(user.id), "is_enterprise_install": false])
         }
         return answer
+    }
+
+    /// A guest sees none.
+    private static func groups(_ call: SlackCall) -> [UserGroup] {
+        call.actor.role > .guest ? call.encoder.directory.userGroups : []
+    }
+}
+
+extension SlackEncoder {
+    fileprivate var teamInfo: JSONObject {
+        var icon = self.images(nil, sizes: [34, 44, 68, 88, 102, 132, 230])
+        icon.add(["image_default": true])
+        return JSONObject(fields: [
+            "id": self.team, "name": self.directory.workspace.name, "url": self.baseURL + "/",
+            "domain": self.teamDomain, "email_domain": "", "icon": icon,
+        ])
+    }
+
+    fileprivate func group(_ group: UserGroup, listsUsers: Bool) -> JSONObject {
+        // An id starts with the milliseconds of its creation.
+        let created = (group.id.high >> 16) / 1_000
+        return JSONObject(fields: [
+            "id": self.ids.group(group.id), "team_id": self.team, "is_usergroup": true, "name": group.name,
+            "description": "", "handle": group.handle, "is_external": false, "date_create": created,
+            "date_update": created, "date_delete": 0,
+            "prefs": JSONObject(fields: ["channels": [String](), "groups": [String]()]),
+            "users": listsUsers ? group.members.map(self.ids.user) : nil, "user_count": group.members.count,
+        ])
     }
 }

@@ -60,7 +60,9 @@ package struct SlackEncoder: Sendable {
             "display_name": name, "display_name_normalized": name, "first_name": words.first ?? "",
             "last_name": words.dropFirst().first ?? "", "fields": JSONObject(), "status_text": profile.statusText,
             "status_emoji": "", "status_expiration": profile.statusUntil?.unixSeconds ?? 0,
-            "email": showsEmail ? user.email : nil, "bot_id": isBot ? self.ids.bot(user.id) : nil,
+            // Apps take an address as proof of who someone is, and anybody can type one in.
+            "email": showsEmail && profile.isEmailVerified ? user.email : nil,
+            "bot_id": isBot ? self.ids.bot(user.id) : nil,
             "api_app_id": isBot ? self.ids.app(user.id) : nil, "team": self.team,
         ])
         object.add(contentsOf: self.images(profile.avatar, sizes: [24, 32, 48, 72, 192, 512]))
@@ -94,8 +96,11 @@ package struct SlackEncoder: Sendable {
     }
 
     package func channel(_ channel: ChannelRecord) -> JSONObject {
-        // Roost has one description of a channel, and does not keep who set it.
-        let topic = JSONObject(fields: ["value": MrkdwnWriting.escaped(channel.topic), "creator": "", "last_set": 0])
+        // Who set it, and when, is not kept.
+        func described(_ text: String) -> JSONObject {
+            JSONObject(fields: ["value": MrkdwnWriting.escaped(text), "creator": "", "last_set": 0])
+        }
+        let topic = SlackTopic(channel.topic)
         let name = channel.type == .group ? "mpdm-" + Base32.text(channel.id.high, channel.id.low) : channel.name
         var object = JSONObject(fields: [
             "id": self.ids.channel(channel), "created": channel.createdAt.unixSeconds,
@@ -108,7 +113,8 @@ package struct SlackEncoder: Sendable {
             "is_channel": !channel.type.isDirectOrGroup, "is_group": false, "is_mpim": channel.type == .group,
             "is_private": channel.type != .public,
             "is_general": self.directory.workspace.defaultChannels.first == channel.id, "is_shared": false,
-            "is_ext_shared": false, "is_pending_ext_shared": false, "topic": topic, "purpose": topic,
+            "is_ext_shared": false, "is_pending_ext_shared": false, "topic": described(topic.topic),
+            "purpose": described(topic.purpose),
             "previous_names": [String](), "num_members": channel.memberCount,
         ])
         return object

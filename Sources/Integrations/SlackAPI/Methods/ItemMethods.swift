@@ -1,0 +1,122 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import HookPayloads
+import UseCases
+
+/// What is attached to a message: reactions, pins and files.
+enum ItemMethods {
+    static let all = [
+        SlackMethod("reactions.add", .write) { try await Self.react(true, $0) },
+        SlackMethod("reactions.remove", .write) { try await Self.react(false, $0) },
+        SlackMethod("reactions.get", .read) { call in
+            var (channel, message) = try await Self.item(call)
+            // A message's view has only the first users of each reaction.
+            message.reactions = try await call.slack.actions.answer(ListReactions(message.id, viewer: call.actor))
+            return Self.item(try await call.slack.encode(message, in: channel.type), message, in: channel, call)
+        },
+        SlackMethod("pins.add", .write) { try await Self.pin(true, $0) },
+        SlackMethod("pins.remove", .write) { try await Self.pin(false, $0) },
+        SlackMethod("pins.list", .read) { call in
+            let channel = try await call.joinedChannel()
+            let views = try await call.slack.actions.answer(ListPins(channel.id, viewer: call.actor)).messages
+            let items = zip(try await call.slack.encode(views, in: channel.type), views).map { message, view in
+                var item = Self.item(message, view, in: channel, call)
+                item.add(["created": view.pinnedAt?.unixSeconds])
+                return item
+            }
+            return JSONObject(fields: ["items": items])
+        },
+        SlackMethod("files.info", .read) { try await Self.file($0) },
+    ]
+
+    private static func item(_ call: SlackCall) async throws -> (ChannelRecord, MessageView) {
+        guard let ts = call.arguments.text("timestamp") else {
+            throw SlackRefusal("no_item_specified", "'channel' and 'timestamp' are required.")
+        }
+        let channel = try await call.joinedChannel()
+        return (channel, try await call.slack.message(ts, in: channel.id))
+    }
+
+    private static func item(
+        _ message: JSONObject, _ view: MessageView, in channel: ChannelRecord, _ call: SlackCall
+    ) -> JSONObject {
+        var message = message
+        message.add(["permalink": call.encoder.permalink(view.id, thread: view.content.thread)])
+        return JSONObject(fields: ["type": "message", "channel": call.ids.channel(channel), "message": message])
+    }
+
+    private static func react(_ isAdded: Bool, _ call: SlackCall) async throws -> JSONObject {
+        let invalid = SlackRefusal("invalid_name", "'name' must be the name of a standard or custom emoji.")
+        guard let name = call.arguments.text("name").flatMap(EmojiRule.normal(_:)) else { throw invalid }
+        let custom = call.encoder.directory.emoji.first { $0.name == name }
+        let standard = SlackEmoji.emoji(named: name) ?? SlackEmoji.name(of: name).map { _ in name }
+        guard !isAdded || custom != nil || standard != nil else { throw invalid }
+        let emoji = custom?.name ?? EmojiSpelling.shown(standard ?? name)
+        let spellings = [emoji, custom?.alias].compactMap { $0.map(EmojiSpelling.key) }
+        let (actions, message) = (call.slack.actions, try await Self.item(call).1.id)
+        let hasReacted = try await actions.answer(ListReactions(message, viewer: call.actor)).contains {
+            spellings.contains(EmojiSpelling.key($0.emoji)) && $0.users.contains(call.actor.user)
+        }
+        guard hasReacted != isAdded else {
+            throw isAdded
+                ? SlackRefusal("already_reacted", "The bot has already added this reaction.")
+                : SlackRefusal("no_reaction", "The bot has not added this reaction.")
+        }
+        try await SlackRefusal.translating([.notFound: "message_not_found", .quota: "too_many_reactions"]) {
+            isAdded
+                ? try await actions.performRepeatedly(React(message, emoji: emoji, by: call.actor))
+                : try await actions.performRepeatedly(Unreact(message, emoji: emoji, by: call.actor))
+        }
+        return JSONObject()
+    }
+
+    private static func pin(_ isPinned: Bool, _ call: SlackCall) async throws -> JSONObject {
+        let message = try await Self.item(call).1
+        guard (message.pinnedAt != nil) != isPinned else {
+            throw isPinned
+                ? SlackRefusal("already_pinned", "The message is already pinned.")
+                : SlackRefusal("no_pin", "The message is not pinned.")
+        }
+        try await SlackRefusal.translating([.notFound: "message_not_found", .quota: "too_many_pins"]) {
+            try await MessageChanges(call.slack.actions.chat).setPinned(isPinned, message.id, by: call.actor)
+        }
+        return JSONObject()
+    }
+
+    private static func file(_ call: SlackCall) async throws -> JSONObject {
+        let actions = call.slack.actions
+        guard let id = FileID(slack: try call.arguments.required("file")), actions.chat.channelShards.contains(id.shard)
+        else { throw SlackRefusal("file_not_found", "There is no such file.") }
+        return try await SlackRefusal.translating([.notFound: "file_not_found"]) {
+            let record = try await actions.answer(GetFile(id, for: call.actor))
+            var file = call.encoder.file(record)
+            if let id = record.message, let message = try await actions.answer(GetMessage(id, viewer: call.actor)) {
+                let channel = try await actions.channel(id.channel, viewer: call.actor).channel
+                file.add(contentsOf: try await Self.share(message, in: channel, call))
+            }
+            return JSONObject(fields: [
+                "file": file, "comments": [JSONValue](), "response_metadata": JSONObject(fields: ["next_cursor": ""]),
+            ])
+        }
+    }
+
+    /// Where a file was posted. Apps read the `ts` of an upload's message from `shares`.
+    private static func share(
+        _ message: MessageView, in channel: ChannelRecord, _ call: SlackCall
+    ) async throws -> JSONObject {
+        let root = message.content.thread == nil ? nil : try await call.slack.root(of: message)
+        let (id, type) = (call.ids.channel(channel), channel.type)
+        let share = JSONObject(fields: [
+            "ts": call.ids.ts(message), "thread_ts": root.map { call.ids.ts($0) }, "channel_name": channel.name,
+            "team_id": call.encoder.team, "share_user_id": call.ids.user(message.author),
+        ])
+        return JSONObject(fields: [
+            "is_public": type == .public, "channels": type == .public ? [id] : [String](),
+            "groups": type == .private || type == .group ? [id] : [String](),
+            "ims": type == .direct ? [id] : [String](),
+            "shares": JSONObject(fields: [type == .public ? "public" : "private": JSONObject(fields: [id: [share]])]),
+        ])
+    }
+}
