@@ -103,7 +103,7 @@ let package = Package(
         .target(name: "CSearchWords", path: "Sources/Core/CSearchWords"),
         module(
             "Core", "ChatMachine",
-            ["ClusterModel", "ChatModel", "Placement", "CPrefetch", "CSearchWords", deque, hashTrees]),
+            ["ClusterModel", "ChatModel", "Placement", "CPrefetch", "CSearchWords", deque, hashTrees, heap]),
 
         // Storage: the node's disk.
         .systemLibrary(

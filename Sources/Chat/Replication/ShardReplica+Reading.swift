@@ -74,7 +74,7 @@ extension HistoryRequest {
     /// Whether the newest may be missing in the answer without harm. Of events each must come, and none may be skipped.
     fileprivate var isOfMessages: Bool {
         switch self {
-        case .messages, .message: true
+        case .messages, .scatteredMessages, .message: true
         case .events, .views, .thread, .lostThread, .edits, .items, .search: false
         }
     }

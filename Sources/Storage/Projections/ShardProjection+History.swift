@@ -17,7 +17,7 @@ extension ShardProjection {
             return views.isEmpty ? .refused(.notFound) : .views(views, head: head)
         case .events(let channel, let after, let limit, let head):
             return .events(try self.events(channel, after: after, limit: limit, head: head), head: head)
-        case .views(let channel, let seqs, let head):
+        case .views(let channel, let seqs, let head), .scatteredMessages(let channel, let seqs, let head):
             return .views(try self.views(channel, seqs: seqs, head: head), head: head)
         case .thread(let root, let replies, let state, let head):
             let views = try self.views(root.channel, seqs: [root.seq] + replies, head: head)

@@ -19,7 +19,7 @@ extension ShardProjection {
                 return try answer.answer(rows) { marks.contains($0) }
             }
         case .search(let search): return try self.hits(of: search)
-        case .messages, .message, .events, .views, .thread, .lostThread: return .refused(.invalid)
+        case .messages, .scatteredMessages, .message, .events, .views, .thread, .lostThread: return .refused(.invalid)
         }
     }
 

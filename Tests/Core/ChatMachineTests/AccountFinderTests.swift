@@ -46,4 +46,30 @@ import Testing
 
     @Test(arguments: ["zoe carter", "uller", "zoem x", "!!", "mullerin", "james"])
     func `all words must be there`(query: String) { #expect(self.find(self.directory(), query) == []) }
+
+    @Test(arguments: ["", "a", "ann", "ann b", "b"]) func `pages list each match once, by username`(query: String) {
+        var finder = AccountFinder()
+        var accounts: [UserID: AccountRecord] = [:]
+        for number in 0..<UInt64(600) {
+            let account = AccountRecord(
+                id: user(number), username: "\(["ann", "bob", "cy"][Int(number % 3)])-of-team-\(number * 7 % 600)",
+                displayName: ["Ann Birch", "Anna Ash", "Cy Birch", "Di Dale"][Int(number % 4)], avatar: nil,
+                role: .member, deactivatedAt: number % 5 == 0 ? .zero : nil, version: 1)
+            accounts[account.id] = account
+            finder.insert(account)
+        }
+        let expected = accounts.values.filter { account in
+            let words = "\(account.username) \(account.displayName)".lowercased().split { !$0.isLetter }
+            return account.deactivatedAt == nil
+                && query.split(separator: " ").allSatisfy { start in words.contains { $0.hasPrefix(start) } }
+        }
+        var found: [String] = []
+        for _ in 0...expected.count / 50 {
+            found += finder.find(
+                prefix: query, after: found.last ?? "", limit: 50, account: { accounts[$0] },
+                isWanted: { $0.deactivatedAt == nil }
+            ).map(\.username)
+        }
+        #expect(found == expected.map(\.username).sorted())
+    }
 }

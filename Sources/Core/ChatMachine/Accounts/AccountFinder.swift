@@ -1,6 +1,7 @@
 import CSearchWords
 import ChatModel
 import ClusterModel
+import HeapModule
 
 /// Finds accounts by words of their user names and display names, in any order and in the form in which texts are found:
 /// `müller zo` finds Zoë Muller.
@@ -12,29 +13,57 @@ struct AccountFinder: Sendable, Equatable {
     static let matchesMax = 5_000
     private static let wordsMax = 32
 
-    private struct Word: Sendable, Comparable {
-        let text: [UInt8]
-        let user: UserID
+    /// Bytes in their order. Most comparisons end at the first eight, without following a pointer.
+    private struct Text: Sendable, Comparable {
+        private let start: UInt64
+        let bytes: [UInt8]
 
-        static func < (left: Word, right: Word) -> Bool {
-            left.text == right.text ? left.user < right.user : left.text.lexicographicallyPrecedes(right.text)
+        init(_ bytes: [UInt8]) {
+            self.start = (0..<8).reduce(0) { $0 << 8 | UInt64($1 < bytes.count ? bytes[$1] : 0) }
+            self.bytes = bytes
+        }
+
+        static func < (left: Text, right: Text) -> Bool {
+            left.start == right.start ? left.bytes.lexicographicallyPrecedes(right.bytes) : left.start < right.start
         }
     }
 
-    /// All accounts in the order of their names' bytes.
-    private var names: [Word] = []
-    private var words: [Word] = []
+    /// A username, or a word of an account's names.
+    private struct Word: Sendable, Comparable, SortKeyed {
+        let text: Text
+        let user: UserID
+
+        var sortKey: Word { self }
+
+        static func first(_ bytes: [UInt8]) -> Word { Word(text: Text(bytes), user: UserID(high: 0, low: 0)) }
+
+        static func < (left: Word, right: Word) -> Bool {
+            left.text == right.text ? left.user < right.user : left.text < right.text
+        }
+    }
+
+    /// With the username, so that a search can pass over matches without looking up their accounts.
+    private struct Entry: Sendable, SortKeyed {
+        let sortKey: Word
+        let username: Text
+    }
+
+    private var names = SortedList<Word>()
+    private var words = SortedList<Entry>()
 
     static func == (_: AccountFinder, _: AccountFinder) -> Bool { true }
 
     mutating func insert(_ account: AccountRecord) {
-        Self.insert(Word(text: Array(account.username.utf8), user: account.id), into: &self.names)
-        for word in Self.words(of: account) { Self.insert(word, into: &self.words) }
+        let username = Text(Array(account.username.utf8))
+        self.names.insert(Word(text: username, user: account.id))
+        for word in Self.words(of: account) {
+            self.words.insert(Entry(sortKey: Word(text: Text(word), user: account.id), username: username))
+        }
     }
 
     mutating func remove(_ account: AccountRecord) {
-        Self.remove(Word(text: Array(account.username.utf8), user: account.id), from: &self.names)
-        for word in Self.words(of: account) { Self.remove(word, from: &self.words) }
+        self.names.remove(Word(text: Text(Array(account.username.utf8)), user: account.id))
+        for word in Self.words(of: account) { self.words.remove(Word(text: Text(word), user: account.id)) }
     }
 
     /// Whose user names begin with `prefix`, or whose names have for each of its words one that begins so, and whose user
@@ -43,61 +72,54 @@ struct AccountFinder: Sendable, Equatable {
         prefix: String, after: String, limit: Int, account: (UserID) -> AccountRecord?,
         isWanted: (AccountRecord) -> Bool
     ) -> [AccountRecord] {
-        let after = Array(after.utf8)
+        let after = Text(Array(after.utf8))
         let folded = Array(prefix.lowercased().utf8)
-        var found: [AccountRecord] = []
-        func take(_ user: UserID) -> Bool {
-            guard let account = account(user), isWanted(account) else { return false }
-            found.append(account)
-            return true
-        }
-        var left = limit
-        for name in self.names[self.start(folded, after)...] {
-            guard left > 0, name.text.starts(with: folded) else { break }
-            if take(name.user) { left -= 1 }
+        var page: [AccountRecord] = []
+        var named: [Word] = []
+        for name in self.names.elements(from: max(.first(folded), .first(after.bytes))) where name.text != after {
+            guard page.count < limit, name.text.bytes.starts(with: folded) else { break }
+            guard let account = account(name.user), isWanted(account) else { continue }
+            page.append(account)
+            named.append(name)
         }
         let wanted = Self.words(of: prefix)
         // The longest is in the fewest names.
-        guard let longest = wanted.max(by: { $0.count < $1.count }) else { return found }
-        let first = self.words.place(of: Word(text: longest, user: UserID(high: 0, low: 0)), by: \.self).index
-        for word in self.words[first...].prefix(Self.matchesMax) {
-            guard word.text.starts(with: longest) else { break }
-            guard let account = account(word.user), after.lexicographicallyPrecedes(Array(account.username.utf8)) else {
-                continue
-            }
-            if wanted.count == 1 || Self.hasAll(wanted, account) { _ = take(word.user) }
+        guard let longest = wanted.max(by: { $0.count < $1.count }) else { return page }
+        // With a full page, only a smaller username can still get in.
+        let end = page.count < limit ? nil : named.last?.text
+        var others: [Word] = []
+        for entry in self.words.elements(from: .first(longest)).prefix(Self.matchesMax) {
+            guard entry.sortKey.text.bytes.starts(with: longest) else { break }
+            guard after < entry.username, end.map({ entry.username < $0 }) ?? true else { continue }
+            others.append(Word(text: entry.username, user: entry.sortKey.user))
         }
-        found.sort { Array($0.username.utf8).lexicographicallyPrecedes(Array($1.username.utf8)) }
-        var page: [AccountRecord] = []
-        for account in found where page.last?.id != account.id && page.count < limit { page.append(account) }
+        guard !others.isEmpty else { return page }
+        page = []
+        var candidates = Heap(named + others)
+        var previous: UserID?
+        while page.count < limit, let name = candidates.popMin() {
+            defer { previous = name.user }
+            guard name.user != previous, let account = account(name.user), isWanted(account) else { continue }
+            if wanted.count == 1 || name.text.bytes.starts(with: folded) || Self.hasAll(wanted, account) {
+                page.append(account)
+            }
+        }
         return page
-    }
-
-    /// The first name that begins with `prefix` or later, and stands after `after`.
-    private func start(_ prefix: [UInt8], _ after: [UInt8]) -> Int {
-        let start = self.names.place(of: Word(text: prefix, user: UserID(high: 0, low: 0)), by: \.self).index
-        guard !after.isEmpty else { return start }
-        let end = Word(text: after, user: UserID(high: .max, low: .max))
-        let (place, isPresent) = self.names.place(of: end, by: \.self)
-        return max(start, isPresent ? place + 1 : place)
     }
 
     private static func hasAll(_ wanted: [[UInt8]], _ account: AccountRecord) -> Bool {
         let words = Self.words(of: account)
-        return wanted.allSatisfy { prefix in words.contains { $0.text.starts(with: prefix) } }
+        return wanted.allSatisfy { prefix in words.contains { $0.starts(with: prefix) } }
     }
 
     /// Different words of both names. The display name is bounded in bytes before it is folded.
-    private static func words(of account: AccountRecord) -> [Word] {
+    private static func words(of account: AccountRecord) -> [[UInt8]] {
         var words = Self.words(of: account.username, isName: true)
         if account.displayName.utf8.count <= FormLimits.displayNameBytesMax {
             words += Self.words(of: account.displayName, isName: true)
         }
-        var different: [Word] = []
-        for text in words where different.count < Self.wordsMax {
-            let word = Word(text: text, user: account.id)
-            if !different.contains(word) { different.append(word) }
-        }
+        var different: [[UInt8]] = []
+        for word in words where different.count < Self.wordsMax && !different.contains(word) { different.append(word) }
         return different
     }
 
@@ -123,15 +145,5 @@ struct AccountFinder: Sendable, Equatable {
             }
         }
         return words
-    }
-
-    private static func insert(_ word: Word, into words: inout [Word]) {
-        let (place, isPresent) = words.place(of: word, by: \.self)
-        if !isPresent { words.insert(word, at: place) }
-    }
-
-    private static func remove(_ word: Word, from words: inout [Word]) {
-        let (place, isPresent) = words.place(of: word, by: \.self)
-        if isPresent { words.remove(at: place) }
     }
 }

@@ -86,13 +86,12 @@ package enum GetExportPart: Query {
         case .channel(let id):
             return .answer(.channelViews([view(try entry(id))]))
         case .members(let id, let after, let limit):
-            let members = try entry(id).members
-            let place = after.map { members.place(of: $0, by: \.user) }
-            let start = place.map { $0.isPresent ? $0.index + 1 : $0.index } ?? 0
-            return .answer(.members(Array(members[start...].prefix(ShardMachine.page(limit)))))
+            let members = try entry(id).members.elements(after: after)
+            return .answer(.members(Array(members.prefix(ShardMachine.page(limit)))))
         case .messages(let id, let after, let limit):
-            let head = try entry(id).record.seq
-            return .needsHistory(.messages(id, .after(after), limit: ShardMachine.page(limit), head: head))
+            let index = try entry(id).index
+            return .needsHistory(
+                index.request(of: id, .after(after), limit: ShardMachine.page(limit), head: index.head))
         case .reactions(let message):
             let reactions = try entry(message.channel).content.reactions[message.seq]
             return .answer(.reactions(reactions?.views(usersMax: .max, machine.emojiNames) ?? []))

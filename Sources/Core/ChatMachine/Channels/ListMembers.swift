@@ -32,11 +32,6 @@ package struct ListMembers: ChannelQuery {
 
     package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[MemberRecord]> {
         guard let entry = machine.channels[self.channel], entry.isVisible(to: self.viewer) else { throw .notFound }
-        var start = 0
-        if let after = self.after {
-            let (place, isPresent) = entry.members.place(of: after, by: \.user)
-            start = isPresent ? place + 1 : place
-        }
-        return .answer(Array(entry.members[start...].prefix(ShardMachine.page(self.limit))))
+        return .answer(Array(entry.members.elements(after: self.after).prefix(ShardMachine.page(self.limit))))
     }
 }

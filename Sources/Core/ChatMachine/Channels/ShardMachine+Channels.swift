@@ -5,8 +5,7 @@ import ClusterModel
 
 struct ChannelEntry: Sendable, Equatable {
     var record: ChannelRecord
-    /// Sorted by user.
-    var members: [MemberRecord] = []
+    var members = SortedList<MemberRecord>()
     var index = MessageIndex()
     var extra: ChannelExtra
     var content = ChannelContent()
@@ -21,10 +20,7 @@ struct ChannelEntry: Sendable, Equatable {
                 folded: FoldedName.ascii(record.name), nameEpoch: 0, broadcastRight: nil, retentionDays: nil)
     }
 
-    func member(_ user: UserID) -> MemberRecord? {
-        let (place, isPresent) = self.members.place(of: user, by: \.user)
-        return isPresent ? self.members[place] : nil
-    }
+    func member(_ user: UserID) -> MemberRecord? { self.members[user] }
 
     /// Members see it, and everybody but guests sees a public one. To others it is not there.
     func isVisible(to actor: Actor) -> Bool {
@@ -50,6 +46,10 @@ struct ChannelEntry: Sendable, Equatable {
 
     /// Room for another event: rows are numbered with 32 bits for the seq.
     var isFull: Bool { self.record.seq >= UInt64(UInt32.max) - 1 }
+}
+
+extension MemberRecord: SortKeyed {
+    var sortKey: UserID { self.user }
 }
 
 /// Another event is a channel's oldest, or is known to be older than its date says.

@@ -18,9 +18,9 @@ extension ShardMachine {
     mutating func joinDefaultChannel(_ channel: ChannelID, _ user: UserID, _ effects: inout ApplyEffects)
         throws(Refusal)
     {
-        guard let entry = self.channels[channel], entry.record.type == .public else { throw .notFound }
-        guard entry.record.archivedAt == nil else { throw .channelArchived }
-        guard !entry.isFull else { throw .quota }
+        guard let record = self.channels[channel]?.record, record.type == .public else { throw .notFound }
+        guard record.archivedAt == nil else { throw .channelArchived }
+        guard self.channels[channel]?.isFull == false else { throw .quota }
         self.admit(user, .member, to: channel, by: user, key: nil, &effects)
     }
 }

@@ -2,6 +2,8 @@ import ChatModel
 import ClusterModel
 
 // Who is in a channel. The channel's shard is the authority; the user's shard is told.
+//
+// No rule holds a `ChannelEntry` in a variable while it changes the channel: that would copy its members and its index.
 
 extension ShardMachine {
     /// The four commands below in one, recognised by the key when it comes again: also by who has left a private channel
@@ -24,10 +26,9 @@ extension ShardMachine {
     mutating func join(
         _ channel: ChannelID, _ actor: Actor, key: StoredKey? = nil, _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
-        guard let entry = self.channels[channel], entry.isVisible(to: actor) else { throw .notFound }
-        guard !entry.isDirectOrGroup else { throw .forbidden }
-        if let member = entry.member(actor.user) { return (entry.record, seq: member.joinedSeq) }
-        return try self.admit(actor.user, to: channel, entry, by: actor, key: key, &effects)
+        guard let index = self.visible(channel, to: actor) else { throw .notFound }
+        guard !self.channels.values[index].isDirectOrGroup else { throw .forbidden }
+        return try self.admit(actor.user, at: index, by: actor, key: key, &effects)
     }
 
     /// By a member; oneself, into a public channel, by oneself.
@@ -35,12 +36,11 @@ extension ShardMachine {
         _ user: UserID, to channel: ChannelID, _ actor: Actor, key: StoredKey? = nil, _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         if user == actor.user { return try self.join(channel, actor, key: key, &effects) }
-        guard let entry = self.channels[channel], entry.isVisible(to: actor) else { throw .notFound }
-        guard entry.member(actor.user) != nil, actor.role > .guest, !entry.isDirectOrGroup else {
-            throw .forbidden
-        }
-        if let member = entry.member(user) { return (entry.record, seq: member.joinedSeq) }
-        return try self.admit(user, to: channel, entry, by: actor, key: key, &effects)
+        guard let index = self.visible(channel, to: actor) else { throw .notFound }
+        guard self.channels.values[index].member(actor.user) != nil, actor.role > .guest,
+            !self.channels.values[index].isDirectOrGroup
+        else { throw .forbidden }
+        return try self.admit(user, at: index, by: actor, key: key, &effects)
     }
 
     mutating func leave(_ channel: ChannelID, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) -> (
@@ -53,9 +53,18 @@ extension ShardMachine {
     mutating func remove(
         _ user: UserID, from channel: ChannelID, _ actor: Actor, key: StoredKey? = nil, _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
-        guard let index = self.channels.index(forKey: channel) else { throw .notFound }
+        guard let index = self.visible(channel, to: actor) else { throw .notFound }
+        guard let member = try self.removable(user, at: index, by: actor) else {
+            let record = self.channels.values[index].record
+            return (record, seq: record.seq)
+        }
+        guard !self.isCongested else { throw .congested }
+        return self.dismiss(member, at: index, by: actor.user, key: key, &effects)
+    }
+
+    /// nil for someone who is not a member.
+    private func removable(_ user: UserID, at index: ChannelPlace, by actor: Actor) throws(Refusal) -> MemberRecord? {
         let entry = self.channels.values[index]
-        guard entry.isVisible(to: actor) else { throw .notFound }
         // Who is in it makes the channel what it is.
         guard !entry.isDirectOrGroup else { throw .forbidden }
         if user != actor.user {
@@ -63,30 +72,25 @@ extension ShardMachine {
             let isModerating = entry.record.type == .public && actor.role >= .moderator
             guard isOwner || isModerating else { throw .forbidden }
         }
-        guard let member = entry.member(user) else { return (entry.record, seq: entry.record.seq) }
+        guard let member = entry.member(user) else { return nil }
         guard entry.record.archivedAt == nil else { throw .channelArchived }
         guard !entry.isFull else { throw .quota }
-        if entry.record.type == .private, member.role == .owner, entry.members.count > 1,
-            entry.members.count(where: { $0.role == .owner }) == 1
-        {
-            throw .lastOwner
-        }
-        guard !self.isCongested else { throw .congested }
-        return self.dismiss(member, at: index, by: actor.user, key: key, &effects)
+        if entry.record.type == .private, entry.members.count > 1, entry.isLastOwner(member) { throw .lastOwner }
+        return member
     }
 
     private mutating func admit(
-        _ user: UserID, to channel: ChannelID, _ entry: ChannelEntry, by actor: Actor, key: StoredKey?,
+        _ user: UserID, at index: ChannelPlace, by actor: Actor, key: StoredKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
-        guard entry.record.archivedAt == nil else { throw .channelArchived }
-        guard !entry.isFull else { throw .quota }
+        let before = self.channels.values[index].record
+        if let member = self.channels.values[index].member(user) { return (before, seq: member.joinedSeq) }
+        guard before.archivedAt == nil else { throw .channelArchived }
+        guard !self.channels.values[index].isFull else { throw .quota }
         guard !self.isCongested else { throw .congested }
-        self.admit(user, .member, to: channel, by: actor.user, key: key, &effects)
-        if let key, let seq = self.channels[channel]?.record.seq {
-            self.messageKeys.insert(key, seq: seq, at: self.clock)
-        }
-        guard let after = self.channels[channel]?.record else { throw .notFound }
+        self.admit(user, .member, to: before.id, by: actor.user, key: key, &effects)
+        let after = self.channels.values[index].record
+        if let key { self.messageKeys.insert(key, seq: after.seq, at: self.clock) }
         return (after, seq: after.seq)
     }
 
@@ -95,13 +99,12 @@ extension ShardMachine {
         _ effects: inout ApplyEffects
     ) {
         guard let index = self.channels.index(forKey: channel) else { return }
-        let (place, isPresent) = self.channels.values[index].members.place(of: user, by: \.user)
-        guard !isPresent else { return }
+        guard !self.channels.values[index].members.contains(key: user) else { return }
         let event = self.emit(.memberJoined(user, role), in: index, by: actor, key: key, &effects)
         // What was said before is not unread.
         let member = MemberRecord(
             user: user, role: role, joinedAt: self.clock, joinedSeq: event.seq, readSeq: event.seq)
-        self.channels.values[index].members.insert(member, at: place)
+        self.channels.values[index].members.insert(member)
         self.channels.values[index].record.memberCount += 1
         self.record(.put(kind: .member, key: RecordKey.of(channel, user), value: member.encoded), &effects)
         self.send(
@@ -114,8 +117,7 @@ extension ShardMachine {
         _ effects: inout ApplyEffects
     ) -> (channel: ChannelRecord, seq: UInt64) {
         let event = self.emitKeyed(.memberLeft(member.user, member.role), in: index, by: actor, key: key, &effects)
-        let (place, isPresent) = self.channels.values[index].members.place(of: member.user, by: \.user)
-        if isPresent { self.channels.values[index].members.remove(at: place) }
+        self.channels.values[index].members.remove(member.user)
         self.channels.values[index].record.memberCount = UInt64(self.channels.values[index].members.count)
         self.record(.delete(kind: .member, key: RecordKey.of(event.channel, member.user)), &effects)
         self.forgetMember(member.user, in: event.channel, &effects)

@@ -72,9 +72,7 @@ extension ShardMachine {
     mutating func replace(
         _ member: MemberRecord, in index: Dictionary<ChannelID, ChannelEntry>.Index, _ effects: inout ApplyEffects
     ) {
-        let (place, isPresent) = self.channels.values[index].members.place(of: member.user, by: \.user)
-        guard isPresent else { return }
-        self.channels.values[index].members[place] = member
+        guard self.channels.values[index].members.replace(member) else { return }
         let key = RecordKey.of(self.channels.values[index].record.id, member.user)
         self.record(.put(kind: .member, key: key, value: member.encoded), &effects)
     }

@@ -131,9 +131,7 @@ extension ShardMachine {
             guard let channel: ChannelID = RecordKey.id(key), let index = self.channels.index(forKey: channel) else {
                 return false
             }
-            let (place, isPresent) = self.channels.values[index].members.place(of: member.user, by: \.user)
-            guard !isPresent else { return false }
-            self.channels.values[index].members.insert(member, at: place)
+            guard self.channels.values[index].members.insert(member) else { return false }
             self.channels.values[index].record.memberCount = UInt64(self.channels.values[index].members.count)
         case .outbox:
             let entry = try OutboxEntry(encoded: value)

@@ -34,7 +34,7 @@ package struct GetHistory: ChannelQuery {
     package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
         guard let entry = machine.channels[self.channel], entry.isVisible(to: self.viewer) else { throw .notFound }
         return .needsHistory(
-            .messages(
-                self.channel, self.position, limit: ShardMachine.page(self.limit), head: entry.record.seq))
+            entry.index.request(
+                of: self.channel, self.position, limit: ShardMachine.page(self.limit), head: entry.record.seq))
     }
 }

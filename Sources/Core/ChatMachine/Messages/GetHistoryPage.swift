@@ -48,7 +48,7 @@ package struct GetHistoryPage: ChannelQuery {
         let position = self.time.map { .around(entry.index.firstSeq(since: $0)) } ?? self.position
         let limit = ShardMachine.page(self.limit)
         guard self.hidesReplies else {
-            return .needsHistory(.messages(self.channel, position, limit: limit, head: entry.record.seq))
+            return .needsHistory(entry.index.request(of: self.channel, position, limit: limit, head: entry.record.seq))
         }
         let seqs = entry.index.mainLog(position, limit: limit)
         return .needsHistory(.views(self.channel, seqs: seqs, head: entry.record.seq))

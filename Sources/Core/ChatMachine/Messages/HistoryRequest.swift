@@ -7,6 +7,8 @@ import ClusterModel
 /// found: nothing after it may be shown, since the right may have ended there.
 package enum HistoryRequest: Hashable, Sendable {
     case messages(ChannelID, HistoryPosition, limit: Int, head: UInt64)
+    /// A page of messages between which many other events lie.
+    case scatteredMessages(ChannelID, seqs: [UInt64], head: UInt64)
     case message(ChannelID, seq: UInt64, head: UInt64)
     case events(ChannelID, after: UInt64, limit: Int, head: UInt64)
     /// These messages as they are now, in this order; those that are gone are left out.

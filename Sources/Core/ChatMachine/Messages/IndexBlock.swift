@@ -47,6 +47,8 @@ struct IndexBlock: Sendable {
     /// Live messages above the index's floor, and the replies among them.
     var live: UInt16 = 0
     var liveReplies: UInt16 = 0
+    /// Whether any word is a message, even a deleted one or one below the floor.
+    private(set) var hasMessages = false
     /// Whole times, once one of them did not fit into its word.
     private var times: [Timestamp] = []
 
@@ -66,6 +68,7 @@ struct IndexBlock: Sendable {
             self.times.append(time)
         }
         self.words.append(word)
+        if word.isMessage { self.hasMessages = true }
         guard word.isLive else { return }
         self.live += 1
         if word.has(.reply) { self.liveReplies += 1 }

@@ -219,7 +219,7 @@ extension MessageIndex {
         let (first, start) = self.position(seq + 1)
         let (end, stop) = self.position(last)
         var count = 0
-        for block in first...end {
+        for block in first...end where self.blocks[block].live > 0 {
             let words = self.blocks[block].words
             let range = (block == first ? start : 0)...(block == end ? stop : words.count - 1)
             count += words[range].count { $0.author == number && $0.isLive && !$0.has(.reply) }
@@ -246,9 +246,9 @@ extension MessageIndex {
         guard let last = self.lastMessage(by: author), last > seq else { return seq }
         let number = self.authors.number(of: author)
         var (reached, next) = (seq, max(seq, self.floor))
-        while next < last {
-            next += 1
-            guard let word = self.word(next), word.isMessage else { continue }
+        while next < last, let found = self.firstMessage(after: next, where: { _ in true }), let word = self.word(found)
+        {
+            next = found
             if word.author == number {
                 reached = next
             } else if word.isLive, !word.has(.reply) || next < firstThread {
@@ -334,6 +334,38 @@ extension MessageIndex {
     package func replies(to root: UInt64) -> [UInt64] {
         guard root <= UInt64(UInt32.max) else { return [] }
         return self.threads.replies(to: UInt32(root)).map(UInt64.init)
+    }
+
+    /// The first wanted message after `seq`. A block without messages takes one step.
+    func firstMessage(after seq: UInt64, where isWanted: (IndexWord) -> Bool) -> UInt64? {
+        var passed = max(seq, self.floor)
+        while passed < self.head {
+            let (block, place) = self.position(passed + 1)
+            if self.blocks[block].hasMessages,
+                let found = self.blocks[block].words[place...].firstIndex(where: { $0.isMessage && isWanted($0) })
+            {
+                return passed + 1 + UInt64(found - place)
+            }
+            passed += IndexBlock.length - UInt64(place)
+        }
+        return nil
+    }
+
+    /// The last wanted event before `seq`. A block for which `mayHaveOne` is false takes one step.
+    func last(
+        before seq: UInt64, in mayHaveOne: (IndexBlock) -> Bool, where isWanted: (IndexWord) -> Bool
+    ) -> UInt64? {
+        var next = min(max(seq, 1) - 1, self.head)
+        while next > self.floor {
+            let (block, place) = self.position(next)
+            if mayHaveOne(self.blocks[block]), let found = self.blocks[block].words[...place].lastIndex(where: isWanted)
+            {
+                let seq = next - UInt64(place - found)
+                return seq > self.floor ? seq : nil
+            }
+            next -= UInt64(place + 1)
+        }
+        return nil
     }
 
     /// Where `seq` stands; it is above the floor and at most the head.

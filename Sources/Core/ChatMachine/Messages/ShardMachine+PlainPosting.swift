@@ -94,7 +94,7 @@ extension ShardMachine {
 extension ChannelEntry {
     /// What its arrays hold. Mutating, as all of these: only what may be changed has an address without a copy.
     fileprivate mutating func prefetchParts() {
-        withUnsafePointer(to: &self.members) { Prefetch.array($0, at: 0) }
+        self.members.prefetch()
         self.index.prefetchBlocks()
     }
 
@@ -107,7 +107,7 @@ extension ChannelEntry {
     fileprivate mutating func takesPlain(by author: UserID, marksRead: Bool) -> Bool {
         // Looks at parts: a method of the whole entry is handed a copy of its 312 bytes.
         !self.record.type.isDirectOrGroup && self.record.archivedAt == nil && !self.isFull
-            && self.members.place(of: author, by: \.user).isPresent
+            && self.members.contains(key: author)
             && (!marksRead || self.content.mentions.isEmpty)
     }
 }
