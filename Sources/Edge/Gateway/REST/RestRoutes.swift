@@ -117,7 +117,7 @@ extension RestService {
             self.followedThreadRoutes, self.flaggingRoutes, self.searchRoutes, self.linkRoutes, self.markdownRoutes,
             self.fileRoutes, self.fileListRoutes, self.fileUsageRoutes, self.mediaRoutes,
             self.hookRoutes, self.hookEntrance, self.outgoingHookRoutes, self.deliveryRoutes, self.botRoutes,
-            self.botCommandRoutes, self.socketModeRoutes, self.slackRoutes,
+            self.botCommandRoutes, self.interactionRoutes, self.socketModeRoutes, self.slackRoutes,
             self.accountRoutes, self.workspaceRoutes, self.auditRoutes, self.flagQueueRoutes, self.emojiRoutes,
             self.importRoutes,
             self.exportRoutes,

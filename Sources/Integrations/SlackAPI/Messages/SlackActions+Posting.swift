@@ -18,10 +18,10 @@ extension SlackActions {
 
     /// - Parameter arguments: those of `chat.postMessage`.
     package func draft(_ arguments: JSONObject) async throws -> SlackDraft {
-        let (names, isApp) = (self.names, self.encoder.ids == .slack)
+        let (names, renderer) = (self.names, self.encoder.ids == .slack ? self.renderer : nil)
         let isSmall = JSONValue.object(arguments).size <= Self.bytesOnLoopMax
         return try await withTaskExecutorPreference(isSmall ? nil : globalConcurrentExecutor) {
-            try SlackDraft(arguments, names: names, isApp: isApp)
+            try SlackDraft(arguments, names: names, renderer: renderer)
         }
     }
 
@@ -30,6 +30,8 @@ extension SlackActions {
         let directory = self.encoder.directory
         return self.actor.role == .guest ? MrkdwnNames() : MrkdwnNames(directory.accounts, groups: directory.userGroups)
     }
+
+    package var renderer: BlockRenderer { BlockRenderer(names: self.names, directory: self.encoder.directory) }
 
     /// A user in place of a channel opens a direct message, and a reply stands for its root.
     package func destination(_ name: String?, thread ts: String?) async throws -> SlackDestination {
@@ -91,9 +93,11 @@ extension SlackActions {
         of draft: SlackDraft, in channel: ChannelID, thread: MessageID?, isAlsoInChannel: Bool = false
     ) async -> MessageContent {
         let hasFourthVersion = self.encoder.directory.registry.activeVersion >= .fourth
-        return await self.actions.content(
+        var content = await self.actions.content(
             of: draft.post, in: channel, thread: thread, attachments: draft.attachments,
             isAlsoInChannel: isAlsoInChannel && thread != nil && hasFourthVersion, by: self.actor)
+        content.blocks = draft.blocks.stored
+        return content
     }
 }
 

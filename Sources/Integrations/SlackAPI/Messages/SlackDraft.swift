@@ -5,17 +5,64 @@ import HookPayloads
 /// A message as a bot has written it, translated and ready to be posted.
 package struct SlackDraft: Sendable {
     package var post: HookPost
+    /// Only an app's are kept. `post` has their text, for search, notifications and simple clients.
+    package private(set) var blocks = MessageBlocks(stored: "")
 
     package init(_ post: HookPost) { self.post = post }
 
-    /// - Parameter arguments: those of `chat.postMessage`.
-    init(_ arguments: JSONObject, names: MrkdwnNames, isApp: Bool) throws {
-        self.post = try HookPost(slack: arguments, names: names)
+    /// - Parameters:
+    ///   - arguments: those of `chat.postMessage`.
+    ///   - renderer: nil for a bot that is not an app.
+    init(_ arguments: JSONObject, names: MrkdwnNames, renderer: BlockRenderer?) throws {
+        if let renderer { self.blocks = try Self.blocks(in: SlackArguments(arguments), renderer) }
+        guard !self.blocks.all.isEmpty else {
+            self.post = try HookPost(slack: arguments, names: names)
+            return
+        }
+        do throws(HookRefusal) {
+            self.post = try HookPost(slack: arguments, names: names).inOneMessage
+        } catch .noText {
+            // Such as a menu without a placeholder.
+            self.post = HookPost("…")
+        }
+    }
+
+    private static func blocks(in arguments: SlackArguments, _ renderer: BlockRenderer) throws(SlackRefusal)
+        -> MessageBlocks
+    {
+        let list: JSONValue?
+        do {
+            list = try arguments.json("blocks")
+        } catch {
+            throw SlackRefusal("invalid_blocks_format", error.detail)
+        }
+        guard list == nil || list?.asArray != nil else {
+            throw SlackRefusal("invalid_blocks_format", "'blocks' must be an array.")
+        }
+        let attachments = try arguments.json("attachments")?.asArray?.compactMap(\.asObject) ?? []
+        guard attachments.count <= 100 else { throw SlackRefusal(anyOf: HookRefusal.tooManyAttachments) }
+        let blocks: MessageBlocks
+        do throws(BlocksError) {
+            blocks = try MessageBlocks(
+                text: arguments.text("text"), blocks: list, attachments: attachments, renderer: renderer)
+        } catch {
+            var refusal = SlackRefusal(error.isInAttachment ? "invalid_attachments" : "invalid_blocks", error.detail)
+            refusal.fields = JSONObject(fields: ["errors": [error.detail]])
+            throw refusal
+        }
+        guard blocks.stored.utf8.count <= MessageContent.blocksBytesMax else {
+            throw SlackRefusal(
+                "msg_blocks_too_long",
+                "The blocks and their rendered texts must fit into \(MessageContent.blocksBytesMax) bytes.")
+        }
+        return blocks
     }
 
     /// What `MessageContent.attachments` holds for it.
     var attachments: String { self.post.attachments() }
 
     /// The fields of Slack's message object that were stored as the app sent them.
-    static func storedFields(of content: MessageContent) -> JSONObject { JSONObject() }
+    static func storedFields(of content: MessageContent) -> JSONObject {
+        MessageBlocks(stored: content.blocks).appFields
+    }
 }

@@ -7,6 +7,7 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import SlackAPI
+import SlackApps
 import UseCases
 
 // Commands with a slash: who types one asks a bot, whose sockets hear of it. Nothing is kept on the way.
@@ -50,14 +51,24 @@ extension RestService {
 
     private func invoke(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let request = try InvokeRequest(try await call.object())
+        let object = try await call.object()
+        let request = try InvokeRequest(object)
         let view = try await self.actions.channel(request.channel, viewer: actor)
         guard view.channel.archivedAt == nil else { throw Problem(.channelArchived) }
         let bots = try await self.actions.offers(to: actor)
         guard let bot = bots.first(where: { $0.commands.contains { $0.name == request.command } }) else {
             throw Problem(.notFound, detail: "No bot has the command '/\(request.command)'.")
         }
-        try await self.checkAnswering(bot, in: request.channel)
+        let name = try await self.actions.user(bot.id).username
+        guard bot.scopes.contains(.write) else {
+            throw Problem(.conflict, detail: "The bot '\(name)' lacks the scope write, so it cannot respond.")
+        }
+        if self.chat.directory.accounts.app(bot.id) != nil {
+            let id = try await self.interaction(call, with: bot.id, clientID: try ControlRequest.clientID(in: object))
+                .run(request, in: view.channel, thread: try await self.thread(of: request, for: actor))
+            return Self.invoked(id, bot.id)
+        }
+        try await self.checkAnswering(bot, named: name, in: request.channel)
         let thread = try await self.thread(of: request, for: actor)
         let id = InvocationTokens(try self.secrets()).token(
             for: InvocationClaim(
@@ -65,10 +76,14 @@ extension RestService {
         let invocation = CommandInvocation(
             id: id, command: request.command, text: request.text, channel: request.channel, user: actor.user)
         try await self.perform(TellUser(bot.id, .commandInvoked(invocation)))
-        return .json(.accepted) { writer in
+        return Self.invoked(id, bot.id)
+    }
+
+    private static func invoked(_ id: String, _ bot: UserID) -> RestAnswer {
+        .json(.accepted) { writer in
             writer.beginObject()
             writer.field("id", id)
-            writer.field("bot_id", bot.id)
+            writer.field("bot_id", bot)
             writer.endObject()
         }
     }
@@ -84,11 +99,7 @@ extension RestService {
     }
 
     /// Who asks is told at once where no answer could come.
-    private func checkAnswering(_ bot: BotRecord, in channel: ChannelID) async throws {
-        let name = try await self.actions.user(bot.id).username
-        guard bot.scopes.contains(.write) else {
-            throw Problem(.conflict, detail: "The bot '\(name)' lacks the scope write, so it cannot respond.")
-        }
+    private func checkAnswering(_ bot: BotRecord, named name: String, in channel: ChannelID) async throws {
         let actor = Actor(user: bot.id, role: .member, session: SessionID(high: 0, low: 0))
         do {
             _ = try await self.actions.channel(channel, viewer: actor)

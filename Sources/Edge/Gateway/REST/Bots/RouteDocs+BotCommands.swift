@@ -43,11 +43,12 @@ extension RouteDoc {
             .init(
                 "text", .described(TextRule.messageText.schema, "The command, including its slash and any arguments.")),
             .optional("thread_id", .described(.messageID, "The thread that the responses go to.")),
+            Self.clientID,
         ]),
         answers: [
             .json(
                 202, .object([.init("id", .text), .init("bot_id", .id(UserID.self))]),
-                "The invocation was sent to the bot's sockets.")
+                "The invocation was sent to the bot's sockets, or its app has acknowledged it.")
         ],
         refusals: [.notFound, .channelArchived, .conflict, .userDeactivated, .unsupportedVersion])
 

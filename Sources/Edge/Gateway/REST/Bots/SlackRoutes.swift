@@ -5,6 +5,7 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import SlackAPI
+import SlackApps
 import UseCases
 
 // Slack's Web API over HTTP. The methods are in `SlackAPI`. An error is a 200 too, with Slack's word for it.
@@ -13,6 +14,7 @@ extension RestService {
     private var slackMethods: [SlackMethod] {
         [
             SlackMethod.standard,
+            InteractionMethods.all,
             UploadMethods(self.files, self.actions) { try await self.transfers.wait(for: $0) }.all,
         ].flatMap(\.self)
     }

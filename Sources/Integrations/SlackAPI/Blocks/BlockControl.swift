@@ -1,0 +1,82 @@
+import ChatModel
+import ClientProtocol
+
+/// An interactive element of validated blocks.
+package struct BlockControl: Sendable {
+    package let block: JSONObject
+    package let element: JSONObject
+    package let kind: ControlKind
+    /// The place of its legacy attachment among those with blocks, from 1; nil outside of attachments.
+    package var attachment: Int?
+
+    package var blockID: String { self.block["block_id"]?.asString ?? "" }
+    package var actionID: String { self.element["action_id"]?.asString ?? "" }
+    package var type: String { self.element["type"]?.asString ?? "" }
+    package var isInput: Bool { self.block["type"]?.asString == "input" }
+
+    /// Whether it is part of `state.values`.
+    package var hasState: Bool {
+        self.kind.source != .button && self.type != "overflow" && (self.kind.source != .unsupported || self.isInput)
+    }
+
+    init?(_ element: JSONObject, in block: JSONObject) {
+        guard let kind = element["type"]?.asString.flatMap(ControlKind.init) else { return nil }
+        self.block = block
+        self.element = element
+        self.kind = kind
+    }
+
+    package static func all(in blocks: [JSONObject]) -> [BlockControl] {
+        blocks.flatMap { block -> [BlockControl] in
+            let elements: [JSONObject?]
+            switch block["type"]?.asString {
+            case MessageBlocks.attachmentType:
+                return Self.all(in: block.childObjects("blocks")).map { control in
+                    var control = control
+                    control.attachment = block["id"]?.asInteger.map(Int.init)
+                    return control
+                }
+            case "actions", "context_actions": elements = block.childObjects("elements")
+            case "section": elements = [block.childObject("accessory")]
+            case "input": elements = [block.childObject("element")]
+            default: elements = []
+            }
+            return elements.compactMap { $0.flatMap { BlockControl($0, in: block) } }
+        }
+    }
+
+    package var options: [JSONObject] {
+        self.element.childObjects("options")
+            + self.element.childObjects("option_groups").flatMap { $0.childObjects("options") }
+    }
+
+    /// The initial value, in the form in which a client sends values.
+    package var initial: JSONValue? {
+        guard self.hasState, let given = self.element["initial_" + self.kind.noun], given != .null else { return nil }
+        guard self.kind.isMultiple else { return self.clientForm(of: given) }
+        return .array(given.asArray?.compactMap(self.clientForm) ?? [])
+    }
+
+    private func clientForm(of value: JSONValue) -> JSONValue? {
+        switch self.kind.source {
+        case .options:
+            let chosen = value.asObject?["value"]
+            return self.options.contains { $0["value"] == chosen } ? chosen : nil
+        case .users, .channels, .conversations:
+            guard let text = value.asString else { return nil }
+            return (UserID(slack: text)?.description ?? ChannelID(slack: text)?.description).map(JSONValue.string)
+        case .richText: return .string(Self.plainText(of: value))
+        case .number: return value.asInteger.map { .string(String($0)) } ?? value
+        default: return value
+        }
+    }
+
+    private static func plainText(of richText: JSONValue) -> String {
+        guard let node = richText.asObject else { return "" }
+        guard let children = node["elements"]?.asArray else {
+            return node["text"]?.asString ?? node["url"]?.asString ?? node["name"]?.asString.map { ":\($0):" } ?? ""
+        }
+        let hasLines = ["rich_text", "rich_text_list"].contains(node["type"]?.asString)
+        return children.map(Self.plainText).joined(separator: hasLines ? "\n" : "")
+    }
+}

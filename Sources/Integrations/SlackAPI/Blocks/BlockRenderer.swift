@@ -1,0 +1,78 @@
+import ChatModel
+import ChatService
+import ClientProtocol
+import HookPayloads
+
+/// Adds to validated blocks what clients need: `markdown` beside Slack's markup, and `initial` on controls. So a client
+/// needs no parser for mrkdwn, and draws an app's text with the same code as a person's.
+package struct BlockRenderer: Sendable {
+    /// Clients draw these from their members, and all others from one `markdown`.
+    private static let structured: Set<String> = [
+        "section", "header", "divider", "context", "image", "actions", "input",
+    ]
+    private static let additions = ["markdown", "initial", MessageBlocks.sourceName, MessageBlocks.impliedName]
+
+    private let names: MrkdwnNames
+    private let directory: DirectorySnapshot
+
+    package init(names: MrkdwnNames, directory: DirectorySnapshot) {
+        self.names = names
+        self.directory = directory
+    }
+
+    package static func withoutAdditions(_ value: JSONValue) -> JSONValue {
+        value.changingObjects { object in for name in Self.additions { object.put(name, nil) } }
+    }
+
+    package func render(_ blocks: [JSONObject]) -> [JSONObject] {
+        blocks.map { given in
+            var block = given
+            guard Self.structured.contains(block["type"]?.asString ?? "") else {
+                block.put("markdown", self.markdown(of: JSONObject(fields: ["blocks": JSONValue.objects([given])])))
+                return block
+            }
+            return self.renderTexts(in: .object(block)).asObject ?? block
+        }
+    }
+
+    /// Renders the text objects and controls anywhere in `value`.
+    package func renderTexts(in value: JSONValue) -> JSONValue {
+        value.changingObjects { object in
+            if object["type"]?.asString == "mrkdwn", let text = object["text"]?.asString {
+                object.put("markdown", self.markdown(of: JSONObject(fields: ["text": text])))
+            } else if let control = BlockControl(object, in: JSONObject()) {
+                object.put("initial", control.initial)
+            }
+        }
+    }
+
+    func markdown(of message: JSONObject) -> JSONValue {
+        // The translation refuses only malformed lists, and the callers have built these.
+        self.markdown(of: (try? HookPost(wholeSlack: message, names: self.names)) ?? HookPost("")).json
+    }
+
+    /// `{text, parsed}`, and `attachments` with the layout if there is one.
+    package func markdown(of post: HookPost) -> JSONObject {
+        let broadcast: Broadcast? = post.call.map { $0 == .channel ? .channel : .here([]) }
+        var writer = JSONWriter()
+        writer.beginObject()
+        writer.textFields(
+            of: MessageContent(
+                text: post.text, clientID: nil, thread: nil, mentions: post.mentioned.compactMap(self.mention),
+                broadcast: broadcast))
+        writer.endObject()
+        var markdown =
+            (try? JSONValue(parsing: writer.bytes, limits: JSONObject.storedLimits))?.asObject ?? JSONObject()
+        if var parsed = markdown.childObject("parsed") {
+            parsed.members.removeAll { $0.name != "entities" && $0.name != "mentions" }
+            markdown.put("parsed", .object(parsed))
+        }
+        markdown.put("attachments", post.layoutAttachment.map { .array([$0]) })
+        return markdown
+    }
+
+    private func mention(_ name: String) -> Mention? {
+        if let account = self.directory.accounts.account(named: name) { return Mention(user: account.id, name: name) }
+        return self.directory.userGroups.first { $0.handle == name }.map { Mention(group: $0.id, handle: name) }
+    }
+}

@@ -1,0 +1,170 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import SlackAPI
+import UseCases
+
+/// A message, an ephemeral message or a view whose controls a person may use.
+package struct ControlHost: Sendable {
+    private enum Place {
+        case message(ChannelRecord, MessageView)
+        case ephemeral(ChannelRecord, ts: String)
+        case view(JSONObject)
+    }
+
+    private var interaction: Interaction
+    private let place: Place
+    private let controls: [BlockControl]
+
+    package init(message id: MessageID, of person: Actor, clientID: String?, _ environment: Interaction.Environment)
+        async throws
+    {
+        try Interaction.checkIsPerson(person)
+        let (channel, view) = try await environment.actions.usableMessage(id, by: person)
+        self.interaction = try await Interaction(of: person, with: view.author, clientID: clientID, environment)
+        try await self.interaction.checkBotSees(channel.id)
+        self.interaction.claim.source = .message
+        self.interaction.claim.subject = id.seq
+        self.interaction.claim.channel = channel.id
+        self.interaction.claim.thread = view.content.thread
+        self.place = .message(channel, view)
+        self.controls = BlockControl.all(in: MessageBlocks(stored: view.content.blocks).all)
+    }
+
+    package init(ephemeral id: String, of person: Actor, clientID: String?, _ environment: Interaction.Environment)
+        async throws
+    {
+        try Interaction.checkIsPerson(person)
+        guard let slot = UInt64(id, radix: 16),
+            let stored = try await StoredEphemeral(slot, of: person.user, environment.actions)
+        else { throw Problem(.notFound) }
+        let channel = try await environment.actions.usableChannel(stored.channel, by: person)
+        self.interaction = try await Interaction(of: person, with: stored.bot, clientID: clientID, environment)
+        self.interaction.claim.botSeesChannel = try await self.interaction.botSees(channel.id)
+        self.interaction.claim.source = .ephemeral
+        self.interaction.claim.subject = slot
+        self.interaction.claim.channel = channel.id
+        self.interaction.claim.thread = stored.thread
+        self.place = .ephemeral(channel, ts: stored.ts)
+        self.controls = BlockControl.all(in: stored.blocks)
+    }
+
+    package init(view id: String, of person: Actor, clientID: String?, _ environment: Interaction.Environment)
+        async throws
+    {
+        let open = try await OpenView(id, of: person, clientID: clientID, environment)
+        self.interaction = open.interaction
+        self.place = .view(open.view)
+        self.controls = open.controls
+    }
+
+    // MARK: Actions
+
+    /// Sends `block_actions`. The app gets a button's own value, whatever the client says.
+    ///
+    /// - Parameter values: the state of the other controls.
+    package func act(blockID: String, actionID: String, value: JSONValue?, values given: JSONObject) async throws {
+        let control = try self.control(blockID, actionID)
+        guard control.kind.source != .unsupported, !control.isInput || control.block.isSet("dispatch_action") else {
+            throw Problem([FieldError(field: "action_id", detail: "must be a control that sends actions")])
+        }
+        guard control.kind.source == .button || value != nil && (control.hasState || value != .null) else {
+            throw Problem([FieldError(field: "value", detail: "is required")])
+        }
+        var given = given
+        var block = given.childObject(blockID) ?? JSONObject()
+        block.put(actionID, value)
+        given.put(blockID, .object(block))
+        let values = try await ControlValues(given, for: self.controls, in: self.interaction)
+
+        var action = JSONObject(fields: ["action_id": actionID, "block_id": blockID, "type": control.type])
+        let echoed = ["text", "value", "style", "url", "placeholder", "initial_" + control.kind.noun]
+        action.add(contentsOf: JSONObject(control.element.members.filter { echoed.contains($0.name) }))
+        if control.kind.source != .button { action.add(contentsOf: try values.state(of: control)) }
+        action.add(["action_ts": self.interaction.timestamp])
+
+        var payload = try await self.payload("block_actions", for: control, state: values.state)
+        payload.add([
+            "actions": [BlockRenderer.withoutAdditions(.object(action))],
+            "trigger_id": try self.interaction.triggerID(),
+        ])
+        if self.interaction.claim.channel != nil {
+            payload.add(["state": values.state, "response_url": try self.interaction.responseURL()])
+        }
+        try await self.interaction.send(.interaction(payload.bytes))
+    }
+
+    // MARK: Suggestions
+
+    /// Sends `block_suggestion`.
+    ///
+    /// - Returns: `{options}` or `{option_groups}`.
+    package func suggest(blockID: String, actionID: String, query: String, values given: JSONObject) async throws
+        -> JSONObject
+    {
+        let control = try self.control(blockID, actionID)
+        guard control.kind.source == .suggestions else {
+            throw Problem([FieldError(field: "action_id", detail: "must be an external select")])
+        }
+        var answer: JSONObject
+        if case .view(let view) = self.place, let dialog = Dialog(view) {
+            answer = try await dialog.suggest(for: blockID, query: query, in: self.interaction)
+        } else {
+            let state = try await ControlValues(given, for: self.controls, in: self.interaction).state
+            var payload = try await self.payload("block_suggestion", for: control, state: state)
+            payload.add(["block_id": blockID, "action_id": actionID, "value": query])
+            answer = try await self.interaction.send(.suggestion(payload.bytes)) ?? JSONObject()
+        }
+        let name = answer.childObjects("option_groups").isEmpty ? "options" : "option_groups"
+        answer = JSONObject([
+            .init(name: name, value: BlockRenderer.withoutAdditions(.objects(answer.childObjects(name))))
+        ])
+        do throws(BlocksError) {
+            try BlockValidator.checkOptions(of: answer, countMin: 0, at: "")
+        } catch {
+            throw self.interaction.invalidResponse(SlackRefusal("invalid_options", error.detail))
+        }
+        return self.interaction.slack.renderer.renderTexts(in: .object(answer)).asObject ?? answer
+    }
+
+    // MARK: Payloads
+
+    private func control(_ blockID: String, _ actionID: String) throws(Problem) -> BlockControl {
+        let control = self.controls.first {
+            $0.blockID.utf8.elementsEqual(blockID.utf8) && $0.actionID.utf8.elementsEqual(actionID.utf8)
+        }
+        guard let control else { throw Problem(.notFound, detail: "This control no longer exists.") }
+        return control
+    }
+
+    private func payload(_ type: String, for control: BlockControl, state: JSONObject) async throws -> JSONObject {
+        let (interaction, ids) = (self.interaction, self.interaction.ids)
+        func container(in channel: ChannelRecord, ts: String, isEphemeral: Bool) -> JSONObject {
+            JSONObject(fields: [
+                "type": control.attachment == nil ? "message" : "message_attachment", "message_ts": ts,
+                "attachment_id": control.attachment, "channel_id": ids.channel(channel), "is_ephemeral": isEphemeral,
+            ])
+        }
+        var payload = interaction.payload(type)
+        switch self.place {
+        case .message(let channel, let view):
+            let message = try await interaction.slack.encode(view, in: channel.type)
+            var container = container(in: channel, ts: ids.ts(view), isEphemeral: false)
+            container.add(["thread_ts": message["thread_ts"]])
+            payload.add(["container": container, "channel": interaction.object(for: channel), "message": message])
+        case .ephemeral(let channel, let ts):
+            payload.add([
+                "container": container(in: channel, ts: ts, isEphemeral: true),
+                "channel": interaction.object(for: channel),
+            ])
+        case .view(let view):
+            payload.add([
+                "container": JSONObject(fields: ["type": "view", "view_id": view["id"]]),
+                "view": ViewStore(interaction.slack).appForm(of: view, state: state),
+            ])
+        }
+        return payload
+    }
+}

@@ -1,0 +1,101 @@
+import ChatModel
+import ClientProtocol
+import ClusterModel
+import Crypto
+import Identity
+
+/// What a person did, for an app's later calls about it.
+struct InteractionClaim: Sendable, Hashable {
+    enum Source: UInt8, Sendable, Hashable, ByteCoded {
+        case command = 1
+        case message = 2
+        case ephemeral = 3
+        case modal = 4
+        /// A shortcut, a home tab or a submitted form: there is nothing to replace or to push onto.
+        case other = 5
+        static var wireName: StaticStringName { "InteractionClaim.Source" }
+    }
+
+    /// The app, with the session of its current secrets. Rotating them revokes the claim.
+    let app: Actor
+    let user: UserID
+    let at: Timestamp
+    /// Random, and not 0.
+    let nonce: UInt64
+    var source = Source.other
+    /// The seq of a message, or the slot of an ephemeral message or of a modal.
+    var subject: UInt64 = 0
+    var channel: ChannelID?
+    var thread: MessageID?
+    /// False for a command in a private conversation that the bot is not in.
+    var botSeesChannel = true
+    /// The browser tab that a modal should open in.
+    let clientID: String?
+}
+
+extension InteractionClaim: Wire {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(self.app)
+        writer.write(self.user)
+        writer.write(self.at)
+        writer.write(self.nonce)
+        writer.write(self.source)
+        writer.writeVariable(self.subject)
+        writer.write(self.channel)
+        writer.write(self.thread)
+        writer.write(self.botSeesChannel)
+        writer.write(self.clientID)
+    }
+
+    init(from reader: inout ByteReader) throws(WireError) {
+        self.init(
+            app: try reader.read(), user: try reader.read(), at: try reader.read(), nonce: try reader.read(),
+            source: try reader.read(), subject: try reader.readVariable(), channel: try reader.readOptional(),
+            thread: try reader.readOptional(), botSeesChannel: try reader.read(),
+            clientID: try reader.readOptionalText(max: WireLimits.key))
+    }
+}
+
+/// Signs a claim into a `trigger_id` or a `response_url`, so that any node accepts it and none stores it.
+struct InteractionTokens: Sendable {
+    enum Purpose: Sendable {
+        case trigger
+        case response
+    }
+
+    enum Failure: Error {
+        case invalid
+        case expired
+    }
+
+    private static let macBytes = 16
+
+    private let key: SymmetricKey
+    private let lifeMilliseconds: Int64
+
+    init(_ purpose: Purpose, _ secrets: ClusterSecrets) {
+        self.key = secrets.derivedKey(
+            for: purpose == .trigger ? "roost interaction trigger 1" : "roost interaction response 1")
+        // Slack gives a trigger 3 seconds. Here it must also outlast an election, and clocks that differ a little.
+        self.lifeMilliseconds = purpose == .trigger ? 30_000 : 30 * 60_000
+    }
+
+    func token(for claim: InteractionClaim) -> String {
+        let bytes = claim.encoded
+        return Base64.encode(self.mac(bytes) + bytes, .url)
+    }
+
+    func claim(of token: String, at now: Timestamp) throws(Failure) -> InteractionClaim {
+        guard token.utf8.count <= 512, let bytes = Base64.decode(token.utf8, .url) else { throw .invalid }
+        let signed = Array(bytes.dropFirst(Self.macBytes))
+        guard ConstantTime.equal(self.mac(signed), Array(bytes.prefix(Self.macBytes))),
+            let claim = try? InteractionClaim(encoded: signed)
+        else { throw .invalid }
+        guard now < claim.at.advanced(byMilliseconds: self.lifeMilliseconds) else { throw .expired }
+        return claim
+    }
+
+    private func mac(_ bytes: [UInt8]) -> [UInt8] {
+        Array(HMAC<SHA256>.authenticationCode(for: bytes, using: self.key).prefix(Self.macBytes))
+    }
+}
