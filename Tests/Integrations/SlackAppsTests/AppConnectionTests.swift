@@ -21,10 +21,11 @@ struct AppConnectionTests {
         var pings = 0
         var closeCode: CloseCode?
         var isAllowed = true
+        var isNodeReady = true
         lazy var connection = AppConnection(
             actor: Actor(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4)),
             node: NodeID(high: 5, low: 6), loop: self.loop, output: self, isAllowed: { self.isAllowed },
-            onClose: { _ in })
+            isNodeReady: { self.isNodeReady }, onClose: { _ in })
 
         init() {
             self.connection.start(connections: 1)
@@ -105,6 +106,16 @@ struct AppConnectionTests {
         scene.wait(milliseconds: 200)
         #expect(scene.frames.last?.contains("refresh_requested") == true)
         scene.wait(milliseconds: 2_200)
+        #expect(scene.closeCode == .goingAway)
+    }
+
+    @Test func `a node that stays unready sends the app away`() {
+        let scene = Scene()
+        scene.isNodeReady = false
+        scene.wait(milliseconds: 14_000)
+        #expect(scene.frames.isEmpty)
+        scene.wait(milliseconds: 4_000)
+        #expect(scene.frames.last?.contains("refresh_requested") == true)
         #expect(scene.closeCode == .goingAway)
     }
 

@@ -72,7 +72,10 @@ final class AppSocket: ChannelInboundHandler, AppSocketOutput {
             case .ping(let payload):
                 self.write(opcode: 10, payload)
                 self.spend()
-            case .violation(let code): self.close(code)
+            case .violation(let code):
+                self.close(code)
+                // The decoder reads no further, so the client's close frame would never be seen.
+                context.close(mode: .output, promise: nil)
             case .close(let code):
                 self.sendClose(code ?? 1_000, reason: "")
                 context.close(promise: nil)

@@ -41,6 +41,8 @@ package final class AppConnection: @unchecked Sendable {
     private static let pingInterval = TimeAmount.seconds(10)
     private static let stallTime = TimeAmount.seconds(2)
     private static let silenceMax = TimeAmount.seconds(30)
+    /// A node that is cut off gets no payloads, and the app cannot tell. An election is much shorter.
+    private static let unreadyMax = TimeAmount.seconds(15)
     private static let pendingMax = 1_024
     /// Slack's Python client recurses for each frame and each kilobyte of a burst, and overflows its stack near 1,000.
     private static let unreadMax = 256 << 10
@@ -50,6 +52,7 @@ package final class AppConnection: @unchecked Sendable {
     let loop: any EventLoop
     private let node: NodeID
     private let isAllowed: () -> Bool
+    private let isNodeReady: () -> Bool
     private var output: (any AppSocketOutput)?
     private var onClose: ((AppConnection) -> Void)?
     private var phase = Phase.open
@@ -64,19 +67,22 @@ package final class AppConnection: @unchecked Sendable {
     private var probe: (since: NIODeadline, written: Int)?
     private var pingedAt: NIODeadline
     private var heardAt: NIODeadline
+    private var readyAt: NIODeadline
     private let stalled = Atomic(false)
 
     /// - Parameter isAllowed: whether the app still has the right to this connection.
     init(
         actor: Actor, node: NodeID, loop: any EventLoop, output: any AppSocketOutput, isAllowed: @escaping () -> Bool,
-        onClose: @escaping (AppConnection) -> Void
+        isNodeReady: @escaping () -> Bool, onClose: @escaping (AppConnection) -> Void
     ) {
         self.actor = actor
         self.node = node
         self.loop = loop
         self.output = output
         self.isAllowed = isAllowed
+        self.isNodeReady = isNodeReady
         self.onClose = onClose
+        self.readyAt = loop.now
         self.pingedAt = loop.now
         self.heardAt = loop.now
     }
@@ -148,7 +154,7 @@ package final class AppConnection: @unchecked Sendable {
         self.writeQueued()
     }
 
-    /// The node drains. Clients drop this connection as soon as they are told, so open envelopes get a moment first.
+    /// Sends the app to another node. Clients drop this connection as soon as they are told, so open envelopes get a moment first.
     func leave() {
         guard case .open = self.phase else { return }
         self.phase = .leaving(until: self.loop.now + .seconds(1))
@@ -200,7 +206,9 @@ package final class AppConnection: @unchecked Sendable {
             self.stalled.store(true, ordering: .relaxed)
         }
         if self.probe == nil && self.read < self.written || now - self.pingedAt >= Self.pingInterval { self.ping() }
+        if self.isNodeReady() { self.readyAt = now }
         switch self.phase {
+        case .open where now - self.readyAt >= Self.unreadyMax: self.leave()
         case .leaving(let until) where self.pending.isEmpty || now >= until:
             self.phase = .askedToReconnect(until: now + .seconds(2))
             self.output?.send(text: ControlFrame.disconnect(.refreshRequested, node: self.node))

@@ -68,7 +68,9 @@ package final class SocketMode: Sendable {
         guard let session else { return nil }
         let actor = Actor(user: ticket.bot, role: .member, session: session)
         // This node's copy of the directory may be behind the issuer's.
-        for _ in 0..<20 where !self.local.allows(actor) { try await Task.sleep(for: .milliseconds(50)) }
+        for _ in 0..<20 where ticket.issuer != self.chat.nodeID && !self.local.allows(actor) {
+            try await Task.sleep(for: .milliseconds(50))
+        }
         return self.local.allows(actor) ? actor : nil
     }
 
