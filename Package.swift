@@ -395,6 +395,7 @@ let package = Package(
         tests("Integrations", "Push", ["ClusterModel", "ChatModel", "ClientProtocol", "Deliveries", crypto]),
         tests("Integrations", "SAML", ["SignOn"]),
         tests("Integrations", "HookPayloads", ["ChatModel", "ClientProtocol"]),
+        tests("Integrations", "SlackAPI", ["ClusterModel", "ChatModel", "ClientProtocol"]),
         tests("Integrations", "Import", ["ChatModel", "ClientProtocol", "HookPayloads"]),
         tests("Integrations", "OutgoingWebhooks", ["ClusterModel", "ChatModel", "ChatService", nioCore]),
         tests(

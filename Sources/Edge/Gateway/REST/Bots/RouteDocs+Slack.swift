@@ -1,6 +1,3 @@
-import ChatModel
-import ClientProtocol
-
 // What the contract says of Slack's Web API. The arguments are Slack's: those that are not told here are ignored.
 
 extension RouteDoc {
@@ -11,13 +8,9 @@ extension RouteDoc {
         ("files.completeUploadExternal", .completeSlackUpload),
     ]
 
-    private static func id(_ kind: (some PrefixedID).Type) -> Schema {
-        .anyOf([.id(kind), .described(.string(TextForm(pattern: "^[A-Z][0-9A-Z]{26}$")), "For an app's token.")])
-    }
+    private static let id = Schema.described(.text, "Roost's id, or Slack's form of it for an app's token.")
+    private static let timestamp = Schema.described(.text, "A message's id, or its Slack `ts` for an app's token.")
 
-    private static let timestamp = Schema.anyOf([
-        .messageID, .described(.string(TextForm(pattern: "^[0-9]+\\.[0-9]{6}$")), "For an app's token."),
-    ])
     private static let channel = Schema.Field(
         "channel", .described(.text, "A channel id or name, or a user id or `@username` for a direct message."))
     private static let text = Schema.Field.optional("text", .text)
@@ -39,11 +32,11 @@ extension RouteDoc {
     }
 
     private static let message: [Schema.Field] = [
-        .sometimes("channel", RouteDoc.id(ChannelID.self)), .sometimes("ts", RouteDoc.timestamp),
+        .sometimes("channel", RouteDoc.id), .sometimes("ts", RouteDoc.timestamp),
         .sometimes(
             "message",
             .object([
-                .init("type", .choice(["message"])), .init("user", RouteDoc.id(UserID.self)), .init("text", .text),
+                .init("type", .choice(["message"])), .init("user", RouteDoc.id), .init("text", .text),
                 .init("ts", RouteDoc.timestamp), .sometimes("thread_ts", RouteDoc.timestamp),
             ])),
     ]
@@ -58,7 +51,7 @@ extension RouteDoc {
         body: .init(schema: .object([token]), isRequired: false, isForm: true),
         [
             .sometimes("url", .uri), .sometimes("team", .text), .sometimes("user", .text),
-            .sometimes("user_id", RouteDoc.id(UserID.self)), .sometimes("bot_id", RouteDoc.id(UserID.self)),
+            .sometimes("user_id", RouteDoc.id), .sometimes("bot_id", RouteDoc.id),
         ])
 
     static let postAsSlack = Self.slack(
@@ -81,7 +74,7 @@ extension RouteDoc {
         body: .jsonOrForm([
             .init("filename", .text), .init("length", .described(.count, "The file size in bytes.")), token,
         ]),
-        [.sometimes("upload_url", .uri), .sometimes("file_id", RouteDoc.id(FileID.self))])
+        [.sometimes("upload_url", .uri), .sometimes("file_id", RouteDoc.id)])
 
     static let completeSlackUpload = Self.slack(
         "completeSlackUpload", "Complete uploads and post the files (Slack's `files.completeUploadExternal`).",
@@ -92,5 +85,5 @@ extension RouteDoc {
                 .described(.text, "A channel id or name, or a user id or `@username` for a direct message.")),
             .optional("initial_comment", .text), .optional("thread_ts", RouteDoc.timestamp), token,
         ]),
-        [.sometimes("files", .array(.object([.init("id", RouteDoc.id(FileID.self)), .init("title", .text)])))])
+        [.sometimes("files", .array(.object([.init("id", RouteDoc.id), .init("title", .text)])))])
 }

@@ -141,5 +141,6 @@ extension RestAnswer {
 }
 
 extension HTTPField.Name {
-    fileprivate static let oauthScopes = Self("X-OAuth-Scopes")!
+    /// In lower case, as Slack sends it: Python clients look it up in a plain dictionary.
+    fileprivate static let oauthScopes = Self("x-oauth-scopes")!
 }
