@@ -16,21 +16,15 @@ package struct BotCommandsRequest: Sendable, Hashable {
                 throw Problem([FieldError(field: "commands", detail: "must contain only objects")])
             }
             var fields = FieldReader(item)
-            let name = fields.string("name")
-            let hint = fields.shortText("hint", BotCommand.hintBytesMax)
-            let about = fields.shortText("about", BotCommand.aboutBytesMax)
-            if let name, !Self.isName(name) {
-                fields.refuse("name", "must be 1 to \(BotCommand.nameBytesMax) characters from a-z, 0-9, '-' and '_'")
-            } else if let name, commands.contains(where: { $0.name == name }) {
-                fields.refuse("name", "must be unique")
-            }
+            let command = fields.botCommand()
+            if commands.contains(where: { $0.name == command.name }) { fields.refuse("name", "must be unique") }
             if let problem = fields.problem { throw problem }
-            commands.append(BotCommand(name: name ?? "", hint: hint, about: about))
+            commands.append(command)
         }
         self.commands = commands
     }
 
-    private static func isName(_ text: String) -> Bool {
+    package static func isName(_ text: String) -> Bool {
         (1...BotCommand.nameBytesMax).contains(text.utf8.count)
             && text.utf8.allSatisfy { byte in
                 switch byte {
@@ -102,6 +96,18 @@ package struct AnswerRequest: Sendable, Hashable {
 }
 
 extension FieldReader {
+    /// Of use only if there is no `problem` afterwards.
+    package mutating func botCommand() -> BotCommand {
+        var name = self.string("name")
+        let hint = self.shortText("hint", BotCommand.hintBytesMax)
+        let about = self.shortText("about", BotCommand.aboutBytesMax)
+        if name.map(BotCommandsRequest.isName) == false {
+            self.refuse("name", "must be 1 to \(BotCommand.nameBytesMax) characters from a-z, 0-9, '-' and '_'")
+            name = nil
+        }
+        return BotCommand(name: name ?? "", hint: hint, about: about)
+    }
+
     /// A line; empty when absent.
     fileprivate mutating func shortText(_ field: String, _ bytesMax: Int) -> String {
         guard let text = self.optionalString(field, .topic) else { return "" }

@@ -22,7 +22,8 @@ extension ShardMachine {
         let old = try self.app(of: bot, for: command.actor)
         // A repetition.
         if let old, old.version == command.version, old.settings.encoded == settings.encoded,
-            (command.secrets ?? old.secrets)?.encoded == old.secrets?.encoded
+            (command.secrets ?? old.secrets)?.encoded == old.secrets?.encoded,
+            command.commands.map({ $0 == self.directory.bots[bot]?.commands }) ?? true
         {
             return
         }
@@ -158,7 +159,9 @@ extension AppSettings {
     fileprivate var audited: [(String, String)] {
         var seen: Set<[UInt8]> = []
         let urls = self.urls.filter { seen.insert(Array($0.utf8)).inserted }
-        return urls.map { ("url", $0) } + (self.readsEmail ? [("reads_email", "true")] : [])
-            + (self.isPaused ? [("paused", "true")] : [])
+        var details = urls.enumerated().map { ($0 == 0 ? "url" : "url_\($0 + 1)", $1) }
+        if self.readsEmail { details.append(("read_email", "true")) }
+        if self.isPaused { details.append(("paused", "true")) }
+        return details
     }
 }

@@ -113,6 +113,8 @@ enum ProblemDetails {
             "completeFile": "Only the user who started an upload can complete it.",
             "deleteFile": "Only the uploader and moderators can delete a file.",
             "createBot": "Guests and bots cannot create bots.",
+            "createApp": "Guests and bots cannot create apps.",
+            "readAppManifest": "Guests and bots cannot create apps.",
             "createHook": hooks,
             "listHooks": hooks,
         ]
@@ -136,6 +138,9 @@ enum ProblemDetails {
             "beginPasskey": "You can have at most \(SecondFactors.passkeysMax) passkeys. Remove one first.",
             "addPasskey": "You can have at most \(SecondFactors.passkeysMax) passkeys. Remove one first.",
             "createBot": "You can have at most \(CountLimits.botsPerUser) bots. Delete one first.",
+            "createApp": "You can have at most \(CountLimits.botsPerUser) bots. Delete one first.",
+            "createBotApp": "A workspace can have at most \(BotApp.countMax) apps. Delete one first.",
+            "updateBotApp": "All bots together can have at most \(BotCommand.allMax) commands. Remove some first.",
             "putBotCommands": "All bots together can have at most \(BotCommand.allMax) commands. Remove some first.",
             "putDraft": "You can have at most \(CountLimits.draftsPerUser) drafts. Send or delete one first.",
             "schedule": "You can have at most \(CountLimits.scheduledPerUser) scheduled messages. Cancel one first.",

@@ -118,6 +118,7 @@ extension RestService {
             self.fileRoutes, self.fileListRoutes, self.fileUsageRoutes, self.mediaRoutes,
             self.hookRoutes, self.hookEntrance, self.outgoingHookRoutes, self.deliveryRoutes, self.botRoutes,
             self.botCommandRoutes, self.interactionRoutes, self.socketModeRoutes, self.slackRoutes,
+            self.appSettingsRoutes,
             self.accountRoutes, self.workspaceRoutes, self.auditRoutes, self.flagQueueRoutes, self.emojiRoutes,
             self.importRoutes,
             self.exportRoutes,

@@ -29,6 +29,7 @@ extension RouteOperation {
             self.path.hasPrefix("/auth/") && self.path != "/auth/introspect"
                 || self.path.hasPrefix("/v1/push/")
                 || self.path.hasPrefix("/v1/bots") && !self.path.hasSuffix("/commands")
+                || self.path.hasPrefix("/v1/apps") && self.method == .post
                 || self.path == "/v1/users/me/password"
         }
     }

@@ -29,7 +29,7 @@ struct RestoreSummary {
         Add your usual options, including --backup-to and --backup-key-file. For a rehearsal, omit those and --mail-url.
         The cluster key is not restored. The node uses --cluster-key-file, or else creates a new key in \
         \(dataDirectory)/cluster.key. Other nodes need the same key to join.
-        Everyone must sign in again. Outgoing webhooks are paused until their owners resume them.
+        Everyone must sign in again. Outgoing webhooks are paused until their owners resume them. So are apps with a request URL.
         """
             + Self.section(
                 "These actions came after the point and are undone. Repeat those that you still need",

@@ -65,11 +65,13 @@ extension RestService {
             for bot in bots { tasks.addTask { try await self.profile(of: bot.id, call.consistency) } }
             return try await tasks.reduce(into: [UserID: GetProfile.Answer]()) { $0[$1.user.id] = $1 }
         }
+        let accounts = self.chat.directory.accounts
         let next = bots.count == Int(limit) ? bots.last?.id.description : nil
         return .json { writer in
             page.write(bots, next: next, to: &writer) { writer, bot in
                 writer.beginObject()
                 if let person = people[bot.id] { writer.botFields(bot, person.user, person.profile) }
+                if accounts.app(bot.id) != nil { writer.field("has_app", true) }
                 writer.endObject()
             }
         }
@@ -77,7 +79,7 @@ extension RestService {
 }
 
 extension JSONWriter {
-    fileprivate mutating func botFields(_ bot: BotRecord, _ user: UserRecord, _ profile: ProfileExtra) {
+    mutating func botFields(_ bot: BotRecord, _ user: UserRecord, _ profile: ProfileExtra) {
         self.key("user")
         self.user(user, profile, bot: bot, hasSecondFactor: false, view: .full)
         self.key("scopes")

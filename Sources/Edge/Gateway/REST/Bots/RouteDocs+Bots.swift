@@ -28,7 +28,7 @@ extension RouteDoc {
         answers: [
             .ok(
                 .object([
-                    .init("items", .array(.object(botFields))),
+                    .init("items", .array(.object(botFields + [.sometimes("has_app", .bool)]))),
                     .init("next_cursor", .nullable(.text)),
                 ]))
         ],

@@ -1,0 +1,109 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import HTTPTypes
+import Hummingbird
+import Identity
+import SlackApps
+import UseCases
+
+// Slack apps as their owners see them. Responses with secrets are never stored, so these routes ignore idempotency keys.
+
+extension RestService {
+    var appSettingsRoutes: [RestRoute] {
+        let path = "/v1/bots/:id/app"
+        return [
+            RestRoute(.post, "/v1/apps", .bearer, keying: .ignored, doc: .createApp) { try await self.createApp($0) },
+            RestRoute(.post, "/v1/apps/manifest", .bearer, keying: .ignored, doc: .readAppManifest) {
+                try await self.readManifest($0)
+            },
+            RestRoute(.post, path, .bearer, keying: .ignored, doc: .createBotApp) { try await self.addApp($0) },
+            RestRoute(.get, path, .bearer, doc: .getBotApp) { try await self.shownApp(try $0.pathID(), to: $0) },
+            RestRoute(.patch, path, .bearer, doc: .updateBotApp) { try await self.updateApp($0) },
+            RestRoute(.delete, path, .bearer, doc: .deleteBotApp) { call in
+                let app = try await self.actions.existingApp(of: try call.pathID(), for: try call.actor)
+                try await self.performRepeatedly(RemoveBotApp(app.bot, by: try call.actor))
+                return .noContent
+            },
+            RestRoute(.post, "\(path)/rotate", .bearer, keying: .ignored, doc: .rotateBotApp) { call in
+                let bot: UserID = try call.pathID()
+                let secrets = IssuedAppSecrets(for: bot, at: self.now())
+                try await self.actions.changeApp(of: bot, secrets: secrets, by: try call.actor)
+                return try await self.shownApp(bot, to: call, secrets: secrets)
+            },
+        ]
+    }
+
+    private func createApp(_ call: RestCall) async throws -> RestAnswer {
+        let actor = try call.actor
+        guard actor.role != .guest else { throw Problem(.forbidden) }
+        let object = try await call.object()
+        let request = try AppRequest(object, botScopes: nil, by: actor, posts: self.settings.posts)
+        let (bot, secrets) = try await self.actions.createApp(
+            request, with: try request.bot(object), by: actor, call.context.logger)
+        return try await self.shownApp(bot, to: call, .created, secrets: secrets, manifest: request.manifest)
+    }
+
+    private func readManifest(_ call: RestCall) async throws -> RestAnswer {
+        let actor = try call.actor
+        guard actor.role != .guest else { throw Problem(.forbidden) }
+        guard let value = try await call.object()["manifest"], value != .null else {
+            throw Problem([FieldError(field: "manifest", detail: "is required")])
+        }
+        let manifest = try AppManifest(value, mayReadEmail: actor.role == .admin)
+        return .json { $0.manifest(manifest) }
+    }
+
+    private func addApp(_ call: RestCall) async throws -> RestAnswer {
+        let actor = try call.actor
+        try self.actions.requireApps()
+        let bot = try await self.actions.bot(try call.pathID(), of: actor)
+        let request = try AppRequest(
+            try await RestBody.optionalObject(call.request), botScopes: bot.scopes, by: actor,
+            posts: self.settings.posts)
+        let secrets = try await self.actions.createApp(request, of: bot.id, by: actor)
+        return try await self.shownApp(bot.id, to: call, .created, secrets: secrets, manifest: request.manifest)
+    }
+
+    private func updateApp(_ call: RestCall) async throws -> RestAnswer {
+        let actor = try call.actor
+        let bot = try await self.actions.bot(try call.pathID(), of: actor)
+        let object = try await call.object()
+        var manifest: AppManifest?
+        try await self.actions.changeApp(of: bot.id, by: actor) { old in
+            let request = try AppRequest(
+                object, changing: old, botScopes: bot.scopes, by: actor, posts: self.settings.posts)
+            manifest = request.manifest
+            return (request.settings, request.commands)
+        }
+        return try await self.shownApp(bot.id, to: call, manifest: manifest)
+    }
+
+    private func shownApp(
+        _ id: UserID, to call: RestCall, _ status: HTTPResponse.Status = .ok, secrets: IssuedAppSecrets? = nil,
+        manifest: AppManifest? = nil
+    ) async throws -> RestAnswer {
+        let actor = try call.actor
+        let app = try await self.actions.existingApp(of: id, for: actor)
+        let bot = try await self.actions.bot(id, of: actor)
+        let (user, profile) = try await self.profile(of: id)
+        return .json(status) { writer in
+            writer.beginObject()
+            writer.field("bot_id", id)
+            writer.botFields(bot, user, profile)
+            writer.appSettingsFields(app.settings, commands: bot.commands)
+            writer.field("paused", app.settings.isPaused)
+            writer.field("has_secrets", app.secrets != nil)
+            writer.field("created_at", app.createdAt)
+            if let manifest { writer.ignoredField(of: manifest) }
+            if let secrets {
+                writer.field("bot_token", secrets.botToken)
+                writer.field("app_token", secrets.appToken)
+                writer.field("signing_secret", secrets.stored.signingSecret)
+            }
+            writer.endObject()
+        }
+    }
+}

@@ -1,0 +1,129 @@
+import ChatModel
+import ClientProtocol
+import SlackApps
+
+// The OpenAPI description of the routes that manage Slack apps.
+
+extension RouteDoc {
+    private static let appBot = Parameter.path("id", .id(UserID.self), "The bot.")
+    private static let appURL = Schema.text(1...FormLimits.urlBytesMax)
+    private static let appScopes = Schema.array(.choice(Scopes.ofBots.names))
+    private static let shortcutType = Schema.choice(["global", "message"])
+    private static let appManifest = Schema.described(
+        .anyOf([.text, .map(.any)]), "A Slack app manifest: an object, or its text in JSON or YAML.")
+
+    private static let appChanges: [Schema.Field] = [
+        .optional("manifest", appManifest),
+        .optional("events", .array(.choice(AppEventNames.all))),
+        .optional(
+            "request_url", .described(appURL, "Where requests go. Null selects Socket Mode and removes all URLs.")),
+        .optional("interactivity_url", .described(appURL, "For clicks, modals and shortcuts. Default: `request_url`.")),
+        .optional(
+            "options_url", .described(appURL, "For the options of external menus. Default: `interactivity_url`.")),
+        .optional(
+            "commands",
+            .array(
+                .object([
+                    .init("name", .text(pattern: "^[a-z0-9_-]{1,\(BotCommand.nameBytesMax)}$")),
+                    .optional("hint", .text(bytesMax: BotCommand.hintBytesMax)),
+                    .optional("about", .text(bytesMax: BotCommand.aboutBytesMax)),
+                    .optional("url", .described(appURL, "Default: `request_url`.")),
+                    .optional("escape", .described(.bool, "Send people and channels in the text with their ids.")),
+                ]), count: 0...BotCommand.countMax)),
+        .optional(
+            "shortcuts",
+            .array(
+                .object([
+                    .init("callback_id", .text(1...AppShortcut.callbackIDBytesMax)), .optional("type", shortcutType),
+                    .init("name", .text(1...AppShortcut.nameBytesMax)),
+                    .optional("description", .text(bytesMax: AppShortcut.aboutBytesMax)),
+                ]), count: 0...AppSettings.shortcutsMax)),
+        .optional("home", .described(.bool, "Whether the app has a home tab.")),
+        .optional("read_email", .described(.bool, "Only an administrator can turn this on.")),
+        .optional("paused", .described(.bool, "A paused app is sent nothing.")),
+    ]
+
+    private static let appSettings: [Schema.Field] = [
+        .init(
+            "commands",
+            .array(
+                .object([
+                    .init("name", .text), .init("hint", .text), .init("about", .text), .init("url", .nullable(.text)),
+                    .init("escape", .bool),
+                ]))),
+        .init(
+            "shortcuts",
+            .array(
+                .object([
+                    .init("callback_id", .text), .init("type", shortcutType), .init("name", .text),
+                    .init("description", .text),
+                ]))),
+        .init("events", .array(.text)), .init("request_url", .nullable(.text)),
+        .init("interactivity_url", .nullable(.text)), .init("options_url", .nullable(.text)), .init("home", .bool),
+        .init("read_email", .bool),
+    ]
+
+    private static let ignoredSettings = Schema.described(
+        .array(
+            .object([
+                .init("field", .text), .init("value", .nullable(.text)),
+                .init("reason", .choice(IgnoredSetting.Reason.allCases.map(\.rawValue))),
+            ])), "The parts of the manifest that have no effect.")
+
+    private static let appFields: [Schema.Field] =
+        [.init("bot_id", .id(UserID.self)), .init("user", .ref(.user)), .init("scopes", appScopes)] + appSettings + [
+            .init("paused", .bool),
+            .init("has_secrets", .described(.bool, "False after they were revoked. Rotate them to get new ones.")),
+            .init("created_at", .time), .sometimes("ignored", ignoredSettings),
+        ]
+
+    private static let appWithSecrets = Schema.object(
+        appFields
+            + ["bot_token", "app_token", "signing_secret"].map { .init($0, .described(.text, "Shown only once.")) })
+
+    static let createApp = RouteDoc(
+        "createApp", .bots, "Create a bot with a Slack app.",
+        body: .json(
+            [
+                .optional("username", .described(TextRule.newUsername, "Required unless the manifest has a name.")),
+                .optional("display_name", TextRule.displayName.schema), .optional("scopes", appScopes),
+            ] + appChanges),
+        answers: [.created(appWithSecrets)],
+        refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .aborted, .unsupportedVersion])
+
+    static let readAppManifest = RouteDoc(
+        "readAppManifest", .bots, "Translate a Slack app manifest into settings, without creating anything.",
+        body: .json([.init("manifest", appManifest)]),
+        answers: [
+            .ok(
+                .object(
+                    [
+                        .init("username", .nullable(.text)), .init("display_name", .nullable(.text)),
+                        .init("scopes", appScopes),
+                    ] + appSettings + [.init("ignored", ignoredSettings)]))
+        ],
+        refusals: [.forbidden])
+
+    static let createBotApp = RouteDoc(
+        "createBotApp", .bots, "Add a Slack app to a bot.", [appBot], body: .optional(appChanges),
+        answers: [.created(appWithSecrets)],
+        refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .userDeactivated, .unsupportedVersion])
+
+    static let getBotApp = RouteDoc(
+        "getBotApp", .bots, "Get the settings of a bot's app.", [appBot], answers: [.ok(.object(appFields))],
+        refusals: [.forbidden, .unsupportedVersion])
+
+    static let updateBotApp = RouteDoc(
+        "updateBotApp", .bots, "Change the settings of a bot's app.", [appBot], body: .json(appChanges),
+        answers: [.ok(.object(appFields))],
+        refusals: [.forbidden, .quota, .nameTaken, .conflict, .userDeactivated, .unsupportedVersion])
+
+    static let deleteBotApp = RouteDoc(
+        "deleteBotApp", .bots, "Delete a bot's app and revoke its secrets. The bot stays.", [appBot],
+        answers: [.noContent], refusals: [.forbidden, .unsupportedVersion])
+
+    static let rotateBotApp = RouteDoc(
+        "rotateBotApp", .bots, "Issue new secrets for a bot's app and revoke the previous ones.", [appBot],
+        answers: [.ok(appWithSecrets, "The app with its new secrets.")],
+        refusals: [.forbidden, .conflict, .userDeactivated, .unsupportedVersion])
+}

@@ -1,0 +1,182 @@
+import ChatModel
+import ClientProtocol
+
+/// A Slack app manifest, translated into a bot and the settings of its app.
+///
+/// A manifest of the wrong shape is refused. What is well formed but has no counterpart here is listed in `ignored`.
+package struct AppManifest: Sendable {
+    /// nil if no name of the manifest makes a valid one.
+    package private(set) var username: String?
+    package private(set) var displayName: String?
+    package private(set) var scopes: Scopes = [.read, .write]
+    package private(set) var settings = AppSettings()
+    package private(set) var commands: [BotCommand] = []
+    package private(set) var ignored: [IgnoredSetting] = []
+
+    private static let ignoredMax = 200
+    private static let scopesPath = "oauth_config.scopes.bot"
+    private static let emailScope = "users:read.email"
+    private static let managingScopes: Set = [
+        "channels:manage", "channels:write", "channels:write.invites", "channels:write.topic", "groups:write",
+        "groups:write.invites", "groups:write.topic", "mpim:write.topic", "im:write.topic",
+    ]
+    /// Slack's scopes that `read` and `write` cover.
+    private static let plainScopes: Set = [
+        "app_mentions:read", "channels:history", "channels:join", "channels:read", "chat:write", "chat:write.customize",
+        "chat:write.public", "commands", "emoji:read", "files:read", "files:write", "groups:history", "groups:read",
+        "im:history", "im:read", "im:write", "mpim:history", "mpim:read", "mpim:write", "pins:read", "pins:write",
+        "reactions:read", "reactions:write", "team:read", "usergroups:read", "users.profile:read", "users:read",
+        "users:write",
+    ]
+
+    /// - Parameters:
+    ///   - manifest: an object, or a text in JSON or YAML.
+    ///   - mayReadEmail: whether the app may have that scope.
+    ///   - botScopes: nil for a bot that does not exist yet.
+    package init(_ manifest: JSONValue, mayReadEmail: Bool, botScopes: Scopes? = nil) throws(Problem) {
+        let root = try ManifestSection(root: manifest)
+        let (features, settings) = (try root.section("features"), try root.section("settings"))
+        try self.readNames(try root.section("display_information"), try features.section("bot_user"))
+        try self.readHome(try features.section("app_home"))
+        for command in try features.sections("slash_commands") { try self.readCommand(command) }
+        for shortcut in try features.sections("shortcuts") { try self.readShortcut(shortcut) }
+        self.ignored += features.ignored(besides: "bot_user", "app_home", "slash_commands", "shortcuts")
+        try self.readScopes(try root.section("oauth_config"), mayReadEmail, botScopes)
+        try self.readSettings(settings)
+        self.ignored += root.ignored(
+            besides: "$schema", "_metadata", "display_information", "features", "oauth_config", "settings")
+        self.ignored = Array(self.ignored.prefix(Self.ignoredMax))
+    }
+
+    // MARK: Features
+
+    private mutating func readNames(_ display: ManifestSection, _ bot: ManifestSection) throws(Problem) {
+        let (name, botName) = (try display.text("name"), try bot.text("display_name"))
+        let names = [name, botName].compactMap { $0?.prefix(bytes: FormLimits.displayNameBytesMax) }
+        self.displayName = names.map(TextRule.displayName.normal).first {
+            TextRule.displayName.complaint(about: $0) == nil
+        }
+        self.username = names.reversed().lazy.compactMap(Self.username).first
+        self.ignored += display.ignored(besides: "name") + bot.ignored(besides: "display_name")
+    }
+
+    private static func username(from name: String) -> String? {
+        let words = name.lowercased().split { !$0.isASCII || !($0.isLetter || $0.isNumber || $0 == "_" || $0 == ".") }
+        var username = words.joined(separator: "-").drop { !$0.isLetter && !$0.isNumber }
+            .prefix(TextRule.username.length.upperBound)
+        while let last = username.last, !last.isLetter, !last.isNumber { username.removeLast() }
+        return TextRule.username.complaint(about: String(username)) == nil ? String(username) : nil
+    }
+
+    private mutating func readHome(_ home: ManifestSection) throws(Problem) {
+        self.settings.hasHome = try home.flag("home_tab_enabled") ?? false
+        // People can always write to a bot.
+        self.ignored += home.ignored(besides: "home_tab_enabled", "messages_tab_enabled")
+    }
+
+    private mutating func readCommand(_ command: ManifestSection) throws(Problem) {
+        let typed = try command.text("command")
+        let name = String((typed ?? "").prefix(bytes: 100).lowercased().trimmingPrefix("/"))
+        guard BotCommandsRequest.isName(name), !self.commands.contains(where: { $0.name == name }) else {
+            return self.ignored.append(IgnoredSetting(command.path("command"), typed, .invalid))
+        }
+        guard self.commands.count < BotCommand.countMax else {
+            return self.ignored.append(IgnoredSetting(command.path("command"), typed, .tooMany))
+        }
+        let hint = try self.line("usage_hint", of: command, bytesMax: BotCommand.hintBytesMax)
+        let about = try self.line("description", of: command, bytesMax: BotCommand.aboutBytesMax)
+        self.commands.append(BotCommand(name: name, hint: hint, about: about))
+        self.settings.commands.append(
+            AppCommand(
+                name: name, url: try command.text("url"), escapesText: try command.flag("should_escape") ?? false))
+        self.ignored += command.ignored(besides: "command", "usage_hint", "description", "url", "should_escape")
+    }
+
+    private mutating func readShortcut(_ shortcut: ManifestSection) throws(Problem) {
+        let (id, type) = (try shortcut.text("callback_id"), try shortcut.text("type"))
+        guard type == "global" || type == "message" else {
+            return self.ignored.append(IgnoredSetting(shortcut.path("type"), type, .invalid))
+        }
+        guard let id, id.utf8.count <= AppShortcut.callbackIDBytesMax, TextRule.topic.complaint(about: id) == nil,
+            !self.settings.shortcuts.contains(where: { $0.callbackID == id && $0.isForMessages == (type == "message") })
+        else { return self.ignored.append(IgnoredSetting(shortcut.path("callback_id"), id, .invalid)) }
+        guard self.settings.shortcuts.count < AppSettings.shortcutsMax else {
+            return self.ignored.append(IgnoredSetting(shortcut.path("callback_id"), id, .tooMany))
+        }
+        let name = try self.line("name", of: shortcut, bytesMax: AppShortcut.nameBytesMax)
+        let about = try self.line("description", of: shortcut, bytesMax: AppShortcut.aboutBytesMax)
+        self.settings.shortcuts.append(
+            AppShortcut(callbackID: id, name: name.isEmpty ? id : name, about: about, isForMessages: type == "message"))
+        self.ignored += shortcut.ignored(besides: "callback_id", "type", "name", "description")
+    }
+
+    private mutating func line(_ name: String, of section: ManifestSection, bytesMax: Int) throws(Problem) -> String {
+        let whole = try section.text(name) ?? ""
+        let text = whole.prefix(bytes: bytesMax)
+        guard TextRule.topic.complaint(about: text) == nil else {
+            self.ignored.append(IgnoredSetting(section.path(name), nil, .invalid))
+            return ""
+        }
+        if text.utf8.count < whole.utf8.count {
+            self.ignored.append(IgnoredSetting(section.path(name), nil, .shortened))
+        }
+        return text
+    }
+
+    // MARK: Scopes
+
+    private mutating func readScopes(
+        _ oauth: ManifestSection, _ mayReadEmail: Bool, _ botScopes: Scopes?
+    ) throws(Problem) {
+        let scopes = try oauth.section("scopes")
+        for name in try scopes.texts("bot").map({ $0.prefix(bytes: 100) }) where !Self.plainScopes.contains(name) {
+            var reason: IgnoredSetting.Reason?
+            if Self.managingScopes.contains(name) {
+                self.scopes.insert(.manage)
+                if botScopes?.contains(.manage) == false { reason = .missingScope }
+            } else if name == Self.emailScope {
+                self.settings.readsEmail = mayReadEmail
+                if !mayReadEmail { reason = .needsAdministrator }
+            } else {
+                reason = .unsupported
+            }
+            if let reason { self.ignored.append(IgnoredSetting(Self.scopesPath, name, reason)) }
+        }
+        self.ignored += scopes.ignored(besides: "bot") + oauth.ignored(besides: "scopes")
+    }
+
+    // MARK: Events and URLs
+
+    private mutating func readSettings(_ settings: ManifestSection) throws(Problem) {
+        let (events, interactivity) = (
+            try settings.section("event_subscriptions"), try settings.section("interactivity")
+        )
+        for name in try events.texts("bot_events").map({ $0.prefix(bytes: 100) }) {
+            if !AppEventNames.all.contains(name) {
+                self.ignored.append(IgnoredSetting(events.path("bot_events"), name, .unsupported))
+            } else if !self.settings.events.contains(name) {
+                self.settings.events.append(name)
+            }
+        }
+        self.settings.requestURL = try events.text("request_url")
+        self.settings.interactionURL = try interactivity.text("request_url")
+        self.settings.suggestionURL = try interactivity.text("message_menu_options_url")
+        if try settings.flag("socket_mode_enabled") == true { self.settings.removeURLs() }
+        self.shareRequestURL()
+        self.ignored +=
+            events.ignored(besides: "bot_events", "request_url")
+            + interactivity.ignored(besides: "is_enabled", "request_url", "message_menu_options_url")
+            + settings.ignored(besides: "event_subscriptions", "interactivity", "socket_mode_enabled")
+    }
+
+    /// Most manifests repeat one URL. Stored once, it can be changed in one place.
+    private mutating func shareRequestURL() {
+        guard let url = self.settings.urls.first else { return }
+        self.settings.requestURL = url
+        if self.settings.interactionURL == url { self.settings.interactionURL = nil }
+        if self.settings.suggestionURL == self.settings.interactionURL ?? url { self.settings.suggestionURL = nil }
+        for place in self.settings.commands.indices where self.settings.commands[place].url == url {
+            self.settings.commands[place].url = nil
+        }
+    }
+}

@@ -1,0 +1,154 @@
+import ChatModel
+import ChatService
+import ClientProtocol
+
+/// The body of a request that creates or changes an app. Its fields take precedence over its manifest.
+package struct AppRequest: Sendable {
+    package private(set) var settings: AppSettings
+    /// nil keeps the bot's commands.
+    package private(set) var commands: [BotCommand]?
+    package let manifest: AppManifest?
+
+    /// - Parameters:
+    ///   - old: the settings that the request changes.
+    ///   - botScopes: nil for a bot that does not exist yet.
+    ///   - posts: judges the URLs that are new.
+    package init(
+        _ object: JSONObject, changing old: AppSettings = AppSettings(), botScopes: Scopes?, by actor: Actor,
+        posts: (any OutgoingPosts)?
+    ) throws(Problem) {
+        let mayReadEmail = old.readsEmail || actor.role == .admin
+        self.settings = old
+        if let value = object["manifest"], value != .null {
+            let manifest = try AppManifest(value, mayReadEmail: mayReadEmail, botScopes: botScopes)
+            self.manifest = manifest
+            self.commands = manifest.commands
+            self.settings = manifest.settings
+            self.settings.isPaused = old.isPaused
+        } else {
+            self.manifest = nil
+        }
+        var fields = FieldReader(object)
+        self.readURLs(&fields)
+        self.readEvents(&fields)
+        self.readCommands(&fields)
+        self.readShortcuts(&fields)
+        if let hasHome = fields.optionalFlag("home") { self.settings.hasHome = hasHome }
+        if let readsEmail = fields.optionalFlag("read_email") { self.settings.readsEmail = readsEmail }
+        if let isPaused = fields.optionalFlag("paused") { self.settings.isPaused = isPaused }
+        self.checkURLs(besides: old.urls, posts, &fields)
+        if let problem = fields.problem { throw problem }
+        guard mayReadEmail || !self.settings.readsEmail else {
+            throw Problem(.forbidden, detail: "Only an administrator can let an app read email addresses.")
+        }
+    }
+
+    /// The new bot: what `object` says, and otherwise what the manifest says.
+    package func bot(_ object: JSONObject) throws(Problem) -> BotRequest {
+        guard let manifest = self.manifest else { return try BotRequest(object) }
+        let defaults: [(String, JSONValue?)] = [
+            ("username", manifest.username.map(JSONValue.string)),
+            ("display_name", manifest.displayName.map(JSONValue.string)),
+            ("scopes", .array(manifest.scopes.names.map(JSONValue.string))),
+        ]
+        let members = defaults.map { name, value in
+            JSONObject.Member(name: name, value: object[name].flatMap { $0 == .null ? nil : $0 } ?? value ?? .null)
+        }
+        return try BotRequest(JSONObject(members))
+    }
+
+    /// Unlike in other fields, null removes a URL. Without `request_url` the app has none at all.
+    private mutating func readURLs(_ fields: inout FieldReader) {
+        if fields.object["request_url"] == .null { self.settings.removeURLs() }
+        for (name, url) in Self.urlFields where fields.object[name] != nil {
+            self.settings[keyPath: url] = fields.optionalString(name)
+        }
+    }
+
+    private static var urlFields: [(String, WritableKeyPath<AppSettings, String?>)] {
+        [("request_url", \.requestURL), ("interactivity_url", \.interactionURL), ("options_url", \.suggestionURL)]
+    }
+
+    private func checkURLs(besides known: [String], _ posts: (any OutgoingPosts)?, _ fields: inout FieldReader) {
+        func complaint(about url: String?) -> String? {
+            guard let url else { return nil }
+            guard self.settings.requestURL != nil else { return "needs a request_url" }
+            guard (1...FormLimits.urlBytesMax).contains(url.utf8.count) else {
+                return "must have 1 to \(FormLimits.urlBytesMax) bytes"
+            }
+            return known.contains(url) ? nil : posts?.complaint(about: url)
+        }
+        for (name, url) in Self.urlFields {
+            if let complaint = complaint(about: self.settings[keyPath: url]) { fields.refuse(name, complaint) }
+        }
+        for (place, command) in self.settings.commands.enumerated() {
+            if let complaint = complaint(about: command.url) { fields.refuse("commands[\(place)].url", complaint) }
+        }
+    }
+
+    private mutating func readEvents(_ fields: inout FieldReader) {
+        guard let names = fields.optionalStrings("events")?.map({ $0.prefix(bytes: 100) }) else { return }
+        if let unknown = names.first(where: { !AppEventNames.all.contains($0) }) {
+            let supported = AppEventNames.all.joined(separator: ", ")
+            return fields.refuse("events", "has '\(unknown)', which is not one of: \(supported)")
+        }
+        var seen: Set<String> = []
+        self.settings.events = names.filter { seen.insert($0).inserted }
+    }
+
+    private mutating func readCommands(_ fields: inout FieldReader) {
+        var seen: Set<String> = []
+        let items = fields.items("commands", countMax: BotCommand.countMax) { item in
+            let command = item.botCommand()
+            if !seen.insert(command.name).inserted { item.refuse("name", "must be unique") }
+            let (url, escapes) = (item.optionalString("url"), item.optionalFlag("escape"))
+            return (command, AppCommand(name: command.name, url: url, escapesText: escapes ?? false))
+        }
+        guard let items else { return }
+        self.commands = items.map(\.0)
+        self.settings.commands = items.map(\.1)
+    }
+
+    private mutating func readShortcuts(_ fields: inout FieldReader) {
+        var seen: Set<[String]> = []
+        let shortcuts = fields.items("shortcuts", countMax: AppSettings.shortcutsMax) { item in
+            let id = item.line("callback_id", 1...AppShortcut.callbackIDBytesMax)
+            let type = item.optionalString("type") ?? "global"
+            if type != "global", type != "message" { item.refuse("type", "must be 'global' or 'message'") }
+            if !seen.insert([id, type.prefix(bytes: 8)]).inserted { item.refuse("callback_id", "must be unique") }
+            return AppShortcut(
+                callbackID: id, name: item.line("name", 1...AppShortcut.nameBytesMax),
+                about: item.line("description", 0...AppShortcut.aboutBytesMax), isForMessages: type == "message")
+        }
+        if let shortcuts { self.settings.shortcuts = shortcuts }
+    }
+}
+
+extension FieldReader {
+    /// A list of objects. An error in one names its place, as in `commands[2].name`.
+    fileprivate mutating func items<Item>(
+        _ field: String, countMax: Int, _ read: (inout FieldReader) -> Item
+    ) -> [Item]? {
+        guard let value = self.object[field], value != .null else { return nil }
+        guard let objects = value.list(of: \.asObject), objects.count <= countMax else {
+            self.refuse(field, "must be a list of at most \(countMax) objects")
+            return nil
+        }
+        return objects.enumerated().map { place, object in
+            var reader = FieldReader(object)
+            let item = read(&reader)
+            for error in reader.errors { self.refuse("\(field)[\(place)].\(error.field)", error.detail) }
+            return item
+        }
+    }
+
+    fileprivate mutating func line(_ field: String, _ bytes: ClosedRange<Int>) -> String {
+        guard let text = bytes.contains(0) ? self.optionalString(field, .topic) : self.string(field, .topic) else {
+            return ""
+        }
+        if !bytes.contains(text.utf8.count) {
+            self.refuse(field, "must have \(bytes.lowerBound) to \(bytes.upperBound) bytes")
+        }
+        return text
+    }
+}

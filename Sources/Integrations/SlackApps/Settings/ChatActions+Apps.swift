@@ -1,0 +1,114 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import Identity
+import Logging
+import UseCases
+
+// Creating and changing apps, for the bot's owner and administrators.
+
+extension ChatActions {
+    /// - Returns: nil if the bot has no app.
+    package func app(of bot: UserID, for viewer: Actor) async throws -> BotApp? {
+        try self.requireApps()
+        return try await self.answer(GetBotApp(bot, viewer: viewer))
+    }
+
+    /// - Throws: 404 if the bot has no app.
+    package func existingApp(of bot: UserID, for viewer: Actor) async throws -> BotApp {
+        guard let app = try await self.app(of: bot, for: viewer) else {
+            throw Problem(.notFound, detail: "The bot has no app.")
+        }
+        return app
+    }
+
+    package func requireApps() throws(Problem) {
+        guard self.hasFourthVersion else { throw Problem(.unsupportedVersion) }
+    }
+
+    /// Creates a bot with its app. A deleted bot keeps its username, so whatever could refuse the app is checked first.
+    package func createApp(
+        _ request: AppRequest, with bot: BotRequest, by actor: Actor, _ logger: Logger
+    ) async throws -> (bot: UserID, secrets: IssuedAppSecrets) {
+        try self.requireApps()
+        guard self.chat.directory.accounts.apps.count < BotApp.countMax else { throw Self.tooManyApps }
+        try await self.checkCommands(request.commands, of: nil, actor)
+        let id = try await self.createBot(self.newID(), bot, by: actor, logger).id
+        return (id, try await self.createApp(request, of: id, by: actor))
+    }
+
+    package func createApp(_ request: AppRequest, of bot: UserID, by actor: Actor) async throws -> IssuedAppSecrets {
+        let secrets = IssuedAppSecrets(for: bot, at: self.now())
+        try await self.put(request.settings, request.commands, secrets, of: bot, version: 1, by: actor)
+        return secrets
+    }
+
+    /// Applies `change` to the current settings, and starts again after a concurrent change.
+    ///
+    /// - Parameter secrets: replace the present ones.
+    package func changeApp(
+        of bot: UserID, secrets: IssuedAppSecrets? = nil, by actor: Actor,
+        _ change: (AppSettings) throws -> (AppSettings, [BotCommand]?) = { ($0, nil) }
+    ) async throws {
+        var triesLeft = 5
+        while true {
+            let app = try await self.existingApp(of: bot, for: actor)
+            let (settings, commands) = try change(app.settings)
+            guard settings != app.settings || commands != nil || secrets != nil else { return }
+            do {
+                return try await self.put(settings, commands, secrets, of: bot, version: app.version + 1, by: actor)
+            } catch let problem as Problem where problem.code == .conflict && triesLeft > 0 {
+                triesLeft -= 1
+            }
+        }
+    }
+
+    private func put(
+        _ settings: AppSettings, _ commands: [BotCommand]?, _ secrets: IssuedAppSecrets?, of bot: UserID,
+        version: UInt64, by actor: Actor
+    ) async throws {
+        do {
+            try await self.performRepeatedly(
+                PutBotApp(bot, version: version, settings, secrets: secrets?.stored, commands: commands, by: actor))
+        } catch let problem as Problem where problem.code == .nameTaken || problem.code == .quota {
+            try await self.checkCommands(commands, of: bot, actor)
+            throw problem.code == .quota && self.chat.directory.accounts.apps.count >= BotApp.countMax
+                ? Self.tooManyApps : problem
+        } catch let problem as Problem where problem.code == .alreadyExists {
+            throw Problem(.alreadyExists, detail: "The bot already has an app. Change it, or rotate its secrets.")
+        } catch let problem as Problem where problem.code == .userDeactivated {
+            throw Problem(
+                .userDeactivated,
+                detail: "The bot's owner is deactivated or a guest. Issue a new bot token to take the bot over.")
+        }
+    }
+
+    /// Names the command that another bot has. The directory's own refusal does not.
+    private func checkCommands(_ commands: [BotCommand]?, of bot: UserID?, _ actor: Actor) async throws {
+        guard let commands, !commands.isEmpty else { return }
+        let accounts = self.chat.directory.accounts
+        // Offers leave out the bots of guests, which keep their commands.
+        let suspended = accounts.activeBots.filter {
+            accounts[$0.owner].map { $0.role == .guest && $0.deactivatedAt == nil } == true
+        }
+        let others = (try await self.offers(to: actor) + suspended).filter { $0.id != bot }
+        for command in commands {
+            guard let holder = others.first(where: { $0.commands.contains { $0.name == command.name } }) else {
+                continue
+            }
+            let name = accounts[holder.id].map { "The bot '\($0.username)'" } ?? "Another bot"
+            throw Problem(
+                .nameTaken, detail: "\(name) already has the command '/\(command.name)'.",
+                errors: [FieldError(field: "commands", detail: "\(name) already has the command '/\(command.name)'.")])
+        }
+        guard others.reduce(commands.count, { $0 + $1.commands.count }) <= BotCommand.allMax else {
+            throw Problem(.quota, detail: "All bots together can have at most \(BotCommand.allMax) commands.")
+        }
+    }
+
+    private static var tooManyApps: Problem {
+        Problem(.quota, detail: "A workspace can have at most \(BotApp.countMax) apps. Delete one first.")
+    }
+}
