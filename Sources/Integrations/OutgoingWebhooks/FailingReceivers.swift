@@ -9,6 +9,7 @@ struct FailingReceivers {
     private struct Series {
         var failures = 0
         var pauses = 0
+        var isApp = false
         var pausedUntil = NIODeadline.uptimeNanoseconds(0)
         var lastFailure = NIODeadline.uptimeNanoseconds(0)
     }
@@ -18,12 +19,14 @@ struct FailingReceivers {
     /// More than one event has attempts by default: its own schedule is kept.
     static let failuresMax = 8
     private static let pauseSecondsMax: Int64 = 30
+    /// People wait for an app's replies, and it is expected back after each restart.
+    private static let appPauseSecondsMax: Int64 = 4
     private static let memory = TimeAmount.hours(1)
-    /// Twice a cluster's limit of webhooks. The set is cleared at this size, which drops removed webhooks.
-    private static let succeededMax = 2_000
+    /// Twice a cluster's limit of webhooks and apps. The set is cleared at this size, which drops removed webhooks.
+    private static let succeededMax = 4_000
 
-    /// Of those that are held back.
-    var count: Int { self.series.values.count { $0.failures >= Self.failuresMax } }
+    /// Of the webhooks that are held back.
+    var count: Int { self.series.values.count { $0.failures >= Self.failuresMax && !$0.isApp } }
 
     func contains(_ hook: HookID) -> Bool { (self.series[hook]?.failures ?? 0) >= Self.failuresMax }
 
@@ -39,7 +42,7 @@ struct FailingReceivers {
     mutating func forget(_ hook: HookID) { self.series[hook] = nil }
 
     /// - Parameter jitter: from 0 to 1, so that receivers behind one address are not met by all at once.
-    mutating func note(_ hook: HookID, isSuccess: Bool, at now: NIODeadline, jitter: Double) {
+    mutating func note(_ hook: HookID, isSuccess: Bool, at now: NIODeadline, jitter: Double, isApp: Bool = false) {
         guard !isSuccess else {
             self.series[hook] = nil
             if self.succeeded.count >= Self.succeededMax { self.succeeded = [] }
@@ -49,10 +52,12 @@ struct FailingReceivers {
         self.succeeded.remove(hook)
         var series = self.series[hook] ?? Series()
         series.failures += 1
+        series.isApp = isApp
         series.lastFailure = now
         // Posts that were under way when the pause began say nothing new.
         if series.failures >= Self.failuresMax, series.pausedUntil <= now {
-            let seconds = Double(min(1 << Int64(min(series.pauses, 10)), Self.pauseSecondsMax))
+            let longest = isApp ? Self.appPauseSecondsMax : Self.pauseSecondsMax
+            let seconds = Double(min(1 << Int64(min(series.pauses, 10)), longest))
             series.pauses += 1
             series.pausedUntil = now + .milliseconds(Int64(seconds * (800 + 400 * jitter)))
             // Of webhooks that were removed, or have nothing to send.

@@ -19,8 +19,11 @@ extension HookScheduler {
         errand.read(after: after, limit: Self.pageLength) { page in
             guard let page else { return self.end(errand) }
             let floor = page.events.first.map { $0.seq - 1 } ?? page.head
-            guard floor <= after else { return self.skipTrimmed(after + 1...floor, errand) }
             guard let hearing = self.hearing(errand) else { return self.end(errand) }
+            guard floor <= after else {
+                return hearing.hook.isSubscription
+                    ? self.skipDropped(through: floor, errand) : self.skipTrimmed(after + 1...floor, errand)
+            }
             self.post(page.events[...], until: errand.router.loop.now + Self.pageLifetime, hearing, errand)
         }
     }
@@ -29,6 +32,7 @@ extension HookScheduler {
     private func post(
         _ events: ArraySlice<DurableEvent>, until expiry: NIODeadline, _ hearing: HookHearing, _ errand: HookErrand
     ) {
+        guard !hearing.hook.isSubscription else { return self.sendToApp(events, until: expiry, hearing, errand) }
         guard !hearing.isFull, !self.isRateLimited(hearing.hook, errand.router), let last = events.last else {
             return self.end(errand)
         }
@@ -49,7 +53,7 @@ extension HookScheduler {
         errand.router.loop.execute { finish(delivery) }
     }
 
-    private func proceed(
+    func proceed(
         after seq: UInt64, with rest: ArraySlice<DurableEvent>, until expiry: NIODeadline, _ errand: HookErrand
     ) {
         guard self.works[errand.shard]?.isFull == false, !self.failing.contains(errand.hook),
@@ -76,7 +80,9 @@ extension HookScheduler {
         }
         errand.read(after: earlier.event.seq - 1, limit: 1) { page in
             guard let page, let hearing = self.hearing(errand) else { return self.end(errand) }
-            guard let event = page.events.first, event.seq == earlier.event.seq, !event.isErased, hearing.isHeard else {
+            let stored = page.events.first { $0.seq == earlier.event.seq }
+            guard !hearing.hook.isSubscription else { return self.resendToApp(stored, after: earlier, hearing, errand) }
+            guard let event = stored, !event.isErased, hearing.isHeard else {
                 return finish(HookPoster.unsent(earlier.event, earlier.kind, HookSchedule.unreadable, errand))
             }
             self.send(event, hearing, attempts: earlier.attempts.count + 1, errand, then: finish)
@@ -94,7 +100,7 @@ extension HookScheduler {
     }
 
     /// nil once this node should post no more for the webhook.
-    private func hearing(_ errand: HookErrand) -> HookHearing? {
+    func hearing(_ errand: HookErrand) -> HookHearing? {
         guard self.works[errand.shard]?.life == errand.life else { return nil }
         return errand.hearing()
     }

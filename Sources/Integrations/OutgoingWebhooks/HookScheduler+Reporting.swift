@@ -16,6 +16,11 @@ extension HookScheduler {
     /// - Parameter through: the last event that needs no first attempt any more; nil for a repeated post.
     func report(_ delivery: HookDelivery?, through: UInt64?, _ errand: HookErrand) {
         if let delivery { self.count(delivery, of: errand.hook, errand.router) }
+        self.record(delivery, through: through, errand)
+    }
+
+    /// As `report`, without the metrics and warnings of webhooks.
+    func record(_ delivery: HookDelivery?, through: UInt64?, _ errand: HookErrand) {
         guard self.works[errand.shard]?.life == errand.life else { return }
         self.reportCount += 1
         let deliveries = delivery.map { [$0] } ?? []

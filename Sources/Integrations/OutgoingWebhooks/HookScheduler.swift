@@ -17,6 +17,7 @@ import Routing
 /// Everything here runs on the replication loop, which makes `@unchecked Sendable` true. Only `HookPoster` leaves it.
 final class HookScheduler: @unchecked Sendable {
     let poster: HookPoster
+    let apps: any AppEventSender
     /// Tells the other nodes of a rate limit: they may lead other shards of the same webhook, now or later.
     private let announce: (ThrottleNotice) -> Void
     private(set) var limits = RateLimits()
@@ -26,7 +27,7 @@ final class HookScheduler: @unchecked Sendable {
     var failureWarnings = WebhookWarnings()
     private var throttleWarnings = WebhookWarnings()
     var reportCount: UInt64 = 0
-    private(set) var open: [HookID: Int] = [:]
+    var open: [HookID: Int] = [:]
     private var woken: Set<ShardID> = []
     /// Counts leaderships.
     private var lives: UInt64 = 0
@@ -34,10 +35,11 @@ final class HookScheduler: @unchecked Sendable {
     /// Posts that one node has open for one webhook.
     private static let openMax = 16
     /// Of these, new events leave some to those that are tried again, which are looked for less often.
-    private static let openForRepeats = 4
+    static let openForRepeats = 4
 
-    init(poster: HookPoster, announce: @escaping (ThrottleNotice) -> Void) {
+    init(poster: HookPoster, apps: any AppEventSender, announce: @escaping (ThrottleNotice) -> Void) {
         self.poster = poster
+        self.apps = apps
         self.announce = announce
     }
 
@@ -116,12 +118,12 @@ final class HookScheduler: @unchecked Sendable {
 
     /// The first event of a channel that has had no attempt. The log lags behind this node by up to one report.
     func next(in lane: HookQueue.Lane, of hook: HookID, _ shard: ShardID) -> UInt64 {
-        max(lane.next, self.works[shard]?.positions[HookWork.Place(hook: hook, channel: lane.channel)] ?? 0)
+        max(lane.next, self.works[shard]?.next(at: HookWork.Place(hook: hook, channel: lane.channel)) ?? 0)
     }
 
     /// None while the log does not take what was posted: what it can not know would be posted again.
     private func queues(of shard: ShardID, _ router: Router) -> [HookQueue] {
-        guard shard != .directory, self.works[shard]?.isFull != true else { return [] }
+        guard self.works[shard]?.isFull != true else { return [] }
         return router.host.hookQueues(of: shard)
     }
 
@@ -139,11 +141,15 @@ final class HookScheduler: @unchecked Sendable {
         }
     }
 
-    private func mayOpen(_ hook: OutgoingHook, keeping kept: Int = 0, _ router: Router) -> Bool {
+    func mayOpen(_ hook: OutgoingHook, keeping kept: Int = 0, _ router: Router) -> Bool {
         guard !self.isRateLimited(hook, router) else { return false }
         let open = self.open[hook.id, default: 0]
-        guard self.failing.contains(hook.id) else { return open < Self.openMax - kept }
-        return open == 0 && !self.failing.isPaused(hook.id, at: router.loop.now)
+        guard !self.failing.contains(hook.id) else {
+            return open == 0 && !self.failing.isPaused(hook.id, at: router.loop.now)
+        }
+        if open < Self.openMax - kept { return true }
+        return hook.isSubscription && open < AppSchedule.socketWindow - kept
+            && router.directory.accounts.app(hook.createdBy)?.settings.requestURL == nil
     }
 
     /// - Returns: nil while an errand with this subject is under way. The caller calls `end` once for any other.
@@ -162,10 +168,12 @@ final class HookScheduler: @unchecked Sendable {
             hook: hook, subject: subject, shard: shard, life: life, reportsBefore: self.reportCount, router: router)
     }
 
+    func close(_ hook: HookID) { self.open[hook] = self.open[hook].flatMap { $0 > 1 ? $0 - 1 : nil } }
+
     /// - Parameter staysBusy: the subject must not begin again before the log has taken its report.
     func end(_ errand: HookErrand, staysBusy: Bool = false) {
         let open = self.open[errand.hook, default: 1]
-        self.open[errand.hook] = open > 1 ? open - 1 : nil
+        self.close(errand.hook)
         if !staysBusy, self.works[errand.shard]?.life == errand.life {
             self.works[errand.shard]?.busy.remove(HookWork.Errand(hook: errand.hook, subject: errand.subject))
         }

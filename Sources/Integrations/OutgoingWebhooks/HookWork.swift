@@ -24,6 +24,8 @@ struct HookWork {
     var busy: Set<Errand> = []
     /// The first event that was not tried yet, where the log does not know it.
     var positions: [Place: UInt64] = [:]
+    /// Of subscriptions, while first attempts are in flight.
+    var windows: [Place: EventWindow] = [:]
     private var reports: [HookReport] = []
     private var isReporting = false
 
@@ -37,6 +39,9 @@ struct HookWork {
     var hasReports: Bool { !self.reports.isEmpty }
     var fillsCommand: Bool { self.reports.count >= Self.reportsEach }
     var isFull: Bool { self.reports.count >= Self.reportsMax }
+
+    /// The first event that this leader has not started, if that is beyond what the log knows.
+    func next(at place: Place) -> UInt64? { self.windows[place].map { $0.last + 1 } ?? self.positions[place] }
 
     mutating func take(_ report: HookReport) {
         if let through = report.through {

@@ -7,7 +7,7 @@ import Replication
 import Routing
 import Telemetry
 
-/// Schedules, sends and retries the outgoing webhooks of the shards that this node leads.
+/// Schedules, sends and retries the outgoing webhooks and the apps' events of the shards that this node leads.
 ///
 /// The actor is pinned to the replication loop, where it reads the replicas' queues without locks. The router drives it
 /// as a duty, synchronously and without tasks. Other nodes call it through `WebhookClient`.
@@ -18,13 +18,14 @@ package distributed actor WebhookActor {
 
     /// Creates the node's actor and registers its calls. `system` must pin the kind `.webhook` to the router's loop.
     package static func host(
-        on system: ClusterActorSystem, router: Router, posts: any OutgoingPosts, readAnswer: @escaping HookAnswerReader
+        on system: ClusterActorSystem, router: Router, posts: any OutgoingPosts, apps: any AppEventSender,
+        readAnswer: @escaping HookAnswerReader
     ) -> WebhookActor {
         system.register(.webhookQueues, on: WebhookActor.self) { try await $0.queues($1) }
         system.register(.webhookPing, on: WebhookActor.self) { try await $0.ping($1) }
         system.register(.webhookRedeliver, on: WebhookActor.self) { try await $0.redeliver($1) }
         system.register(.webhookThrottle, on: WebhookActor.self) { try await $0.throttle($1) }
-        let scheduler = HookScheduler(poster: HookPoster(posts: posts, readAnswer: readAnswer)) { notice in
+        let scheduler = HookScheduler(poster: HookPoster(posts: posts, readAnswer: readAnswer), apps: apps) { notice in
             // A notice can be lost, and an older version drops it. That node then gets its own 429.
             for node in router.connectedPeers { _ = system.post(.webhookThrottle, to: node, notice) }
         }

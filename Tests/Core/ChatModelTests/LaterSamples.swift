@@ -230,7 +230,6 @@ extension ValueGenerator {
         .putBotCommands, .configureWorkspace,
         .updateProfileDetails, .createUserGroup, .changeUserGroup, .deleteUserGroup, .changeSidebarLayout,
         .setSaved, .endTokenSession, .replaceMessage, .putSurface, .announceSurface,
-        .setSaved, .endTokenSession,
         .recordFailedCall,
         .registerDevice, .removeDevice, .reportPushes, .reportPushTest,
         .requestMail, .confirmAddress, .resetPasswordByLink, .claimAddress, .mailInvite, .reportMails,

@@ -49,12 +49,17 @@ package struct HookHearing: Sendable {
     package let channelType: ChannelType
     let creatorChannelRole: ChannelRole?
     let subscriber: Subscriber?
+    /// The first event that has had no attempt by the log; nil if there is none.
+    let next: UInt64?
 
     /// So many events wait for another attempt that no further one may be tried.
     package var isFull: Bool { self.retries >= HookQueue.repeatsMax }
 
     /// Whether a subscription's bot was in the channel at an event that has had no attempt yet.
-    package func wasMember(at seq: UInt64) -> Bool { self.subscriber?.wasPresent(at: seq) ?? false }
+    package func wasMember(at seq: UInt64) -> Bool {
+        // Absences before the lane's start are forgotten, and a leader may still be reading through one.
+        seq >= self.next ?? .max && self.subscriber?.wasPresent(at: seq) == true
+    }
 
     /// What a recent `channelUpdated` changed. Known only to subscriptions.
     package func update(at seq: UInt64) -> ChannelUpdate? { self.subscriber?.update(at: seq) }

@@ -93,10 +93,13 @@ extension ShardMachine {
         let (place, isPresent) = self.hookQueues.place(of: hook, by: \.hook.id)
         guard isPresent, self.hookQueues[place].hook.pause == nil else { return nil }
         let retries = self.hookQueues[place].repeats.count
+        let (lane, isWaiting) = self.hookQueues[place].lanes.place(of: channel, by: \.channel)
+        let next = isWaiting ? self.hookQueues[place].lanes[lane].next : nil
         guard channel != .accounts else {
             return HookHearing(
                 hook: self.hookQueues[place].hook, channelName: "", head: self.accountEventsHead, isHeard: true,
-                retries: retries, channelType: .public, creatorChannelRole: nil, subscriber: Subscriber(hook))
+                retries: retries, channelType: .public, creatorChannelRole: nil, subscriber: Subscriber(hook),
+                next: next)
         }
         guard let index = self.channels.index(forKey: channel) else { return nil }
         let creator = self.hookQueues[place].hook.createdBy
@@ -106,7 +109,7 @@ extension ShardMachine {
             retries: retries,
             channelType: self.channels.values[index].record.type,
             creatorChannelRole: self.channels.values[index].member(creator)?.role,
-            subscriber: self.subscriber(hook, in: channel))
+            subscriber: self.subscriber(hook, in: channel), next: next)
     }
 
     private mutating func recordLane(

@@ -28,6 +28,12 @@ struct Enlistment {
     let inspector: any FileInspecting
     let advertised: PeerAddress
     let clientAddress: String
+
+    /// `clientAddress` is a URL only with `--public-url`.
+    private var nodeURL: String {
+        let scheme = self.settings.tls == nil && self.settings.acme == nil ? "http" : "https"
+        return self.settings.publicURL ?? "\(scheme)://\(self.clientAddress)"
+    }
     /// The replication loop.
     private let loopGroup: MultiThreadedEventLoopGroup
     let logger: Logger
@@ -229,7 +235,8 @@ struct Enlistment {
             loopGroup: self.loopGroup, executor: executor,
             advertised: self.advertised, steward: self.settings.steward, posts: self.service.posts,
             mailer: self.service.mailer,
-            push: self.push, apps: self.apps, syncs: self.syncs, inspector: self.inspector, logger: self.logger)
+            push: self.push, apps: self.apps, nodeURL: self.nodeURL, syncs: self.syncs, inspector: self.inspector,
+            logger: self.logger)
         self.transport.become(.member(identity.cluster, identity.node, identity.boot))
         self.service.becameMember(
             member.router, files: member.files.store, webhooks: member.webhooks, backups: member.backup.client)

@@ -51,7 +51,8 @@ final class Member: Sendable {
         backup: BackupSettings?, system: ClusterActorSystem,
         transport: PeerTransport, peers: PeerKeeper, loopGroup: MultiThreadedEventLoopGroup, executor: LoopExecutor,
         advertised: PeerAddress, steward: StewardSettings, posts: any OutgoingPosts, mailer: Mailer?,
-        push: PushDuty, apps: AppSender, syncs: [LDAPSyncDuty], inspector: any FileInspecting, logger: Logger
+        push: PushDuty, apps: AppSender, nodeURL: String, syncs: [LDAPSyncDuty], inspector: any FileInspecting,
+        logger: Logger
     ) async throws {
         self.identity = identity
         self.identityFile = identityFile
@@ -85,7 +86,9 @@ final class Member: Sendable {
         let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) {
             router in
             [
-                WebhookActor.host(on: system, router: router, posts: posts, readAnswer: HookAnswers.read),
+                WebhookActor.host(
+                    on: system, router: router, posts: posts, apps: SlackEventSender(transport: apps, nodeURL: nodeURL),
+                    readAnswer: HookAnswers.read),
                 FileDuty(inspector: inspector),
                 FileDrainDuty(system: system),
                 BotRightsDuty(),

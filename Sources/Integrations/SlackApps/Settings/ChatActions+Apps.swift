@@ -69,6 +69,8 @@ extension ChatActions {
         _ settings: AppSettings, _ commands: [BotCommand]?, _ secrets: IssuedAppSecrets?, of bot: UserID,
         version: UInt64, by actor: Actor
     ) async throws {
+        var settings = settings
+        settings.eventKinds = AppEventNames.kinds(of: settings.events)
         do {
             try await self.performRepeatedly(
                 PutBotApp(bot, version: version, settings, secrets: secrets?.stored, commands: commands, by: actor))

@@ -12,6 +12,7 @@ package final class AppSender: AppTransport {
     private let events: HookSender
     /// Separate, so that a person's click does not wait behind a backlog of events.
     private let interactions: HookSender
+    private let failures: FailedCallLog
     private let counters: [AppAnswer.Status: Counter]
 
     /// - Parameter settings: those of outgoing webhooks, whose address rules apply.
@@ -22,6 +23,7 @@ package final class AppSender: AppTransport {
         var settings = settings
         settings.timeout = TimeAmount(AppPayload.timeout)
         self.chat = chat
+        self.failures = FailedCallLog(chat: chat, logger: logger)
         self.socketMode = SocketMode(chat: chat, metrics: metrics, logger: logger)
         self.events = HookSender(settings: settings, eventLoopGroup: group, logger: logger)
         settings.postsPerURL = 64
@@ -47,6 +49,7 @@ package final class AppSender: AppTransport {
                 AppAnswer.disabled
             }
         self.counters[answer.status]?.increment()
+        self.failures.record(answer, to: payload, of: bot)
         return answer
     }
 

@@ -170,7 +170,7 @@ extension RestCall {
         return event
     }
 
-    fileprivate func deliveryState() throws(Problem) -> HookDelivery.State? {
+    func deliveryState() throws(Problem) -> HookDelivery.State? {
         guard let text = self.query["state"] else { return nil }
         guard let state = HookDelivery.State(name: text) else {
             throw Problem([FieldError(field: "state", detail: "must be delivered, waiting or failed")])
@@ -201,9 +201,19 @@ extension JSONWriter {
         self.field("at", delivery.at)
         self.field("state", delivery.state.name)
         self.field("next_attempt_at", delivery.next)
+        self.attempts(delivery.attempts)
+        self.field("response", delivery.answer)
+        if let payload {
+            self.key("payload")
+            self.value(json: payload)
+        }
+        self.endObject()
+    }
+
+    mutating func attempts(_ attempts: [HookAttempt]) {
         self.key("attempts")
         self.beginArray()
-        for attempt in delivery.attempts {
+        for attempt in attempts {
             self.beginObject()
             self.field("at", attempt.at)
             self.key("status")
@@ -213,11 +223,5 @@ extension JSONWriter {
             self.endObject()
         }
         self.endArray()
-        self.field("response", delivery.answer)
-        if let payload {
-            self.key("payload")
-            self.value(json: payload)
-        }
-        self.endObject()
     }
 }

@@ -37,19 +37,18 @@ extension RouteDoc {
         hookFields + [.optional("queue", .described(queue, "The live state, if you manage all of its channels."))])
     private static let newHook = Schema.object(
         hookFields + [.init("secret", .described(.text, "The secret that signs deliveries. Shown only once."))])
+    static let deliveryAttempts = Schema.array(
+        .object([
+            .init("at", .time), .init("status", .nullable(.count)), .init("error", .nullable(.text)),
+            .init("duration_ms", .count),
+        ]))
     private static let deliveryFields: [Schema.Field] = [
         .init("id", .described(.text, "Also sent as the `webhook-id` header. It is the same for every attempt.")),
         .init("type", .choice(EventKind.subscribable.map(\.typeName))), .init("channel_id", .id(ChannelID.self)),
         .init("seq", .seq),
         .init("at", .time), .init("state", .choice { (state: HookDelivery.State) in state.name }),
         .init("next_attempt_at", .nullable(.time)),
-        .init(
-            "attempts",
-            .array(
-                .object([
-                    .init("at", .time), .init("status", .nullable(.count)), .init("error", .nullable(.text)),
-                    .init("duration_ms", .count),
-                ]))),
+        .init("attempts", deliveryAttempts),
         .init("response", .described(.text, "The start of the last response body.")),
     ]
     private static let changes: [Schema.Field] = [

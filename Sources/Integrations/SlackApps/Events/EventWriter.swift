@@ -1,0 +1,199 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import HookPayloads
+import SlackAPI
+
+/// Writes the `event` objects that Slack would send for one stored event.
+struct EventWriter: Sendable {
+    private let source: AppEvent
+    private let encoder: SlackEncoder
+    /// The text that an edit has replaced.
+    private var previous: MessageEdit?
+    private var account: GetProfile.Answer?
+
+    private var event: DurableEvent { self.source.event }
+    private var ids: SlackIDs { self.encoder.ids }
+    private var channel: String { self.ids.channel(self.event.channel, self.source.channelType) }
+    private var actor: String { self.ids.user(self.event.actor) }
+    private var ts: String { SlackTimestamp(self.event.at, seq: self.event.seq).description }
+
+    /// Reads what the stored event does not contain.
+    init(_ source: AppEvent, encoder: SlackEncoder, chat: any ChatService) async throws(ServiceError) {
+        self.source = source
+        self.encoder = encoder
+        do throws(ServiceError) {
+            if source.event.channel == .accounts {
+                self.account = try await chat.answer(GetProfile(source.event.actor))
+            } else if case .messageEdited(let view) = source.event.body {
+                let query = ListEdits(view.id, viewer: Actor(source.app.bot, as: .member))
+                self.previous = try await chat.answer(query, consistency: .local).last { $0.seq < source.event.seq }
+            }
+        } catch .refused(.notFound) {
+            // The bot has left the channel since, so an edit goes out without its earlier text.
+        }
+    }
+
+    /// nil if the part turns out not to apply.
+    func object(_ part: EventPart) -> JSONObject? {
+        guard let fields = self.fields(of: part) else { return nil }
+        var object = JSONObject(fields: ["type": part.type.rawValue])
+        object.add(contentsOf: fields)
+        object.add(["type": part.type.rawValue, "event_ts": self.ts])
+        return object
+    }
+
+    private func fields(of part: EventPart) -> JSONObject? {
+        guard self.event.channel != .accounts else { return self.user() }
+        switch self.event.body {
+        case .messageCreated: return MessageView(created: self.event).map { self.created($0, as: part) }
+        case .messageEdited(let view): return part.type == .appMention ? self.addedMention(view) : self.changed(view)
+        case .messageDeleted(let view): return self.deleted(view)
+        case .reactionAdded(_, let emoji, let user), .reactionRemoved(_, let emoji, let user):
+            return self.source.subject.map { self.reaction(emoji, by: user, to: $0) }
+        case .messagePinned(let view), .messageUnpinned(let view): return self.pin(view)
+        case .channelUpdated(let record, _):
+            return part.type == .message
+                ? self.topic(record.topic) : self.namedChannel(record.name, createdAt: record.createdAt)
+        case .channelArchived, .channelUnarchived:
+            return JSONObject(fields: ["channel": self.channel, "user": self.actor, "actor_id": self.actor])
+        case .memberJoined(let user, _):
+            guard part.type != .channelCreated else {
+                return self.namedChannel(self.source.channelName, createdAt: self.event.at, creator: self.actor)
+            }
+            return self.member(user, inviter: user == self.event.actor ? nil : self.actor)
+        case .memberLeft(let user, _):
+            return part.type == .memberLeft
+                ? self.member(user, inviter: nil)
+                : JSONObject(fields: ["channel": self.channel, "actor_id": self.actor])
+        case .memberUpdated: return nil
+        }
+    }
+
+    // MARK: Messages
+
+    private func message(_ view: MessageView) -> JSONObject {
+        self.encoder.message(view, in: self.source.channelType, root: self.source.subject)
+    }
+
+    private func placed(_ message: JSONObject) -> JSONObject {
+        var object = message
+        object.add(["channel": self.channel, "channel_type": self.source.channelType.slackName])
+        return object
+    }
+
+    private func created(_ view: MessageView, as part: EventPart) -> JSONObject {
+        guard part.type != .fileShared else {
+            let file = self.ids.file(view.content.files[part.file].id)
+            return JSONObject(fields: [
+                "file_id": file, "file": JSONObject(fields: ["id": file]), "user_id": self.actor,
+                "channel_id": self.channel,
+            ])
+        }
+        var object = self.placed(self.message(view))
+        guard !view.content.files.isEmpty else { return object }
+        let isShare = part.type == .message && object["subtype"] == nil
+        object.add(["subtype": isShare ? "file_share" : nil, "upload": false])
+        return object
+    }
+
+    private func changed(_ view: MessageView) -> JSONObject {
+        let before = self.previous.map { edit in
+            var old = view
+            old.content = MessageContent(
+                text: edit.text, clientID: nil, thread: view.content.thread, mentions: view.content.mentions,
+                files: view.content.files, isAlsoInChannel: view.content.isAlsoInChannel)
+            (old.editedAt, old.version) = edit.seq == view.id.seq ? (nil, 0) : (edit.at, edit.seq)
+            return self.message(old)
+        }
+        return self.placed(
+            JSONObject(fields: [
+                "subtype": "message_changed", "hidden": true, "ts": self.ts, "message": self.message(view),
+                "previous_message": before,
+            ]))
+    }
+
+    /// An app that was mentioned before the edit has responded already.
+    private func addedMention(_ view: MessageView) -> JSONObject? {
+        guard let previous = self.previous else { return nil }
+        let accounts = self.encoder.directory.accounts
+        let wasMentioned = MentionText.words(previous.text).contains { word in
+            word.candidates.lazy.compactMap(accounts.account(named:)).first?.id == self.source.app.bot
+        }
+        return wasMentioned ? nil : self.placed(self.message(view))
+    }
+
+    /// The text is erased by now. Apps read the author and the thread from `previous_message`.
+    private func deleted(_ view: MessageView) -> JSONObject {
+        let outline = MessageView(
+            id: view.id, author: view.author, createdAt: view.createdAt,
+            content: MessageContent(plain: "", clientID: nil, thread: view.content.thread))
+        return self.placed(
+            JSONObject(fields: [
+                "subtype": "message_deleted", "hidden": true, "ts": self.ts, "deleted_ts": self.ids.ts(view),
+                "previous_message": self.message(outline),
+            ]))
+    }
+
+    private func topic(_ topic: String) -> JSONObject {
+        let topic = MrkdwnWriting.escaped(topic)
+        let isBot = self.encoder.directory.accounts.bot(self.event.actor) != nil
+        return self.placed(
+            JSONObject(fields: [
+                "subtype": "channel_topic", "ts": self.ts, "user": self.actor, "topic": topic,
+                "text": topic.isEmpty ? "cleared the channel topic" : "set the channel topic: \(topic)",
+                "bot_id": isBot ? self.ids.bot(self.event.actor) : nil,
+            ]))
+    }
+
+    private func reaction(_ emoji: String, by user: UserID, to message: MessageView) -> JSONObject {
+        // A webhook's message has no user.
+        let hasUser = self.encoder.directory.accounts[message.author] != nil
+        return JSONObject(fields: [
+            "user": self.ids.user(user), "reaction": SlackEncoder.reactionName(emoji),
+            "item": JSONObject(fields: ["type": "message", "channel": self.channel, "ts": self.ids.ts(message)]),
+            "item_user": hasUser ? self.ids.user(message.author) : nil,
+        ])
+    }
+
+    private func pin(_ view: MessageView) -> JSONObject {
+        var message = self.message(view)
+        message.add(["permalink": self.encoder.permalink(view.id, thread: view.content.thread)])
+        let item = JSONObject(fields: [
+            "type": "message", "channel": self.channel, "created": self.event.at.unixSeconds, "created_by": self.actor,
+            "message": message,
+        ])
+        return JSONObject(fields: [
+            "user": self.actor, "channel_id": self.channel, "item": item, "item_user": message["user"],
+        ])
+    }
+
+    // MARK: Channels and people
+
+    private func namedChannel(_ name: String, createdAt: Timestamp, creator: String? = nil) -> JSONObject {
+        let channel = JSONObject(fields: [
+            "id": self.channel, "name": name, "name_normalized": name.lowercased(), "created": createdAt.unixSeconds,
+            "creator": creator, "is_channel": true,
+        ])
+        return JSONObject(fields: ["channel": channel])
+    }
+
+    private func member(_ user: UserID, inviter: String?) -> JSONObject {
+        JSONObject(fields: [
+            "user": self.ids.user(user), "channel": self.channel,
+            "channel_type": self.source.channelType == .public ? "C" : "G", "team": self.encoder.team,
+            "inviter": inviter,
+        ])
+    }
+
+    private func user() -> JSONObject? {
+        self.account.map { account in
+            JSONObject(fields: [
+                "user": self.encoder.user(account.user, account.profile, showsEmail: self.source.app.readsEmail),
+                "cache_ts": self.event.at.unixSeconds,
+            ])
+        }
+    }
+}
