@@ -122,24 +122,12 @@ extension Interaction {
                 "view": view.map { store.appForm(of: $0) },
                 "event_ts": self.timestamp,
             ])
-            let body = self.envelope(of: event)
+            let body = self.slack.encoder.callback(
+                event, id: "Ev" + self.claim.nonce.paddedHex, at: self.claim.at, to: self.app.bot)
             let (transport, bot) = (self.environment.transport, self.app.bot)
             Task { _ = await transport.send(.event(body), to: bot) }
         }
         return view.map(store.clientForm)
-    }
-
-    private func envelope(of event: JSONObject) -> [UInt8] {
-        let team = self.slack.encoder.team
-        let authorization = JSONObject(fields: [
-            "enterprise_id": JSONValue.null, "team_id": team, "user_id": self.ids.user(self.app.bot), "is_bot": true,
-            "is_enterprise_install": false,
-        ])
-        return JSONObject(fields: [
-            "token": "", "team_id": team, "api_app_id": self.ids.app(self.app.bot), "event": event,
-            "type": "event_callback", "event_id": "Ev" + self.claim.nonce.paddedHex,
-            "event_time": self.claim.at.unixSeconds, "authorizations": [authorization], "is_ext_shared_channel": false,
-        ]).bytes
     }
 }
 
