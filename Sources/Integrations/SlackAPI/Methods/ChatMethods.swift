@@ -33,7 +33,7 @@ enum ChatMethods {
     private static func post(_ call: SlackCall) async throws -> JSONObject {
         let draft = try await call.slack.draft(call.arguments.object)
         let place = try await call.slack.destination(
-            call.arguments.text("channel"), thread: call.arguments.text("thread_ts"))
+            call.arguments.text("channel"), thread: call.threadTS)
         let view = try await call.slack.post(
             draft, to: place.channel.id, thread: place.root?.id, isAlsoInChannel: call.arguments.flag("reply_broadcast")
         )
@@ -80,6 +80,12 @@ enum ChatMethods {
 }
 
 extension SlackCall {
+    /// Some senders write 0 for no thread. Only an app's `ts` can be a JSON number.
+    var threadTS: String? {
+        guard let text = self.arguments.text("thread_ts"), SlackTimestamp(text)?.seconds != 0 else { return nil }
+        return self.isApp || self.arguments.object["thread_ts"]?.asString != nil ? text : nil
+    }
+
     package func channel(_ argument: String = "channel") async throws -> ChannelView {
         try await self.slack.channel(self.arguments.text(argument))
     }

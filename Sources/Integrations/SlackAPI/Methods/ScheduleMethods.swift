@@ -29,7 +29,7 @@ enum ScheduleMethods {
         var draft = try await call.slack.draft(call.arguments.object)
         draft.post = draft.post.inOneMessage
         let place = try await call.slack.destination(
-            call.arguments.text("channel"), thread: call.arguments.text("thread_ts"))
+            call.arguments.text("channel"), thread: call.threadTS)
         let channel = place.channel
         guard channel.archivedAt == nil else { throw Problem(.channelArchived) }
         // As `chat.postMessage` does. Only a member's message will be posted.

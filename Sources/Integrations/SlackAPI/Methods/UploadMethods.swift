@@ -54,7 +54,7 @@ package struct UploadMethods: Sendable {
         // Older clients call the argument `channels`. Without either, an app's file stays private.
         let name = call.arguments.text("channel_id") ?? call.arguments.text("channels")
         let place = try await call.slack.destination(
-            name ?? (call.isApp ? call.actor.user.description : nil), thread: call.arguments.text("thread_ts"))
+            name ?? (call.isApp ? call.actor.user.description : nil), thread: call.threadTS)
         var draft = SlackDraft(HookPost(""))
         if let text = call.arguments.text("initial_comment") {
             draft = try await call.slack.draft(JSONObject(fields: ["text": text]))

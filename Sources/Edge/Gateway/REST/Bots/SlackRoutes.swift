@@ -62,7 +62,10 @@ extension RestService {
             let request = SlackCall(arguments, slack, readsEmail: readsEmail, logger: call.context.logger) {
                 try self.addresses(call).post(upload: $0, for: actor).url
             }
-            answer = .slack(try await method.handler(request))
+            let fields = try await method.handler(request)
+            // A long list is not written on the connection's event loop.
+            let isLong = fields.members.contains { $0.value.asArray?.count ?? 0 > 20 }
+            answer = await withTaskExecutorPreference(isLong ? globalConcurrentExecutor : nil) { .slack(fields) }
         } catch let problem as Problem where problem.code == .tooLarge || problem.code == .timeout {
             // These close the connection, which a route cannot do.
             throw problem
