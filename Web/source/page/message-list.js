@@ -121,10 +121,9 @@ export class MessageList {
     if (this.channel.unread > fewUnread) return this.toFirstNew()
     // What is held is painted with the page, not a frame later, and the rest is asked for at once.
     const turn = this.#beginMove()
-    const last = this.sheets.length - 1
-    const shown = [last - 1, last].filter((page) => page >= 0).map((page) => this.#show(page))
+    const shown = this.#showAround(this.sheets.length - 1)
     this.#scrollToEnd()
-    await Promise.all(shown)
+    await shown
     if (turn !== this.#turn) return
     if (this.#isAtEnd) this.#scrollToEnd()
     if (this.#isAtEnd && this.channel.unread > 0 && this.#isLineAbove(this.#inWindow())) return this.toFirstNew()
@@ -152,11 +151,12 @@ export class MessageList {
   /** Goes to the first unread mention, keyword or direct message that the user has not seen. */
   async toMention() {
     const { pages, read_seq } = this.channel
-    const first = pageOf(read_seq + 1)
     const isWanted = (message) => this.reading.isUnseenCall(message)
-    for (let page = first; page < Math.min(this.sheets.length, first + mentionPagesMax); page += 1) {
+    let page = pageOf(read_seq + 1)
+    for (let count = 0; count < mentionPagesMax && page < this.sheets.length; count += 1) {
       const found = (await pages.load(page)) && this.#shown(page).find(isWanted)
       if (found) return this.seek(found.seq)
+      page = pages.beside(page, 1)
     }
     return this.toFirstNew()
   }
@@ -167,13 +167,24 @@ export class MessageList {
     this.#isAtEnd = false
     const page = Math.min(pageOf(Math.max(seq, 1)), this.sheets.length - 1)
     // With its neighbours drawn, nothing in the window changes its height afterwards.
-    const near = [page - 1, page, page + 1].filter((each) => each >= 0 && each < this.sheets.length)
-    await Promise.all(near.map((each) => this.#show(each)))
+    await this.#showAround(page)
     if (turn !== this.#turn) return
     const row = this.#rowAt(seq)
     if (row) scroll(row)
     else this.sheets.at(page).element.scrollIntoView()
     this.#endMove()
+  }
+
+  /** Loading a neighbour may reveal that it is empty. The first page beyond the empty ones then takes its place. */
+  async #showAround(page) {
+    const { pages } = this.channel
+    const shown = new Set()
+    for (let round = 0; round < 3; round += 1) {
+      const near = [pages.beside(page, -1), page, pages.beside(page, 1)]
+        .filter((each) => each >= 0 && each < this.sheets.length && !shown.has(each))
+      if (!near.length) return
+      await Promise.all(near.map((each) => (shown.add(each), this.#show(each))))
+    }
   }
 
   #beginMove() {
@@ -209,6 +220,7 @@ export class MessageList {
 
   draw() {
     this.sheets.grow(this.channel.seq)
+    this.sheets.hide(this.channel.pages.empty)
     const { id, unread, read_seq } = this.channel
     const isUnwatched = !this.#isWatched || !this.#isAtEnd
     if (isHeld(id) || (unread > 0 && !this.#hadUnread && isUnwatched)) this.#placeLine()
@@ -291,9 +303,10 @@ export class MessageList {
   }
 
   #lastBefore(page) {
-    if (page === 0) return null
-    const above = this.#shown(page - 1)
-    return above && (above.at(-1) ?? this.#lastBefore(page - 1))
+    const previous = this.channel.pages.beside(page, -1)
+    if (previous < 0) return null
+    const above = this.#shown(previous)
+    return above && (above.at(-1) ?? this.#lastBefore(previous))
   }
 
   #firstAfter(seq) {
@@ -388,7 +401,8 @@ export class MessageList {
     for (const sheet of this.sheets.drawn) {
       const box = sheet.element.getBoundingClientRect()
       if (box.bottom < top) continue
-      if (box.top > bottom || !this.#shown(sheet.page) || (page !== null && sheet.page !== page + 1)) break
+      const isNext = page === null || sheet.page === this.channel.pages.beside(page, 1)
+      if (box.top > bottom || !this.#shown(sheet.page) || !isNext) break
       if (page === null) view.above = this.#seqBefore(sheet.page)
       page = sheet.page
       for (const row of sheet.element.children) {

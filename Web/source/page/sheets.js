@@ -11,6 +11,8 @@ const shelfLength = 32
 export class Sheets {
   #shelves = [] // { element, sheets }, as many of these as there was a need for
   #seq = 0
+  #empty = new Set()
+  #emptyCount = 0
 
   /** How many pages the log has. */
   length = 0
@@ -33,6 +35,22 @@ export class Sheets {
     for (const shelf of new Set([last, this.#shelves.at(-1)])) if (shelf) this.#open(shelf)
   }
 
+  /** Pages without messages take no space, so scrolling does not load them one by one. */
+  hide(empty) {
+    if (empty === this.#empty && empty.size === this.#emptyCount) return
+    this.#empty = empty
+    this.#emptyCount = empty.size
+    for (const shelf of this.#shelves) {
+      let count = 0
+      while (count < shelfLength && empty.has(shelf.first + count)) count += 1
+      shelf.element.hidden = count === shelfLength
+      for (const sheet of shelf.sheets) {
+        sheet.element.hidden = empty.has(sheet.page)
+        if (sheet.element.hidden) sheet.isNear = false
+      }
+    }
+  }
+
   /** `{ page, element, rows, isNear }` of a page: `rows` is for who draws it. */
   at(page) {
     const shelf = this.#shelves[Math.floor(page / shelfLength)]
@@ -42,7 +60,7 @@ export class Sheets {
 
   /** Those that are drawn. */
   get drawn() {
-    return this.#shelves.flatMap(({ sheets }) => sheets.filter(({ rows }) => rows))
+    return this.#shelves.flatMap(({ sheets }) => sheets.filter(({ rows, page }) => rows && !this.#empty.has(page)))
   }
 
   /** Leaves of a sheet its height. */
@@ -91,6 +109,7 @@ export class Sheets {
     const sheet = { page, element: element("div.page.blank"), rows: null, isNear: false }
     const count = Math.min(pageLength, this.#seq - page * pageLength)
     sheet.element.style.height = `${count * rowHeight}px`
+    sheet.element.hidden = this.#empty.has(page)
     sheet.element.sheet = sheet
     return sheet
   }
