@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass, field
+from http.server import ThreadingHTTPServer
 from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
@@ -24,6 +25,9 @@ OPTIONS = ["--registration", "open", "--rate-limits", "off", "--log-level", "inf
 CHANNELS_A_PERSON, READERS, OLD_MESSAGES, NEW_MESSAGES = 8, 80, 200, 10
 AUDIENCE = "roost-api"
 SYLLABLES = [consonant + vowel for consonant in "bdfghklmnprstvz" for vowel in "aeiou"]
+
+# With the default backlog of 5, parallel sign-ins would wait for retransmissions at the provider.
+ThreadingHTTPServer.request_queue_size = 128
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
