@@ -2,9 +2,10 @@
 // are kept nowhere, and gone with the page.
 
 import { phrases } from "../phrases.js"
+import { clientId } from "./apps.js"
 import { changed } from "./changes.js"
 import { outbox } from "./outbox.js"
-import { me, people } from "./people.js"
+import { me, people, peopleIn } from "./people.js"
 import { get, post } from "./rest.js"
 
 const listLasts = 30_000
@@ -23,6 +24,7 @@ class Commands {
   offered = []
   #readAt = -Infinity
   #notes = []
+  #hearing = Promise.resolve()
 
   /** Resolves when the list is new enough. */
   async read() {
@@ -55,16 +57,23 @@ class Commands {
     }
     const note = this.#add({ ...typed, user_id: me.id })
     try {
-      await post("/v1/commands", typed)
+      await post("/v1/commands", { ...typed, client_id: clientId })
     } catch (problem) {
-      note.refusal = problem.message
-      changed(this)
+      this.#replace(note, { ...note, refusal: problem.message })
     }
   }
 
-  async hear({ channel_id, thread_id, user_id, text }) {
-    await people.know([user_id])
-    this.#add({ channel_id, thread_id, user_id, text })
+  /** A note waits for the names in it, and what replaces or deletes it must not overtake it. */
+  hear(frame) {
+    const isDeleted = frame.type === "ephemeral.deleted"
+    const known = isDeleted || people.know(peopleIn(frame))
+    this.#hearing = Promise.all([this.#hearing, known]).then(() => {
+      const old = frame.ephemeral_id && this.#notes.find((note) => note.ephemeral_id === frame.ephemeral_id)
+      const note = { ...frame, thread_id: frame.thread_id ?? undefined }
+      if (isDeleted) this.discard(old)
+      else if (old) this.#replace(old, note)
+      else this.#add(note)
+    })
   }
 
   notesIn(channelId, threadId) {
@@ -73,6 +82,11 @@ class Commands {
 
   discard(note) {
     this.#notes = this.#notes.filter((each) => each !== note)
+    changed(this)
+  }
+
+  #replace(old, note) {
+    this.#notes = this.#notes.map((each) => (each === old ? note : each))
     changed(this)
   }
 

@@ -54,11 +54,15 @@ export function appLayout({ text, parsed, attachments }) {
     } else made.append(...contents(part))
     if (kind === "button" && !link) made.title = phrases.worksOnlyInSlack
     if (kind === "title" && made.textContent.length > titleMax) fold(made)
-    const bar = /^#[0-9a-f]{6}$/.test(color) ? color : Object.hasOwn(namedColours, color) && namedColours[color]
-    if (bar) made.style.setProperty("--bar", bar)
+    colourBar(made, color)
     return made
   }
   return draw(whole)
+}
+
+export function colourBar(card, color) {
+  const bar = /^#[0-9a-f]{6}$/.test(color) ? color : Object.hasOwn(namedColours, color) && namedColours[color]
+  if (bar) card.style.setProperty("--bar", bar)
 }
 
 /** A link with its label, until the node has fetched the picture. */

@@ -9,7 +9,7 @@ import { form } from "./form.js"
  * Resolves with true if the user confirmed, and with false if they cancelled. `verb` labels the button, and `content` follows
  * `text`, for example a preview. If `act` is given, it runs first: when it throws, the dialog stays open and shows the error.
  */
-export function confirm({ title, text, content, verb, act }) {
+export function confirm({ title, text, content, verb, cancel = phrases.cancel, isGrave = true, act }) {
   return new Promise((resolve) => {
     let isConfirmed = false
     const fill = (close) => {
@@ -18,9 +18,9 @@ export function confirm({ title, text, content, verb, act }) {
         isConfirmed = true
         close()
       }
-      const cancel = element("button.secondary", { type: "button", onclick: close }, phrases.cancel)
-      const proceed = element("button.primary.grave", { autofocus: true }, verb)
-      return form([text && element("p", {}, text), content], element("div.buttons.together", {}, cancel, proceed), send)
+      const refuse = element("button.secondary", { type: "button", onclick: close }, cancel)
+      const proceed = element(isGrave ? "button.primary.grave" : "button.primary", { autofocus: true }, verb)
+      return form([text && element("p", {}, text), content], element("div.buttons.together", {}, refuse, proceed), send)
     }
     openDialog(title, fill, { onclose: () => resolve(isConfirmed) })
   })

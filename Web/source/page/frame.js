@@ -20,6 +20,7 @@ import { isTouch } from "./writing.js"
 
 // The modules of most pages are asked for when one goes there: the first view waits for nothing that it does not show.
 const pages = {
+  apps: async () => (await import("./blocks/home-page.js")).homePage,
   browse: async () => (await import("./directory.js")).directoryPage,
   directory: async () => (await import("./people-page.js")).peoplePage,
   groups: async () => (await import("./groups-page.js")).groupsPage,

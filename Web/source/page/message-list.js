@@ -15,8 +15,8 @@ import { phrases } from "../phrases.js"
 import { ChannelReading, isFromOthers } from "./channel-reading.js"
 import { element, named } from "./element.js"
 import { openMembers } from "./later.js"
-import { noteRow } from "./message-row.js"
 import { MessageTools } from "./message-tools.js"
+import { drawNotes } from "./notes.js"
 import { readOut } from "./notice.js"
 import { plainText } from "./rich-text.js"
 import { addressOf, replaceWith, route } from "./route.js"
@@ -76,11 +76,7 @@ export class MessageList {
     watch(inboxCalls, this.element, () => this.#lookSoon())
     watch(route, this.element, () => (this.#isCovered ? this.reading.save() : this.#lookSoon()))
     watch(outbox, this.element, () => this.#drawLetters())
-    watch(
-      commands,
-      this.element,
-      () => this.notes.replaceChildren(...commands.notesIn(channel.id).map(noteRow)),
-    )
+    watch(commands, this.element, () => drawNotes(this.notes, commands.notesIn(channel.id)))
   }
 
   /** True if a new message appears in the window. */

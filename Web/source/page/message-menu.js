@@ -1,5 +1,6 @@
 // The menu of a message, and the dialogs for deleting and reporting it. It offers only what the user may do.
 
+import { apps } from "../log/apps.js"
 import { channels } from "../log/channel.js"
 import { me, people } from "../log/people.js"
 import { markUnread } from "../log/reading.js"
@@ -9,6 +10,7 @@ import { ask } from "../log/socket.js"
 import { phrases } from "../all-phrases.js"
 import { attempt, copy, copyLink, followThread, remind, togglePin } from "./actions.js"
 import { faceOf } from "./avatar.js"
+import { shortcutItems } from "./blocks/shortcuts.js"
 import { confirm } from "./confirm.js"
 import { element } from "./element.js"
 import { chooseFilesToDelete, managesFiles, remainingFiles } from "./files/deleting.js"
@@ -25,7 +27,9 @@ const rightsTimeout = 1_000 // Without a connection the menu opens without what 
 const reasonMax = 250 // Characters of up to four bytes.
 
 export async function openMessageMenu(button, message, channel) {
+  const listed = unlessLate(apps.refresh())
   const rights = await Promise.all([mayDelete(message, channel), mayDeleteFiles(message, channel)])
+  await listed
   if (!button.isConnected) return
   const items = itemsFor(message, channel, ...rights).filter(Boolean)
   // The menu often opens above the finger, where a second tap would hit its last item.
@@ -73,6 +77,7 @@ function itemsFor(message, channel, isDeletable, areFilesDeletable) {
     message.edited_at && { text: phrases.editHistory, key: "H", act: () => openEditHistory(message) },
     mayWrite && me.role !== "guest" &&
     { text: message.pinned_at ? phrases.unpin : phrases.pin, key: "P", act: () => togglePin(message) },
+    ...shortcutItems("message", message),
     message.user_id !== me.id && { text: phrases.report, act: () => openReport(message) },
     areFilesDeletable &&
     {

@@ -1,5 +1,6 @@
 // A person's card. The user's own card also has the profile form.
 
+import { apps } from "../log/apps.js"
 import { me, people, presence } from "../log/people.js"
 import { get } from "../log/rest.js"
 import { phrases } from "../all-phrases.js"
@@ -18,6 +19,7 @@ import { dateOf } from "./times.js"
 export async function openProfile(id) {
   const isMine = id === "me" || id === me.id
   const person = isMine ? me : await attempt(get(`/v1/users/${id}`))
+  if (person?.is_bot) await apps.refresh()
   if (route.profile !== id) return // The user has gone on meanwhile.
   if (!person) return history.back()
   people.learn(person)
@@ -25,7 +27,7 @@ export async function openProfile(id) {
   let form = null
   openDialog(
     isMine ? phrases.you : phrases.profile,
-    (close) => element("div", {}, card(person.id), isMine ? (form = profileForm(close)) : writeButton(person)),
+    (close) => element("div", {}, card(person.id), isMine ? (form = profileForm(close)) : [writeButton(person), homeLink(person)]),
     {
       className: "profile",
       onclose() {
@@ -49,6 +51,8 @@ const card = (id) =>
     element("p.quiet", {}, joined(presenceText(person), localTime(person))),
     statusOf(person) && element("p.status", {}, statusLine(person)),
   ])
+
+const homeLink = ({ id }) => apps.hasHome(id) && element("a.secondary.app-home-link", { href: `#/apps/${id}` }, phrases.openAppHome)
 
 /** Guests cannot start conversations, and nobody can start one with a deactivated person. */
 function writeButton({ id, deactivated_at }) {

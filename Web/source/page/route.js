@@ -9,6 +9,7 @@
 //   #/scheduled          scheduled messages, reminders            #/setup          the first administrator's set-up
 //   #/c/CHANNEL/t/SEQ/SEQ   a reply in a thread     #/saved   saved messages
 //   #/directory          all people             #/groups         user groups
+//   #/apps/BOT           an app's home tab
 
 import { changed, drawDue } from "../log/changes.js"
 
@@ -34,7 +35,7 @@ function read() {
     seq: page === "c" && Number(second) ? Number(second) : null,
     threadSeq: second === "t" ? Number(third) : null,
     replySeq: (second === "t" && Number(fourth)) || null,
-    part: page === "admin" || page === "webhooks" ? first : null,
+    part: ["admin", "webhooks", "apps"].includes(page) ? first : null,
     invite: page === "join" ? first : null,
     token: first ?? null,
     query: Object.fromEntries(new URLSearchParams(query)),

@@ -1,0 +1,41 @@
+// The workspace's apps, with their shortcuts and whether they have a home tab.
+
+import { changed } from "./changes.js"
+import { newKey } from "./http.js"
+import { people } from "./people.js"
+import { get } from "./rest.js"
+import { connection } from "./socket.js"
+
+/** Names this tab in requests to apps. Frames reach every tab and device, but a modal opens only where it was asked for. */
+export const clientId = newKey()
+
+const listLasts = 60_000
+
+class Apps {
+  /** `{ bot_id, home, shortcuts }` */
+  items = []
+  #askedAt = -Infinity
+  #reading = null
+
+  /** No event tells of apps, so the views that offer them call this. It resolves when the list is new enough. */
+  refresh() {
+    if (connection.state === "live" && Date.now() - this.#askedAt >= listLasts) {
+      this.#askedAt = Date.now()
+      this.#reading = this.#read().catch(() => {}) // Older nodes have no apps. The list stays until the next call.
+    }
+    return this.#reading
+  }
+
+  hasHome(botId) {
+    return this.items.some(({ bot_id, home }) => home && bot_id === botId)
+  }
+
+  async #read() {
+    const { items } = await get("/v1/apps")
+    await people.know(items.map(({ bot_id }) => bot_id))
+    this.items = items
+    changed(this)
+  }
+}
+
+export const apps = new Apps()

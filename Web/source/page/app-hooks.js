@@ -1,0 +1,70 @@
+// The places where apps appear in the first view. All of Block Kit (`blocks/`) loads when it is first needed.
+
+import { appViews } from "../log/app-views.js"
+import { apps } from "../log/apps.js"
+import { watch } from "../log/changes.js"
+import { phrases } from "../phrases.js"
+import { attempt } from "./actions.js"
+import { openConversation } from "./conversations.js"
+import { element, iconButton } from "./element.js"
+import { say } from "./notice.js"
+import { onDemand } from "./on-demand.js"
+
+const openAppsMenu = onDemand(() => import("./blocks/shortcuts.js"), "openAppsMenu")
+const sayNotLoaded = () => say(phrases.notLoaded, { isRefusal: true })
+
+let Surface = null
+
+watch(appViews, document.body, () => {
+  if (appViews.stacks.length) import("./blocks/modal.js").then(({ showModals }) => showModals(), sayNotLoaded)
+})
+
+/**
+ * The blocks of a message, or of an ephemeral one. `oldRow` showed it before, and has what the user entered. `asText` makes
+ * what is shown until Block Kit has loaded.
+ */
+export function appBlocks({ id, ephemeral_id, user_id, blocks }, oldRow, asText) {
+  const draw = (surface) => {
+    surface ??= new Surface(ephemeral_id ? `/v1/ephemeral/${ephemeral_id}` : `/v1/messages/${id}`, user_id)
+    surface.show(blocks)
+    return surface.element
+  }
+  if (Surface) return draw(oldRow?.querySelector(".surface")?.surface)
+  const standIn = element("div", {}, asText())
+  import("./blocks/surface.js").then(
+    (module) => ((Surface = module.Surface), standIn.replaceWith(draw())),
+    () => standIn.append(element("p.refusal", {}, phrases.notLoaded)),
+  )
+  return standIn
+}
+
+/** Blocks lose the focus when they move to a redrawn row. Call the result afterwards: it is true if it gave the focus back. */
+export function holdBlockFocus() {
+  const surface = document.activeElement.closest(".surface")?.surface
+  return () => {
+    if (surface?.focused?.isConnected) surface.focused.focus({ preventScroll: true })
+    return Boolean(surface?.element.contains(document.activeElement))
+  }
+}
+
+/** The composer's button, which is there only if an app offers something. */
+export function appsButton() {
+  const button = iconButton("bolt", phrases.apps, () => openAppsMenu(button), { "aria-haspopup": "menu" })
+  const offers = ({ home, shortcuts }) => home || shortcuts.some(({ type }) => type === "global")
+  watch(apps, button, () => (button.hidden = !apps.items.some(offers)))
+  apps.refresh()
+  return button
+}
+
+/** Switches between an app's home tab and the conversation with it. */
+export function appTabs(botId, { isHome = false } = {}) {
+  const toMessages = () => attempt(openConversation([botId]))
+  const tabs = element(
+    "nav.app-tabs",
+    { "aria-label": phrases.apps },
+    element("a", { href: `#/apps/${botId}`, "aria-current": isHome && "page" }, phrases.appHome),
+    element("button", { type: "button", "aria-current": !isHome && "page", onclick: toMessages }, phrases.appMessages),
+  )
+  watch(apps, tabs, () => (tabs.hidden = !isHome && !apps.hasHome(botId)))
+  return tabs
+}

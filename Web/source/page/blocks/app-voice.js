@@ -1,0 +1,18 @@
+// Says which app speaks, and why a request to it failed.
+
+import { phrases } from "../../all-phrases.js"
+import { people } from "../../log/people.js"
+import { avatar } from "../avatar.js"
+import { element } from "../element.js"
+import { signed } from "../signed.js"
+
+/** An app chooses its titles, so this line shows its account, which it cannot fake. */
+export function appByline(botId) {
+  const bot = people.get(botId)
+  return element("p.app-byline", {}, avatar(botId), signed({ ...bot, is_bot: true }), element("bdi", {}, `@${bot.username}`))
+}
+
+export function explain(problem, botId) {
+  if (problem.code === "conflict") return phrases.blocks.noResponse(people.name(botId))
+  return problem.code === "not_found" ? phrases.blocks.gone : problem.message
+}

@@ -1,0 +1,97 @@
+// Block Kit's interactive elements.
+//
+// A control is `{ element, focus }`. One that holds a value also has `get` and `set`, and may have `problem`, which says
+// why its value cannot be submitted. Its `context` has `naming`, `commit(value)` for a click or a finished choice,
+// `touch()` for any change, and `suggest(text)`.
+
+import { phrases } from "../../all-phrases.js"
+import { element, iconButton } from "../element.js"
+import { openMenu } from "../popover.js"
+import { dateField, textField } from "./fields.js"
+import { select, selectTypes } from "./select.js"
+import { linkTo, safeUrl, textLine, textString } from "./text.js"
+
+/** null for an element that this client does not have. */
+export function makeControl(spec, context) {
+  return Object.hasOwn(kinds, spec.type) ? kinds[spec.type](spec, context) : null
+}
+
+const kinds = {
+  button,
+  overflow,
+  checkboxes: (spec, context) => choices("checkbox", spec, context),
+  radio_buttons: (spec, context) => choices("radio", spec, context),
+  plain_text_input: textField,
+  rich_text_input: textField,
+  email_text_input: textField,
+  url_text_input: textField,
+  number_input: textField,
+  datepicker: dateField,
+  timepicker: dateField,
+  datetimepicker: dateField,
+  ...Object.fromEntries(selectTypes.map((type) => [type, select])),
+}
+
+const openLink = (url) => open(url, "_blank", "noopener,noreferrer")
+
+/** The app also hears of a click on a link button. */
+function button({ text, style, url, value, confirm, accessibility_label }, { commit }) {
+  const link = safeUrl(url)
+  const isLink = link && !confirm
+  const made = element(
+    `${isLink ? "a" : "button"}.block-button.${style === "primary" ? "primary" : "secondary"}`,
+    {
+      ...(isLink ? linkTo(link) : { type: "button", title: link }),
+      "data-style": style,
+      "aria-label": accessibility_label,
+      onclick: () => commit(value, { isLink: link, onconfirmed: () => link && !isLink && openLink(link) }),
+    },
+    textLine(text),
+    link && element("span", { "aria-hidden": "true" }, " ↗"),
+  )
+  return { element: made, focus: () => made.focus() }
+}
+
+function overflow({ options }, { commit }) {
+  const items = options.map(({ text, value, url }) => ({
+    text: textLine(text),
+    act: () => commit(value, { isLink: safeUrl(url), onconfirmed: () => safeUrl(url) && openLink(url) }),
+  }))
+  const label = phrases.blocks.moreOptions
+  const made = iconButton("more", label, () => openMenu(made, label, items), { "aria-haspopup": "menu" })
+  made.classList.add("block-overflow")
+  return { element: made, focus: () => made.focus() }
+}
+
+let lastGroup = 0
+
+function choices(type, { options, initial }, { naming, commit, touch }) {
+  const name = `block-choices-${++lastGroup}`
+  const boxes = options.map(({ value }) => element("input", { type, name, value }))
+  const chosen = () => boxes.filter((box) => box.checked).map((box) => box.value)
+  const control = {
+    element: element(
+      "div.block-choices",
+      {
+        role: type === "radio" ? "radiogroup" : "group",
+        "aria-labelledby": naming.labelId,
+        "aria-describedby": naming.hintId,
+        "aria-label": !naming.labelId && (naming.about || textString(options[0]?.text)),
+        onchange: () => (touch(), commit(control.get())),
+      },
+      options.map(({ text, description }, index) =>
+        element(
+          "label",
+          {},
+          boxes[index],
+          element("span.text", {}, textLine(text), description && element("small", {}, textLine(description))),
+        )
+      ),
+    ),
+    focus: () => (boxes.find((box) => box.checked) ?? boxes[0])?.focus(),
+    get: () => (type === "radio" ? chosen()[0] ?? null : chosen()),
+    set: (value) => boxes.forEach((box) => (box.checked = [value].flat().includes(box.value))),
+  }
+  control.set(initial)
+  return control
+}

@@ -1,0 +1,71 @@
+// The home tab of an app: a page that it publishes for each person.
+
+import { phrases } from "../../all-phrases.js"
+import { appViews } from "../../log/app-views.js"
+import { clientId } from "../../log/apps.js"
+import { watch } from "../../log/changes.js"
+import { people } from "../../log/people.js"
+import { post } from "../../log/rest.js"
+import { connection } from "../../log/socket.js"
+import { appTabs } from "../app-hooks.js"
+import { avatar } from "../avatar.js"
+import { backButton } from "../back-button.js"
+import { arrange, element } from "../element.js"
+import { route } from "../route.js"
+import { signed } from "../signed.js"
+import { explain } from "./app-voice.js"
+import { Surface } from "./surface.js"
+
+export function homePage() {
+  const botId = route.part
+  const heading = element("h1")
+  const column = element("div.column", { tabindex: 0 })
+  const refusal = element("p.refusal", { role: "alert" })
+  const empty = element("p.empty")
+  const retry = element("button.link", { type: "button", onclick: open }, phrases.tryAgain)
+  const page = element(
+    "main.plain.app-home",
+    { "aria-label": phrases.appHome },
+    element("header.head", {}, backButton(), heading),
+    appTabs(botId, { isHome: true }),
+    column,
+  )
+  const surface = new Surface(null, botId)
+  let wasLive = false
+
+  function draw() {
+    const view = appViews.homes.get(botId)
+    if (view) {
+      surface.path = `/v1/views/${view.id}`
+      surface.show(view.blocks)
+    }
+    empty.textContent = column.ariaBusy ? phrases.blocks.loading : phrases.blocks.emptyHome(people.name(botId))
+    const hasFailed = refusal.hasChildNodes()
+    arrange(column, [hasFailed && refusal, view?.blocks.length ? surface.element : !hasFailed && empty].filter(Boolean))
+  }
+
+  async function open() {
+    column.ariaBusy = "true"
+    refusal.replaceChildren()
+    draw()
+    try {
+      const { view } = await post(`/v1/bots/${botId}/home`, { client_id: clientId })
+      if (view) appViews.publish(botId, view)
+    } catch (problem) {
+      refusal.append(explain(problem, botId), retry)
+    }
+    column.ariaBusy = null
+    draw()
+  }
+
+  people.know([botId])
+  watch(people, page, () => heading.replaceChildren(avatar(botId), ...signed(people.get(botId))))
+  watch([appViews, people], page, draw)
+  // What the app published while there was no connection is lost, so it is asked again.
+  watch(connection, page, () => {
+    const isLive = connection.state === "live"
+    if (isLive && !wasLive) open()
+    wasLive = isLive
+  })
+  return page
+}

@@ -1,0 +1,215 @@
+// The blocks of one message, modal or home tab, with the state of their controls.
+
+import { phrases } from "../../all-phrases.js"
+import { clientId } from "../../log/apps.js"
+import { people } from "../../log/people.js"
+import { post } from "../../log/rest.js"
+import { confirm } from "../confirm.js"
+import { arrange, element } from "../element.js"
+import { say } from "../notice.js"
+import { appByline, explain } from "./app-voice.js"
+import { makeControl } from "./controls.js"
+import { drawAttachment, drawBlock, unsupported } from "./layout.js"
+import { mentionedIn, textBlock, textString } from "./text.js"
+
+let lastId = 0
+
+export class Surface {
+  element = Object.assign(element("div.blocks.surface", { onfocusin: ({ target }) => (this.focused = target) }), {
+    surface: this,
+  })
+  /** The element that had the focus last. */
+  focused = null
+  #blocks = []
+  /** By place: `{ block, looks, element, controls }`. */
+  #drawn = new Map()
+  #sending = Promise.resolve()
+
+  /** `path` is the URL below which the node takes `actions` and `options`. */
+  constructor(path, botId) {
+    this.path = path
+    this.botId = botId
+  }
+
+  /** Blocks that did not change keep their elements. In the others, what the user entered and the focus are carried over. */
+  show(blocks) {
+    this.#blocks = blocks
+    this.#draw()
+    const mentioned = mentionedIn(blocks)
+    if (mentioned.length) people.know(mentioned).then(() => this.#draw())
+  }
+
+  get isEdited() {
+    return this.#controls.some(({ isTouched, block }) => isTouched && block.type === "input")
+  }
+
+  /** `{ block_id: { action_id: value } }` */
+  get values() {
+    const values = Object.create(null)
+    for (const { block, spec, get } of this.#controls) {
+      if (get) (values[block.block_id] ??= Object.create(null))[spec.action_id] = get()
+    }
+    return values
+  }
+
+  /** What keeps the inputs from being submitted, as pairs of block ID and text. */
+  get problems() {
+    return this.#controls.filter(({ block, get }) => block.type === "input" && get)
+      .map((control) => [control.block.block_id, problemOf(control)])
+      .filter(([, text]) => text)
+  }
+
+  /** Shows each error below its input, and returns the texts of those that have none. */
+  showErrors(errors) {
+    const inputs = this.#controls.filter(({ block }) => block.type === "input")
+    const texts = new Map(errors)
+    for (const control of inputs) showError(control, texts.get(control.block.block_id))
+    inputs.find(({ error }) => error)?.focus()
+    for (const { block } of inputs) texts.delete(block.block_id)
+    return [...texts.values()]
+  }
+
+  /** Focuses the control that the app asks for, or with `orFirst` the first input. False if there is none. */
+  focus({ orFirst = false } = {}) {
+    const control = this.#controls.find(({ spec }) => spec.focus_on_load) ??
+      (orFirst && this.#controls.find(({ block }) => block.type === "input"))
+    if (control) control.focus()
+    return Boolean(control)
+  }
+
+  get #controls() {
+    return [...this.#drawn.values()].flatMap(({ controls }) => controls)
+  }
+
+  #draw() {
+    const { activeElement } = document
+    const focused = this.#controls.find((control) => control.element.contains(activeElement))
+    const before = this.#drawn
+    this.#drawn = new Map()
+    const draw = (blocks, parent) =>
+      blocks.map((block, index) => {
+        if (block.type === "attachment") return drawAttachment(block, draw(block.blocks ?? [], `${index}/`))
+        const place = parent + (block.block_id ?? index)
+        const looks = JSON.stringify([block, mentionedIn(block).map((id) => people.name(id))])
+        const old = before.get(place)
+        const entry = old?.looks === looks ? old : { looks, ...this.#drawBlock(block, old?.controls ?? []) }
+        this.#drawn.set(place, entry)
+        return entry.element
+      })
+    arrange(this.element, draw(this.#blocks, "/"))
+    if (focused && document.activeElement !== activeElement) this.#refocus(focused, activeElement)
+  }
+
+  #refocus(old, field) {
+    if (field.isConnected) return field.focus({ preventScroll: true })
+    // Apps seldom name their blocks of buttons, and then such a block has a new ID after each update.
+    const alike = this.#controls.filter(({ spec }) => spec.action_id === old.spec.action_id)
+    const control = alike.find(({ block }) => block.block_id === old.block.block_id) ?? (alike.length === 1 && alike[0])
+    if (!control) return this.element.closest("[tabindex]")?.focus({ preventScroll: true })
+    control.focus()
+    if (Number.isInteger(field.selectionStart) && Number.isInteger(control.field?.selectionStart)) {
+      control.field.setSelectionRange(field.selectionStart, field.selectionEnd)
+    }
+  }
+
+  #drawBlock(block, oldControls) {
+    const controls = []
+    const add = (spec, naming = {}) => {
+      const control = this.#makeControl(block, spec, naming)
+      if (!control) return unsupported()
+      const old = oldControls.find((each) => each.spec.action_id === spec.action_id && each.spec.type === spec.type)
+      // Outside of inputs, an app changes the initial value to show what it has stored.
+      const keepsValue = block.type === "input" || JSON.stringify(old?.spec.initial) === JSON.stringify(spec.initial)
+      if (old?.isTouched && keepsValue) {
+        control.set(old.get())
+        control.isTouched = true
+      }
+      control.accepted = control.get?.()
+      controls.push(control)
+      return control.element
+    }
+    try {
+      return { element: drawBlock(block, add), controls }
+    } catch (problem) {
+      // One malformed block must not take the whole conversation with it.
+      console.error(problem)
+      return { element: unsupported(), controls: [] }
+    }
+  }
+
+  #makeControl(block, spec, naming) {
+    const isInput = block.type === "input"
+    const isDispatching = !isInput || Boolean(block.dispatch_action)
+    const ids = { block_id: block.block_id, action_id: spec.action_id }
+    const control = makeControl(spec, {
+      naming,
+      isDispatching,
+      isOptional: isInput && block.optional,
+      touch() {
+        control.isTouched = true
+        showError(control, null)
+      },
+      commit: (value, options) => this.#commit(control, isDispatching && { ...ids, value }, options),
+      suggest: (query) =>
+        post(`${this.path}/options`, { ...ids, query }).catch((problem) => {
+          throw new Error(explain(problem, this.botId))
+        }),
+    })
+    if (!control) return null
+    if (isInput && !block.optional && control.field?.matches("input, textarea")) control.field.ariaRequired = "true"
+    control.element.control = control
+    return Object.assign(control, { block, spec, pending: 0 })
+  }
+
+  /** `action` is false for an input that is only read when its form is submitted. */
+  async #commit(control, action, { isLink, onconfirmed } = {}) {
+    const { spec, block } = control
+    if (control.pending && !control.get) return // A double click is one click.
+    if (spec.confirm && !(await this.#confirm(spec.confirm))) return control.set?.(control.accepted)
+    onconfirmed?.()
+    const value = control.get?.()
+    if (!action) return (control.accepted = value)
+    const body = { ...action, values: this.values, client_id: clientId }
+    const showPending = (change) => (control.element.ariaBusy = (control.pending += change) > 0 ? "true" : null)
+    showPending(1)
+    // One at a time, so that the app's last word is about the user's last choice.
+    this.#sending = this.#sending.then(() => post(`${this.path}/actions`, body)).then(
+      () => (control.accepted = value),
+      (problem) => {
+        if (isLink) return // The link has opened, and few apps acknowledge such a click.
+        if (block.type !== "input" && control.pending === 1) control.set?.(control.accepted)
+        say(explain(problem, this.botId), { isRefusal: true })
+      },
+    ).finally(() => showPending(-1))
+  }
+
+  #confirm({ title, text, confirm: verb, deny, style }) {
+    return confirm({
+      title: textString(title),
+      content: [appByline(this.botId), textBlock(text)],
+      verb: textString(verb) || phrases.blocks.confirm,
+      cancel: textString(deny) || undefined,
+      isGrave: style === "danger",
+    })
+  }
+}
+
+function problemOf({ block, get, problem }) {
+  const value = get()
+  const isEmpty = value === null || value.length === 0
+  return problem?.() || (isEmpty && !block.optional && phrases.fieldErrors.required)
+}
+
+/** Without a text, it removes the error. */
+function showError(control, text) {
+  const field = control.field ?? control.element
+  if (control.error) field.setAttribute("aria-describedby", control.description)
+  control.error?.remove()
+  control.error = text && element("p.field-error.refusal", { id: `block-error-${++lastId}`, role: "alert" }, text)
+  control.element.closest(".block")?.classList.toggle("invalid", Boolean(text))
+  if (field.matches("input, textarea")) field.ariaInvalid = text ? "true" : null
+  if (!text) return
+  control.description = field.getAttribute("aria-describedby") ?? ""
+  control.element.after(control.error)
+  field.setAttribute("aria-describedby", control.error.id)
+}

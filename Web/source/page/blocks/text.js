@@ -1,0 +1,43 @@
+// Block Kit's text objects. The node has parsed their formatting, so nothing here reads markup.
+
+import { standardEmoji } from "../../log/standard-emoji.js"
+import { element } from "../element.js"
+import { emojiSign } from "../emoji-sign.js"
+import { entitiesOf } from "../references.js"
+import { richPieces } from "../rich-text.js"
+
+const emojiName = /(?<![\p{L}\p{N}]):([a-z0-9_+-]+(?:::skin-tone-[2-6])?):/u
+
+/** The strings and elements of a text object, or of a block that has `markdown`. */
+export function textPieces(object) {
+  if (!object) return []
+  if (object.markdown) {
+    const { text, parsed } = object.markdown
+    return richPieces(text, 0, text.length, entitiesOf(parsed))
+  }
+  const text = String(object.text ?? "")
+  if (object.emoji === false) return [text]
+  return text.split(emojiName).map((piece, index) => (index % 2 ? emojiSign(piece) : piece))
+}
+
+export const textBlock = (object) => element("div.text", { dir: "auto" }, textPieces(object))
+export const textLine = (object) => element("bdi", {}, textPieces(object))
+
+/** For attributes and searching, where there are no elements. */
+export const textString = (object) =>
+  object?.markdown ? textLine(object).textContent : String(object?.text ?? "").split(emojiName)
+    .map((piece, index) => (index % 2 ? standardEmoji.character(piece) ?? `:${piece}:` : piece)).join("")
+
+export const namesEmoji = (value) => emojiName.test(JSON.stringify(value))
+
+/** The IDs of the people who are mentioned anywhere in a block. */
+export function mentionedIn(value) {
+  if (!value || typeof value !== "object") return []
+  if (value.type === "mention" && value.user_id) return [value.user_id]
+  return Object.values(value).flatMap(mentionedIn)
+}
+
+/** The URL if a link may lead there. An app's `javascript:` or `data:` URL must not become one. */
+export const safeUrl = (url) => (/^(https?:\/\/|mailto:|tel:)/i.test(url) && URL.canParse(url) ? url : null)
+
+export const linkTo = (url) => ({ href: url, title: url, target: "_blank", rel: "noopener noreferrer nofollow" })
