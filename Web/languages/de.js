@@ -716,6 +716,7 @@ export default {
     moreOptions: "Weitere Optionen",
     choose: "Option auswählen",
     clear: (name) => `${name} leeren`,
+    chooseOne: "Wähle eine Option aus.",
     noOptions: "Keine passenden Optionen.",
     loading: "Wird geladen …",
     typeAtLeast: (min) => `Gib mindestens ${min} Zeichen ein.`,

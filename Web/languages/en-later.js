@@ -514,6 +514,7 @@ export default {
     moreOptions: "More options",
     choose: "Select an option",
     clear: (name) => `Clear ${name}`,
+    chooseOne: "Select an option.",
     noOptions: "No matching options.",
     loading: "Loading…",
     typeAtLeast: (min) => count(min, { one: "Type to search.", other: "Type at least # characters." }),

@@ -699,6 +699,7 @@ export default {
     moreOptions: "その他のオプション",
     choose: "オプションを選択",
     clear: (name) => `${name} をクリア`,
+    chooseOne: "オプションを選択してください。",
     noOptions: "一致するオプションはありません。",
     loading: "読み込み中…",
     typeAtLeast: (min) => `${min} 文字以上入力してください。`,

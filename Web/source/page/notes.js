@@ -18,7 +18,9 @@ export function drawNotes(container, notes) {
   arrange(
     container,
     notes.map((note) => {
-      const old = rows.find((row) => row.note === note || (note.ephemeral_id && row.note.ephemeral_id === note.ephemeral_id))
+      const old = rows.find((row) =>
+        row.note === note || (note.ephemeral_id && row.note.ephemeral_id === note.ephemeral_id)
+      )
       return old?.note === note ? old : Object.assign(noteRow(note, old), { note })
     }),
   )
@@ -28,7 +30,8 @@ export function drawNotes(container, notes) {
 
 function noteRow(note, old) {
   const author = people.get(note.user_id)
-  const asText = () => (note.parsed ? appLayout(note) ?? richText(note) : element("div.text", { dir: "auto" }, note.text))
+  const asText =
+    () => (note.parsed ? appLayout(note) ?? richText(note) : element("div.text", { dir: "auto" }, note.text))
   return element(
     "article.message.note",
     { "aria-label": `${author.display_name}, ${phrases.onlyYou}` },

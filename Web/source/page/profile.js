@@ -27,7 +27,13 @@ export async function openProfile(id) {
   let form = null
   openDialog(
     isMine ? phrases.you : phrases.profile,
-    (close) => element("div", {}, card(person.id), isMine ? (form = profileForm(close)) : [writeButton(person), homeLink(person)]),
+    (close) =>
+      element(
+        "div",
+        {},
+        card(person.id),
+        isMine ? (form = profileForm(close)) : [writeButton(person), homeLink(person)],
+      ),
     {
       className: "profile",
       onclose() {
@@ -52,7 +58,8 @@ const card = (id) =>
     statusOf(person) && element("p.status", {}, statusLine(person)),
   ])
 
-const homeLink = ({ id }) => apps.hasHome(id) && element("a.secondary.app-home-link", { href: `#/apps/${id}` }, phrases.openAppHome)
+const homeLink = ({ id }) =>
+  apps.hasHome(id) && element("a.secondary.app-home-link", { href: `#/apps/${id}` }, phrases.openAppHome)
 
 /** Guests cannot start conversations, and nobody can start one with a deactivated person. */
 function writeButton({ id, deactivated_at }) {

@@ -9,7 +9,13 @@ import { signed } from "../signed.js"
 /** An app chooses its titles, so this line shows its account, which it cannot fake. */
 export function appByline(botId) {
   const bot = people.get(botId)
-  return element("p.app-byline", {}, avatar(botId), signed({ ...bot, is_bot: true }), element("bdi", {}, `@${bot.username}`))
+  return element(
+    "p.app-byline",
+    {},
+    avatar(botId),
+    signed({ ...bot, is_bot: true }),
+    element("bdi", {}, `@${bot.username}`),
+  )
 }
 
 export function explain(problem, botId) {

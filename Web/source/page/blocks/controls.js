@@ -1,7 +1,7 @@
 // Block Kit's interactive elements.
 //
 // A control is `{ element, focus }`. One that holds a value also has `get` and `set`, and may have `problem`, which says
-// why its value cannot be submitted. Its `context` has `naming`, `commit(value)` for a click or a finished choice,
+// why its value cannot be submitted. One with a list has `isOpen` and `close`. The `context` has `naming`, `commit(value)` for a click or a finished choice,
 // `touch()` for any change, and `suggest(text)`.
 
 import { phrases } from "../../all-phrases.js"
@@ -18,6 +18,7 @@ export function makeControl(spec, context) {
 
 const kinds = {
   button,
+  icon_button: button,
   overflow,
   checkboxes: (spec, context) => choices("checkbox", spec, context),
   radio_buttons: (spec, context) => choices("radio", spec, context),

@@ -44,16 +44,18 @@ const kinds = {
   ],
   context: ({ elements }) => elements.map((each) => (each.type === "image" ? picture(each) : textBlock(each))),
   actions: ({ elements }, control) => elements.map((each) => control(each)),
+  context_actions: ({ elements }, control) => elements.map((each) => control(each)),
   image: (block) => [block.title && element("p.quiet", {}, textLine(block.title)), picture(block, { isLinked: true })],
   input({ label, hint, optional, element: spec }, control) {
     const id = `block-input-${++lastId}`
     const naming = { labelId: `${id}-label`, hintId: hint && `${id}-hint`, label: textString(label) }
     const made = control(spec, naming)
-    const focus = () => made.control?.focus()
+    const field = made.control?.field
+    if (field) field.id = id
     return [
       element(
-        "p.block-label",
-        { id: naming.labelId, onclick: focus },
+        field ? "label.block-label" : "p.block-label",
+        { id: naming.labelId, for: field && id },
         textLine(label),
         optional && element("span.quiet", {}, ` ${phrases.blocks.optional}`),
       ),

@@ -30,8 +30,8 @@ const optionOf = (option, value, group) => ({
   note: [textString(group), textString(option.description)].filter(Boolean).join(" · "),
 })
 
-const optionsIn = ({ options = [], option_groups = [] }, valueOf) =>
-  [{ options }, ...option_groups].flatMap(({ label, options }) =>
+const optionsIn = ({ options, option_groups }, valueOf) =>
+  [{ options: options ?? [] }, ...option_groups ?? []].flatMap(({ label, options }) =>
     options.map((option) => optionOf(option, valueOf(option), label))
   )
 
@@ -77,7 +77,9 @@ function workspaceSource(kind, spec) {
   // A conversation with one person is offered as that person.
   const findChannels = (text) =>
     [...new Map([...unjoined, ...channels]).values()]
-      .filter(({ type, archived_at }) => type !== "direct" && included.includes(conversationKinds[type]) && !archived_at)
+      .filter(({ type, archived_at }) =>
+        type !== "direct" && included.includes(conversationKinds[type]) && !archived_at
+      )
       .filter((channel) => has(channel.title ?? channel.name, text.replace(/^#/, "")))
       .sort((one, other) => (one.title ?? one.name).localeCompare(other.title ?? other.name))
 

@@ -41,6 +41,7 @@ export function select(spec, context) {
   }, shown)
   const clear = iconButton("close", phrases.blocks.clear(label), () => remove(values[0]))
   let values = []
+  let list = null
 
   const get = () => (isMulti ? values : values[0] ?? null)
   const isFull = () => isMulti && values.length >= (spec.max_selected_items ?? Infinity)
@@ -82,9 +83,10 @@ export function select(spec, context) {
   /** Several choices are one action, which is sent when the list closes. */
   function choose() {
     let isChanged = false
-    const isChosen = ({ key }) => isMulti && values.some((value) => source.describe(value).key === key)
-    openList(button, label, source, {
-      offers: (option) => !isFull() && !isChosen(option),
+    const isChosen = ({ key }) => values.some((value) => source.describe(value).key === key)
+    list = openList(button, label, source, {
+      offers: (option) => !isMulti || !(isFull() || isChosen(option)),
+      isChosen,
       limit: () => isFull() && phrases.blocks.chooseAtMost(spec.max_selected_items),
       onpick({ value }) {
         isChanged = true
@@ -98,11 +100,13 @@ export function select(spec, context) {
   set(spec.initial ?? source.preset)
   if (namesEmoji(spec)) standardEmoji.load().then(draw)
   const made = element("div.block-stack", {}, element("div.block-select-row", {}, button, clear), chips)
-  return { element: made, field: button, focus: () => button.focus(), get, set }
+  const isOpen = () => list?.matches(":popover-open")
+  const close = () => isOpen() && list.hidePopover()
+  return { element: made, field: button, focus: () => button.focus(), get, set, isOpen, close }
 }
 
 /** The list stays open if `onpick` returns true. */
-function openList(button, label, source, { offers, limit, onpick, onclose }) {
+function openList(button, label, source, { offers, isChosen, limit, onpick, onclose }) {
   // On a phone the keyboard would cover a list that needs no search.
   const autofocus = !isTouch() || source.minLength > 0
   const field = element("input", { type: "text", autofocus, "aria-label": label, placeholder: phrases.search })
@@ -119,7 +123,9 @@ function openList(button, label, source, { offers, limit, onpick, onclose }) {
 
   function draw(note) {
     const options = source.find(typed()).filter(offers)
-    list.show(options)
+    // Enter alone must not replace a choice with the first option.
+    const selectsFirst = Boolean(typed()) || !options.some(isChosen)
+    list.show(options.map((option) => (isChosen(option) ? { ...option, title: `${option.title} ✓` } : option)), { selectsFirst })
     status.textContent = limit() || (options.length ? "" : note ?? phrases.blocks.noOptions)
   }
 
@@ -137,7 +143,11 @@ function openList(button, label, source, { offers, limit, onpick, onclose }) {
   field.addEventListener("input", look)
   list.element.tabIndex = -1
   look()
-  const popover = openPopover(button, label, element(source.load ? "div.block-options" : "div.block-options.fitted", {}, field, list.element, status))
+  const popover = openPopover(
+    button,
+    label,
+    element(source.load ? "div.block-options" : "div.block-options.fitted", {}, field, list.element, status),
+  )
   button.ariaExpanded = "true"
   popover.addEventListener("focusout", ({ relatedTarget }) => {
     if (relatedTarget && !popover.contains(relatedTarget) && relatedTarget !== button) popover.togglePopover(false)
@@ -148,4 +158,5 @@ function openList(button, label, source, { offers, limit, onpick, onclose }) {
     button.ariaExpanded = "false"
     onclose()
   })
+  return popover
 }

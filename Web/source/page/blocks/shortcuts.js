@@ -30,4 +30,10 @@ export const shortcutItems = (type, message) =>
 
 /** The app's name keeps a shortcut from passing for one of Roost's own items. */
 const label = (name, botId, description) =>
-  element("span.app-item", { title: description || null }, named(name), " ", element("bdi.quiet", {}, people.name(botId)))
+  element(
+    "span.app-item",
+    { title: description || null },
+    named(name),
+    " ",
+    element("bdi.quiet", {}, people.name(botId)),
+  )

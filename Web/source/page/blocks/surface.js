@@ -33,7 +33,8 @@ export class Surface {
 
   /** Blocks that did not change keep their elements. In the others, what the user entered and the focus are carried over. */
   show(blocks) {
-    this.#blocks = blocks
+    // Some of Slack's libraries send null for what is not set.
+    this.#blocks = JSON.parse(JSON.stringify(blocks), (_, value) => value ?? undefined)
     this.#draw()
     const mentioned = mentionedIn(blocks)
     if (mentioned.length) people.know(mentioned).then(() => this.#draw())
@@ -83,7 +84,8 @@ export class Surface {
 
   #draw() {
     const { activeElement } = document
-    const focused = this.#controls.find((control) => control.element.contains(activeElement))
+    const controls = this.#controls
+    const focused = controls.find((control) => control.element.contains(activeElement) || control.isOpen?.())
     const before = this.#drawn
     this.#drawn = new Map()
     const draw = (blocks, parent) =>
@@ -97,11 +99,12 @@ export class Surface {
         return entry.element
       })
     arrange(this.element, draw(this.#blocks, "/"))
+    for (const control of controls) if (!this.element.contains(control.element)) control.close?.()
     if (focused && document.activeElement !== activeElement) this.#refocus(focused, activeElement)
   }
 
   #refocus(old, field) {
-    if (field.isConnected) return field.focus({ preventScroll: true })
+    if (field.checkVisibility()) return field.focus({ preventScroll: true })
     // Apps seldom name their blocks of buttons, and then such a block has a new ID after each update.
     const alike = this.#controls.filter(({ spec }) => spec.action_id === old.spec.action_id)
     const control = alike.find(({ block }) => block.block_id === old.block.block_id) ?? (alike.length === 1 && alike[0])
@@ -194,10 +197,11 @@ export class Surface {
   }
 }
 
-function problemOf({ block, get, problem }) {
+function problemOf({ block, spec, get, problem }) {
   const value = get()
   const isEmpty = value === null || value.length === 0
-  return problem?.() || (isEmpty && !block.optional && phrases.fieldErrors.required)
+  const isChoice = /select$|^radio_buttons$|^checkboxes$/.test(spec.type)
+  return problem?.() || (isEmpty && !block.optional && (isChoice ? phrases.blocks.chooseOne : phrases.fieldErrors.required))
 }
 
 /** Without a text, it removes the error. */
