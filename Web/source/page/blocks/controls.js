@@ -56,7 +56,7 @@ function button({ text, style, url, value, confirm, accessibility_label }, { com
 function overflow({ options }, { commit }) {
   const items = options.map(({ text, value, url }) => ({
     text: textLine(text),
-    act: () => commit(value, { isLink: safeUrl(url), onconfirmed: () => safeUrl(url) && openLink(url) }),
+    act: () => commit(value ?? url, { isLink: safeUrl(url), onconfirmed: () => safeUrl(url) && openLink(url) }),
   }))
   const label = phrases.blocks.moreOptions
   const made = iconButton("more", label, () => openMenu(made, label, items), { "aria-haspopup": "menu" })

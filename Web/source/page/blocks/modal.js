@@ -5,7 +5,7 @@ import { appViews } from "../../log/app-views.js"
 import { clientId } from "../../log/apps.js"
 import { unwatch, watch } from "../../log/changes.js"
 import { people } from "../../log/people.js"
-import { post } from "../../log/rest.js"
+import { post, postOnce } from "../../log/rest.js"
 import { confirm } from "../confirm.js"
 import { openDialog } from "../dialog.js"
 import { element, iconButton } from "../element.js"
@@ -132,7 +132,7 @@ class Modal {
     this.#refuse("")
     this.form.ariaBusy = button.ariaBusy = "true"
     try {
-      return await post(path, { ...body, client_id: clientId })
+      return await postOnce(path, { ...body, client_id: clientId })
     } catch (problem) {
       this.#refuse(explain(problem, this.stack.botId))
       return null

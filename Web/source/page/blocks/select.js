@@ -125,7 +125,9 @@ function openList(button, label, source, { offers, isChosen, limit, onpick, oncl
     const options = source.find(typed()).filter(offers)
     // Enter alone must not replace a choice with the first option.
     const selectsFirst = Boolean(typed()) || !options.some(isChosen)
-    list.show(options.map((option) => (isChosen(option) ? { ...option, title: `${option.title} ✓` } : option)), { selectsFirst })
+    list.show(options.map((option) => (isChosen(option) ? { ...option, title: `${option.title} ✓` } : option)), {
+      selectsFirst,
+    })
     status.textContent = limit() || (options.length ? "" : note ?? phrases.blocks.noOptions)
   }
 

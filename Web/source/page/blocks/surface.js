@@ -154,7 +154,7 @@ export class Surface {
       },
       commit: (value, options) => this.#commit(control, isDispatching && { ...ids, value }, options),
       suggest: (query) =>
-        post(`${this.path}/options`, { ...ids, query }).catch((problem) => {
+        post(`${this.path}/options`, { ...ids, query, values: this.values }).catch((problem) => {
           throw new Error(explain(problem, this.botId))
         }),
     })
@@ -201,7 +201,8 @@ function problemOf({ block, spec, get, problem }) {
   const value = get()
   const isEmpty = value === null || value.length === 0
   const isChoice = /select$|^radio_buttons$|^checkboxes$/.test(spec.type)
-  return problem?.() || (isEmpty && !block.optional && (isChoice ? phrases.blocks.chooseOne : phrases.fieldErrors.required))
+  return problem?.() ||
+    (isEmpty && !block.optional && (isChoice ? phrases.blocks.chooseOne : phrases.fieldErrors.required))
 }
 
 /** Without a text, it removes the error. */
