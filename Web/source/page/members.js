@@ -15,7 +15,7 @@ import { followPresence, personLink } from "./person-facts.js"
 import { isTouch } from "./writing.js"
 
 const rowsPerStep = 100
-const searchedMembersMax = 5_000
+const listedMembersMax = 1_000 // In a larger channel, a search asks for each person that it finds.
 const typingPause = 150
 const roles = { member: phrases.member, owner: phrases.owner }
 const { compare } = new Intl.Collator()
@@ -25,6 +25,7 @@ class Roster {
   roles = new Map()
   isComplete = false
   #cursor = null
+  #lookups = new Map() // user id → the promise of its request
 
   constructor(channel) {
     this.path = `/v1/channels/${channel.id}/members`
@@ -37,6 +38,19 @@ class Roster {
       this.#cursor = next_cursor
       this.isComplete = !next_cursor
     }
+  }
+
+  /** Adds those of these people who are members. */
+  async lookUp(ids) {
+    if (this.isComplete) return
+    const request = (id) =>
+      get(`${this.path}/${id}`).then(({ role }) => this.roles.set(id, role), (problem) => {
+        if (problem.code === "not_found") return
+        this.#lookups.delete(id)
+        throw problem
+      })
+    for (const id of ids) if (!this.roles.has(id) && !this.#lookups.has(id)) this.#lookups.set(id, request(id))
+    await Promise.all(ids.map((id) => this.#lookups.get(id)))
   }
 }
 
@@ -103,8 +117,11 @@ export function openMembers(channel) {
   }
 
   async function matches(query) {
-    const [found] = await Promise.all([people.search(query), load(searchedMembersMax)])
-    return found.map(({ id }) => id).filter((id) => mayAdd || roster.roles.has(id))
+    const listed = channel.member_count > listedMembersMax ? 1 : listedMembersMax
+    const [found] = await Promise.all([people.search(query), load(listed)])
+    const ids = found.map(({ id }) => id)
+    await roster.lookUp(ids)
+    return ids.filter((id) => mayAdd || roster.roles.has(id))
   }
 
   async function showMore() {
