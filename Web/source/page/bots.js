@@ -3,6 +3,7 @@
 import { me, people } from "../log/people.js"
 import { get, post, remove } from "../log/rest.js"
 import { phrases } from "../all-phrases.js"
+import { attempt } from "./actions.js"
 import { pagedList } from "./admin/paged-list.js"
 import { avatar } from "./avatar.js"
 import { confirm } from "./confirm.js"
@@ -38,7 +39,16 @@ function content() {
   return [
     element("h2", {}, phrases.bots),
     element("p.quiet", {}, phrases.botsAbout),
-    element("button.primary", { type: "button", onclick: () => create(() => list.reload()) }, phrases.askForBot),
+    element(
+      "div.actions",
+      {},
+      element("button.primary", { type: "button", onclick: () => create(() => list.reload()) }, phrases.askForBot),
+      element(
+        "button.secondary",
+        { type: "button", "data-action": "new-app", onclick: () => attempt(createApp(() => list.reload())) },
+        phrases.appSettings.askForApp,
+      ),
+    ),
     list,
   ]
 }
@@ -78,12 +88,22 @@ function create(done) {
   openForm(phrases.newBot, fields, phrases.create, send)
 }
 
-function row({ user, scopes: allowed }, reload) {
+async function createApp(done) {
+  const { openAppForm, showSecrets } = await import("./app-settings/app-form.js")
+  const save = async (fields) => {
+    showSecrets(await post("/v1/apps", fields))
+    done()
+  }
+  openAppForm({ makesBot: true, verb: phrases.create, save })
+}
+
+function row({ user, scopes: allowed, has_app }, reload) {
   const { id, username, owner_id, created_at } = user
   const renew = () =>
     confirm({
       title: phrases.newToken,
       text: phrases.newTokenEndsOld(username),
+      content: has_app && element("p", {}, phrases.appSettings.tokenEndsSecrets),
       verb: phrases.newToken,
       act: () => post(`${path}/${id}/token`).then(showToken),
     })
@@ -108,6 +128,11 @@ function row({ user, scopes: allowed }, reload) {
       {},
       element("strong", {}, signed(user)),
       element("p.quiet", {}, named(`@${username}`), " · ", facts.filter(Boolean).join(" · ")),
+      element(
+        "p.quiet",
+        {},
+        element("a", { href: `#/app-settings/${id}` }, has_app ? phrases.appSettings.open : phrases.appSettings.add),
+      ),
     ),
     element("button.secondary", { type: "button", onclick: renew }, phrases.askForNewToken),
     element("button.secondary.grave", { type: "button", onclick: end }, phrases.askToEnd),

@@ -34,6 +34,7 @@ const pages = {
   setup: async () => (await import("./setup-page.js")).setupPage,
   emoji: async () => (await import("./custom-emoji.js")).emojiPage,
   webhooks: async () => (await import("./hooks/webhooks-page.js")).webhooksPage,
+  "app-settings": async () => (await import("./app-settings/app-page.js")).appSettingsPage,
 }
 
 let ThreadPanel = null

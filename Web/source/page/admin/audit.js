@@ -24,6 +24,8 @@ const variants = {
   "user.reset_password": "by",
 }
 
+const appNotes = { read_email: phrases.appSettings.readEmail, paused: phrases.hookPaused }
+
 function row(entry) {
   const { at, actor_id, action, target, details } = entry
   const actor = element("strong", {}, named(actor_id ? people.name(actor_id) : "Roost"))
@@ -62,6 +64,7 @@ function describe(action, name, value = "") {
 function notes({ action, details }, template) {
   if (!template) return Object.entries(details).map(([name, value]) => [`${name}: `, named(value)])
   if (details.user_ids) return [named(listed(details).map((id) => people.name(id)).join(", "))]
+  if (action.startsWith("app.")) return Object.entries(details).map(([name, value]) => appNotes[name] ?? named(value))
   if (action !== "workspace.update") return [details.note, details.result].filter(Boolean).map(named)
   const settings = Object.keys(details).filter((key) => key.endsWith(".to")).map((key) => key.slice(0, -".to".length))
   return settings.map((setting) =>

@@ -13,7 +13,7 @@ import { clockTime, exactTime, fullTime, minuteOf } from "../times.js"
 
 const queueRefreshMs = 5_000
 
-const states = { delivered: phrases.delivered, waiting: phrases.deliveryWaiting, failed: phrases.failed }
+export const states = { delivered: phrases.delivered, waiting: phrases.deliveryWaiting, failed: phrases.failed }
 
 /** `hook` is the address of the webhook. */
 export function deliveries(hook) {
@@ -75,7 +75,7 @@ function describe({ queued, in_flight, retrying, next_retry_at, throttled_until,
 }
 
 function row(delivery, path) {
-  const { type, at, state, attempts, next_attempt_at, response, channel_id, seq } = delivery
+  const { response, channel_id, seq } = delivery
   const payload = element("div")
   const open = async ({ target }) => {
     if (!target.open || payload.childElementCount) return
@@ -95,16 +95,7 @@ function row(delivery, path) {
     element(
       "details",
       { ontoggle: open },
-      element(
-        "summary",
-        {},
-        element("time", { datetime: at, title: fullTime(at) }, clockTime(at)),
-        element("code", {}, type),
-        element("span.condition", { "data-state": state }, states[state]),
-        element("span.quiet", {}, phrases.attempts(attempts.length)),
-      ),
-      element("ol.attempts", {}, attempts.map(attemptRow)),
-      next_attempt_at && element("p", {}, phrases.nextAttempt(exactTime(next_attempt_at))),
+      summaryAndAttempts(delivery),
       ...part(phrases.answer, response),
       payload,
       element(
@@ -117,6 +108,19 @@ function row(delivery, path) {
   )
   return made
 }
+
+export const summaryAndAttempts = ({ type, at, state, attempts, next_attempt_at }) => [
+      element(
+        "summary",
+        {},
+        element("time", { datetime: at, title: fullTime(at) }, clockTime(at)),
+        element("code", {}, type),
+        element("span.condition", { "data-state": state }, states[state]),
+        element("span.quiet", {}, phrases.attempts(attempts.length)),
+      ),
+      element("ol.attempts", {}, attempts.map(attemptRow)),
+      next_attempt_at && element("p", {}, phrases.nextAttempt(exactTime(next_attempt_at))),
+]
 
 const attemptRow = ({ at, status, error, duration_ms }) =>
   element(

@@ -1,0 +1,38 @@
+// What was sent to an app lately, with each attempt.
+
+import { phrases } from "../../all-phrases.js"
+import { pagedList } from "../admin/paged-list.js"
+import { select } from "../admin/select.js"
+import { element, iconButton } from "../element.js"
+import { channelName } from "../hooks/channel-name.js"
+import { summaryAndAttempts, states } from "../hooks/deliveries.js"
+
+export function appDeliveries(app) {
+  const look = () => list.reload(state.value ? { state: state.value } : {})
+  const state = select({ "": phrases.allStates, ...states }, "", { name: "state", onchange: look })
+  const list = pagedList(`${app}/deliveries`, { kind: "ol.deliveries", row, empty: phrases.appSettings.noDeliveries })
+  return element(
+    "div.log",
+    {},
+    element("h2", {}, phrases.deliveries),
+    element("div.fields.one-line", {}, element("label", {}, phrases.state, state), iconButton("reload", phrases.reload, look)),
+    list,
+  )
+}
+
+const row = (delivery) =>
+  element(
+    "li",
+    {},
+    element(
+      "details",
+      {},
+      summaryAndAttempts(delivery),
+      element(
+        "p.quiet",
+        {},
+        element("code", {}, delivery.id),
+        delivery.channel_id && [" · ", channelName(delivery.channel_id)],
+      ),
+    ),
+  )

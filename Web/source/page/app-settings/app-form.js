@@ -1,0 +1,161 @@
+// The form that creates or changes a Slack app, and the dialog with its secrets.
+
+import { me } from "../../log/people.js"
+import { phrases } from "../../all-phrases.js"
+import { select } from "../admin/select.js"
+import { element } from "../element.js"
+import { openForm } from "../form-dialog.js"
+import { field } from "../form.js"
+import { copyable, showOnce } from "../once.js"
+import { eventNames } from "./event-names.js"
+import { itemList } from "./item-list.js"
+import { manifestField } from "./manifest-field.js"
+
+const texts = phrases.appSettings
+const scopes = { read: phrases.mayRead, write: phrases.mayWrite, manage: phrases.mayManage }
+const urls = ["request_url", "interactivity_url", "options_url"]
+const usual = { scopes: ["read", "write"], events: ["app_mention"], commands: [], shortcuts: [] }
+
+/** `save` gets the body of the request, and throws when it is refused. With `makesBot` it includes the bot's fields. */
+export function openAppForm({ app: known, makesBot = false, verb, save }) {
+  const app = { ...usual, ...known }
+  const commands = commandList()
+  const shortcuts = shortcutList()
+  const manifest = manifestField((settings) => {
+    // Only an administrator's manifest asks for this, but anyone may keep it.
+    const keepsEmail = app.read_email && settings.ignored.some(({ reason }) => reason === "needs_administrator")
+    fill({ ...settings, read_email: settings.read_email || keepsEmail })
+  })
+  const url = (name) => element("input", { name, type: "url", dir: "ltr", placeholder: "https://" })
+  const otherURLs = element(
+    "details.app-urls",
+    {},
+    element("summary", {}, texts.otherURLs),
+    field(texts.interactivityURL, url("interactivity_url")),
+    field(texts.optionsURL, url("options_url")),
+  )
+  const events = [...new Set([...eventNames, ...app.events])]
+  const fields = [
+    manifest.parts,
+    makesBot ? botFields() : [],
+    field(texts.requestURL, url("request_url"), texts.requestURLHint),
+    otherURLs,
+    checks(phrases.events, events.map((name) => check("events", name, element("code", {}, name)))),
+    commands,
+    shortcuts,
+    check("home", "yes", texts.home),
+    me.role === "admin" || app.read_email ? check("read_email", "yes", texts.readEmail) : [],
+  ]
+
+  function fill(settings) {
+    for (const input of dialog.querySelectorAll("input:not([data-key])")) {
+      const value = settings[input.name]
+      if (input.type === "checkbox") input.checked = Array.isArray(value) ? value.includes(input.value) : Boolean(value)
+      else if (value || urls.includes(input.name)) input.value = value ?? ""
+      input.dispatchEvent(new Event("input", { bubbles: true })) // Clears an earlier error.
+    }
+    otherURLs.open = Boolean(settings.interactivity_url || settings.options_url)
+    commands.fill(settings.commands)
+    shortcuts.fill(settings.shortcuts)
+  }
+
+  async function send(_, form) {
+    await manifest.settled()
+    const values = new FormData(form)
+    const text = (name) => values.get(name).trim() || null
+    // Without a request URL the app uses Socket Mode, and has no other URL either.
+    const ifHTTP = (url) => text("request_url") && url
+    await save({
+      ...(makesBot &&
+        { username: text("username"), display_name: text("display_name"), scopes: values.getAll("scopes") }),
+      ...Object.fromEntries(urls.map((name) => [name, ifHTTP(text(name))])),
+      events: values.getAll("events"),
+      commands: commands.items().map((each) => ({ ...each, name: each.name.replace(/^\//, ""), url: ifHTTP(each.url) })),
+      shortcuts: shortcuts.items(),
+      home: values.has("home"),
+      read_email: values.has("read_email"),
+    })
+  }
+
+  const dialog = openForm(makesBot ? texts.newApp : texts.app, fields, verb, send)
+  dialog.classList.add("app-form")
+  fill(app)
+}
+
+const botFields = () => [
+  field(phrases.name, element("input", { name: "display_name", maxlength: 64, dir: "auto" })),
+  field(
+    phrases.username,
+    element("input", { name: "username", required: true, minlength: 2, maxlength: 32, autocapitalize: "none" }),
+    phrases.fieldErrors.usernameLetters,
+  ),
+  checks(phrases.botMay, Object.entries(scopes).map(([value, text]) => check("scopes", value, text))),
+]
+
+const checks = (legend, boxes) => element("fieldset.checks", {}, element("legend", {}, legend), boxes)
+
+const check = (name, value, text) =>
+  element("label.check", {}, element("input", { type: "checkbox", name, value }), text)
+
+const itemField = (label, key, value, properties) =>
+  field(label, element("input", { "data-key": key, value, dir: "auto", ...properties }))
+
+const commandList = () =>
+  itemList({
+    name: "commands",
+    legend: texts.commands,
+    hint: texts.commandsHint,
+    addLabel: texts.addCommand,
+    max: 20,
+    fieldsOf: ({ name, hint, about, url }) => [
+      itemField(texts.command, "name", name && `/${name}`, {
+        required: true,
+        pattern: "/?[a-z0-9_\\-]{1,32}",
+        placeholder: "/deploy",
+        dir: "ltr",
+        autocapitalize: "none",
+        "aria-describedby": "commands-hint",
+      }),
+      itemField(texts.usageHint, "hint", hint),
+      itemField(texts.description, "about", about),
+      url && itemField(texts.requestURL, "url", url, { type: "url", dir: "ltr" }),
+    ],
+  })
+
+const shortcutList = () =>
+  itemList({
+    name: "shortcuts",
+    legend: texts.shortcuts,
+    hint: texts.shortcutsHint,
+    addLabel: texts.addShortcut,
+    max: 10,
+    fieldsOf: ({ name, callback_id, type, description }) => [
+      itemField(phrases.name, "name", name, { required: true }),
+      itemField(texts.callbackId, "callback_id", callback_id, { required: true, dir: "ltr", autocapitalize: "none" }),
+      itemField(texts.description, "description", description),
+      field(texts.place, select({ global: texts.inComposer, message: texts.inMessageMenu }, type, { "data-key": "type" })),
+    ],
+  })
+
+/** As the variables that Bolt reads, and one by one for other programs. */
+export function showSecrets({ user, bot_token, app_token, signing_secret }) {
+  const variables = Object.entries({
+    SLACK_API_URL: `${location.origin}/api/`,
+    SLACK_BOT_TOKEN: bot_token,
+    SLACK_APP_TOKEN: app_token,
+    SLACK_SIGNING_SECRET: signing_secret,
+  })
+  showOnce(
+    texts.secretsOf(user.username),
+    variables.map((pair) => pair.join("=")).join("\n"),
+    element("p", {}, texts.secretsAbout),
+    element(
+      "details.app-urls",
+      {},
+      element("summary", {}, texts.separately),
+      variables.map(([name, value]) =>
+        element("div", { role: "group", "aria-label": name }, element("code", {}, name), copyable(value))
+      ),
+    ),
+  ).classList.add("app-form")
+}

@@ -1,0 +1,171 @@
+// The Slack app of one bot (`#/app-settings/usr_…`), for its owner and administrators.
+
+import { me, people } from "../../log/people.js"
+import { get, patch, post, remove } from "../../log/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { attempt } from "../actions.js"
+import { confirm } from "../confirm.js"
+import { element, iconButton, named } from "../element.js"
+import { say } from "../notice.js"
+import { go, route } from "../route.js"
+import { dateOf } from "../times.js"
+import { appDeliveries } from "./app-deliveries.js"
+import { openAppForm, showSecrets } from "./app-form.js"
+
+const texts = phrases.appSettings
+
+export function appSettingsPage() {
+  if (!/^usr_\w+$/.test(route.part)) return null
+  return element(
+    "main.plain",
+    { "aria-label": texts.app },
+    element(
+      "header.head",
+      {},
+      iconButton("back", phrases.back, () => go("settings"), { class: "icon-button back" }),
+      element("h1", {}, texts.app),
+      element("p.way", {}, element("a", { href: "#/settings" }, phrases.settings)),
+    ),
+    element("div.column", {}, appPart(route.part)),
+  )
+}
+
+function appPart(botId) {
+  const path = `/v1/bots/${botId}/app`
+  const about = element("div.about.app-about")
+  const section = element("section.hooks", {}, about)
+  let log = null
+
+  async function load() {
+    await people.know([botId])
+    try {
+      draw(await get(path))
+    } catch (problem) {
+      if (problem.code === "not_found") return draw(null)
+      show(element("p.refusal", {}, problem.message), actions(button("retry", phrases.tryAgain, load)))
+    }
+  }
+
+  /** The focus stays on the same button. */
+  function show(...parts) {
+    const { action } = document.activeElement?.dataset ?? {}
+    about.replaceChildren(...parts.filter(Boolean))
+    if (action) about.querySelector(`[data-action=${action}]`)?.focus()
+  }
+
+  function draw(app) {
+    if (!app) return drawMissing()
+    const toggle = () => attempt(patch(path, { paused: !app.paused }).then(draw))
+    show(
+      ...facts(app),
+      actions(
+        button("change", phrases.askToChange, () => change(app)),
+        button("pause", app.paused ? phrases.resume : phrases.pause, toggle),
+        button("rotate", texts.askForNewSecrets, rotate),
+        button("delete", phrases.askToEnd, end, "button.secondary.grave"),
+      ),
+    )
+    section.append(log ??= appDeliveries(path))
+  }
+
+  function drawMissing() {
+    log?.remove()
+    log = null
+    const bot = people.get(botId)
+    if (!bot?.owner_id || bot.deactivated_at || (bot.owner_id !== me.id && me.role !== "admin")) {
+      return show(element("p", {}, phrases.refusals.not_found))
+    }
+    show(
+      element("h2", {}, named(people.name(botId))),
+      element("p", {}, texts.none),
+      actions(button("add", texts.askToAdd, add, "button.primary")),
+    )
+  }
+
+  function drawWithSecrets(app) {
+    draw(app)
+    showSecrets(app)
+  }
+
+  /** The form replaces the bot's commands, so it starts with those that it has. */
+  async function add() {
+    const offered = await attempt(get("/v1/commands"))
+    if (!offered) return
+    openAppForm({
+      app: { commands: offered.items.filter(({ bot_id }) => bot_id === botId) },
+      verb: phrases.create,
+      save: (fields) => post(path, fields).then(drawWithSecrets),
+    })
+  }
+
+  const change = (app) =>
+    openAppForm({
+      app,
+      verb: phrases.save,
+      async save(fields) {
+        draw(await patch(path, fields))
+        say(phrases.saved)
+      },
+    })
+
+  const rotate = () =>
+    confirm({
+      title: texts.newSecrets,
+      text: texts.newSecretsEndOld,
+      verb: texts.newSecrets,
+      act: () => post(`${path}/rotate`).then(drawWithSecrets),
+    })
+
+  const end = () =>
+    confirm({
+      title: texts.deleteApp,
+      text: texts.deleteAbout,
+      verb: phrases.end,
+      act: () => remove(path).then(() => draw(null)),
+    })
+
+  load()
+  return section
+}
+
+const button = (action, text, onclick, kind = "button.secondary") =>
+  element(kind, { type: "button", "data-action": action, onclick }, text)
+
+const actions = (...buttons) => element("div.actions", {}, buttons)
+
+function facts(app) {
+  const { user, paused, has_secrets, request_url, events, commands, shortcuts, home, read_email, created_at } = app
+  const isActive = has_secrets && !paused
+  const code = (text) => element("code", {}, named(text))
+  const urls = [request_url, app.interactivity_url, app.options_url, ...commands.map(({ url }) => url)].filter(Boolean)
+  const rows = [
+    [texts.connection, request_url ? [...new Set(urls)].map(code) : [texts.socketMode]],
+    [phrases.events, events.map(code)],
+    [texts.commands, commands.map(({ name }) => code(`/${name}`))],
+    [texts.shortcuts, shortcuts.map(({ name }) => named(name))],
+    [texts.other, [home && texts.home, read_email && texts.readEmail].filter(Boolean)],
+  ].filter(([, values]) => values.length)
+  return [
+    element(
+      "h2",
+      {},
+      named(user.display_name),
+      " ",
+      element(
+        "span.condition",
+        { "data-state": isActive ? "active" : "paused" },
+        isActive ? phrases.hookActive : phrases.hookPaused,
+      ),
+    ),
+    element("p.quiet", {}, named(`@${user.username}`), ` · ${phrases.since(dateOf(created_at))}`),
+    !has_secrets && element("p.refusal", {}, texts.revoked),
+    element(
+      "dl",
+      {},
+      rows.flatMap(([title, values]) => [
+        element("dt", {}, title),
+        element("dd", {}, values.flatMap((value, index) => (index ? [" · ", value] : [value]))),
+      ]),
+    ),
+  ]
+}

@@ -1,0 +1,66 @@
+// The field into which a Slack app manifest is pasted. The node translates it.
+
+import { post } from "../../log/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { element, named } from "../element.js"
+import { field, showFieldError } from "../form.js"
+
+const texts = phrases.appSettings
+const typingPause = 300
+
+/** `fill` gets the settings of each valid manifest. `settled()` waits for the last one, and throws if it was refused. */
+export function manifestField(fill) {
+  const input = element("textarea.app-manifest", {
+    name: "manifest",
+    rows: 4,
+    dir: "ltr",
+    spellcheck: "false",
+    autocapitalize: "none",
+    autofocus: true,
+    oninput() {
+      clearTimeout(timer)
+      timer = setTimeout(() => read().catch(showRefusal), typingPause)
+    },
+  })
+  const result = element("div.app-ignored", { role: "status" })
+  let timer
+  let applied = ""
+
+  async function read() {
+    const manifest = input.value
+    if (manifest === applied) return
+    result.replaceChildren()
+    applied = ""
+    if (!manifest.trim()) return
+    const isCurrent = () => input.value === manifest && applied !== manifest
+    const settings = await post("/v1/apps/manifest", { manifest }).catch((problem) => {
+      if (isCurrent()) throw problem
+    })
+    if (!isCurrent()) return
+    applied = manifest
+    fill(settings)
+    result.replaceChildren(element("p", {}, texts.manifestRead), ...ignoredList(settings.ignored))
+  }
+
+  const showRefusal = (problem) => showFieldError(input, problem.message)
+  return {
+    parts: [field(texts.manifest, input, texts.manifestHint), result],
+    settled() {
+      clearTimeout(timer)
+      return read()
+    },
+  }
+}
+
+function ignoredList(ignored) {
+  if (!ignored.length) return []
+  const row = ({ field, value, reason }) =>
+    element(
+      "li",
+      {},
+      element("code", {}, named(value ? `${field}: ${value}` : field)),
+      " ",
+      element("span.quiet", {}, texts.reasons[reason] ?? reason),
+    )
+  return [element("p", {}, texts.ignored), element("ul", {}, ignored.map(row))]
+}
