@@ -9,7 +9,7 @@ import Testing
 
 extension Rig {
     /// Restores the shard a minute later, and checks that its rows give the same state.
-    fileprivate mutating func refound(key: UInt8 = 9, later: ShardMachine? = nil, dropping files: [FileID] = []) throws
+    mutating func refound(key: UInt8 = 9, later: ShardMachine? = nil, dropping files: [FileID] = []) throws
     {
         self.pass(milliseconds: 60_000)
         let plan = Refounding(
