@@ -10,6 +10,7 @@
 //   #/c/CHANNEL/t/SEQ/SEQ   a reply in a thread     #/saved   saved messages
 //   #/directory          all people             #/groups         user groups
 //   #/apps/BOT           an app's home tab
+//   #/app-settings/BOT   the settings of a Slack app
 
 import { changed, drawDue } from "../log/changes.js"
 
@@ -35,7 +36,7 @@ function read() {
     seq: page === "c" && Number(second) ? Number(second) : null,
     threadSeq: second === "t" ? Number(third) : null,
     replySeq: (second === "t" && Number(fourth)) || null,
-    part: ["admin", "webhooks", "apps"].includes(page) ? first : null,
+    part: ["admin", "webhooks", "apps", "app-settings"].includes(page) ? first : null,
     invite: page === "join" ? first : null,
     token: first ?? null,
     query: Object.fromEntries(new URLSearchParams(query)),
