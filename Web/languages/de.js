@@ -1082,7 +1082,8 @@ export default {
     open: "Einstellungen der Slack-App",
     add: "Slack-App hinzufügen",
     askToAdd: "Slack-App hinzufügen …",
-    none: "Dieser Bot hat keine Slack-App. Füge eine hinzu, um ein für Slack geschriebenes Programm als diesen Bot zu betreiben.",
+    none:
+      "Dieser Bot hat keine Slack-App. Füge eine hinzu, um ein für Slack geschriebenes Programm als diesen Bot zu betreiben.",
     manifest: "App-Manifest (optional)",
     manifestHint: "Füge das Slack-Manifest der App als YAML oder JSON ein, um dieses Formular auszufüllen.",
     manifestRead: "Das Formular wurde aus dem Manifest ausgefüllt.",
@@ -1115,6 +1116,8 @@ export default {
     home: "Hat einen Home-Tab",
     readEmail: "Sieht die E-Mail-Adressen aller",
     connection: "Verbindung",
+    connected: "verbunden",
+    notConnected: "nicht verbunden",
     socketMode: "Socket Mode",
     other: "Sonstiges",
     secretsOf: (name) => `Zugangsdaten von ${name}`,
@@ -1122,11 +1125,13 @@ export default {
     separately: "Einzeln kopieren",
     newSecrets: "Neue Zugangsdaten",
     askForNewSecrets: "Neue Zugangsdaten …",
-    newSecretsEndOld: "Die Tokens und das Signing Secret der App gelten ab sofort nicht mehr. Die App braucht die neuen.",
+    newSecretsEndOld:
+      "Die Tokens und das Signing Secret der App gelten ab sofort nicht mehr. Die App braucht die neuen.",
     tokenEndsSecrets: "Auch die Zugangsdaten seiner Slack-App gelten dann nicht mehr.",
     revoked: "Die Zugangsdaten der App wurden widerrufen. Prüfe ihre Einstellungen und erstelle dann neue.",
     deleteApp: "Slack-App löschen",
-    deleteAbout: "Die Zugangsdaten der App gelten nicht mehr. Der Bot, seine Befehle und seine Nachrichten bleiben erhalten.",
+    deleteAbout:
+      "Die Zugangsdaten der App gelten nicht mehr. Der Bot, seine Befehle und seine Nachrichten bleiben erhalten.",
     noDeliveries: "In letzter Zeit wurde nichts gesendet.",
   },
 

@@ -817,6 +817,8 @@ export default {
     home: "Has a home tab",
     readEmail: "Can see everyone’s email address",
     connection: "Connection",
+    connected: "connected",
+    notConnected: "not connected",
     socketMode: "Socket Mode",
     other: "Other",
     secretsOf: (name) => `Secrets of ${name}`,

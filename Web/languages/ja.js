@@ -1081,6 +1081,8 @@ export default {
     home: "ホームタブあり",
     readEmail: "全員のメールアドレスを参照できる",
     connection: "接続",
+    connected: "接続中",
+    notConnected: "未接続",
     socketMode: "ソケットモード",
     other: "その他",
     secretsOf: (name) => `${name} のシークレット`,
@@ -1088,7 +1090,8 @@ export default {
     separately: "個別にコピー",
     newSecrets: "新しいシークレット",
     askForNewSecrets: "新しいシークレット…",
-    newSecretsEndOld: "アプリのトークンと署名シークレットはすぐに使えなくなります。アプリに新しいものを設定してください。",
+    newSecretsEndOld:
+      "アプリのトークンと署名シークレットはすぐに使えなくなります。アプリに新しいものを設定してください。",
     tokenEndsSecrets: "Slack アプリのシークレットも使えなくなります。",
     revoked: "アプリのシークレットは無効になりました。設定を確認してから、新しいシークレットを作成してください。",
     deleteApp: "Slack アプリを削除",

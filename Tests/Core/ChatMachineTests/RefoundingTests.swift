@@ -9,8 +9,7 @@ import Testing
 
 extension Rig {
     /// Restores the shard a minute later, and checks that its rows give the same state.
-    mutating func refound(key: UInt8 = 9, later: ShardMachine? = nil, dropping files: [FileID] = []) throws
-    {
+    mutating func refound(key: UInt8 = 9, later: ShardMachine? = nil, dropping files: [FileID] = []) throws {
         self.pass(milliseconds: 60_000)
         let plan = Refounding(
             source: ClusterID(high: 1, low: 1), point: "2025-06-15T15:06:40Z", now: self.now,

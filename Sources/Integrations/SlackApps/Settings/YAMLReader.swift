@@ -117,7 +117,7 @@ struct YAMLReader {
 
     private mutating func admit(_ values: Int, depth: Int) throws(Failure) {
         self.count += values
-        guard depth <= self.limits.depthMax else { throw self.failure("more than \(self.limits.depthMax) levels") }
+        guard depth <= self.limits.depthMax else { throw self.tooDeep }
         guard self.count <= self.limits.valuesMax else {
             throw self.failure("more than \(self.limits.valuesMax) values")
         }
@@ -135,8 +135,10 @@ struct YAMLReader {
         while true {
             var event = yaml_event_t()
             guard yaml_parser_parse(self.parser, &event) == 1 else {
-                let (problem, mark) = (self.parser.pointee.problem, self.parser.pointee.problem_mark)
-                throw Failure(reason: problem.map { String(cString: $0) } ?? "out of memory", line: mark.line + 1)
+                let problem = self.parser.pointee.problem.map { String(cString: $0) } ?? "out of memory"
+                self.line = self.parser.pointee.problem_mark.line + 1
+                // The scanner reads ahead, so it can meet its own limit first. Its text for that is for programmers.
+                throw problem.contains("nesting level") ? self.tooDeep : Failure(reason: problem, line: self.line)
             }
             defer { yaml_event_delete(&event) }
             self.line = event.start_mark.line + 1
@@ -171,6 +173,8 @@ struct YAMLReader {
     private static func text(_ pointer: UnsafeMutablePointer<yaml_char_t>?) -> String? {
         pointer.map { String(cString: $0) }
     }
+
+    private var tooDeep: Failure { self.failure("more than \(self.limits.depthMax) levels") }
 
     private func failure(_ found: String) -> Failure { Failure(reason: "found \(found)", line: self.line) }
 }

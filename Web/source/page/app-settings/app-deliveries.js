@@ -5,7 +5,7 @@ import { pagedList } from "../admin/paged-list.js"
 import { select } from "../admin/select.js"
 import { element, iconButton } from "../element.js"
 import { channelName } from "../hooks/channel-name.js"
-import { summaryAndAttempts, states } from "../hooks/deliveries.js"
+import { states, summaryAndAttempts } from "../hooks/deliveries.js"
 
 export function appDeliveries(app) {
   const look = () => list.reload(state.value ? { state: state.value } : {})
@@ -15,7 +15,12 @@ export function appDeliveries(app) {
     "div.log",
     {},
     element("h2", {}, phrases.deliveries),
-    element("div.fields.one-line", {}, element("label", {}, phrases.state, state), iconButton("reload", phrases.reload, look)),
+    element(
+      "div.fields.one-line",
+      {},
+      element("label", {}, phrases.state, state),
+      iconButton("reload", phrases.reload, look),
+    ),
     list,
   )
 }

@@ -70,7 +70,11 @@ export function openAppForm({ app: known, makesBot = false, verb, save }) {
         { username: text("username"), display_name: text("display_name"), scopes: values.getAll("scopes") }),
       ...Object.fromEntries(urls.map((name) => [name, ifHTTP(text(name))])),
       events: values.getAll("events"),
-      commands: commands.items().map((each) => ({ ...each, name: each.name.replace(/^\//, ""), url: ifHTTP(each.url) })),
+      commands: commands.items().map((each) => ({
+        ...each,
+        name: each.name.replace(/^\//, ""),
+        url: ifHTTP(each.url),
+      })),
       shortcuts: shortcuts.items(),
       home: values.has("home"),
       read_email: values.has("read_email"),
@@ -133,7 +137,10 @@ const shortcutList = () =>
       itemField(phrases.name, "name", name, { required: true }),
       itemField(texts.callbackId, "callback_id", callback_id, { required: true, dir: "ltr", autocapitalize: "none" }),
       itemField(texts.description, "description", description),
-      field(texts.place, select({ global: texts.inComposer, message: texts.inMessageMenu }, type, { "data-key": "type" })),
+      field(
+        texts.place,
+        select({ global: texts.inComposer, message: texts.inMessageMenu }, type, { "data-key": "type" }),
+      ),
     ],
   })
 

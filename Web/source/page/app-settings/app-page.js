@@ -138,8 +138,9 @@ function facts(app) {
   const isActive = has_secrets && !paused
   const code = (text) => element("code", {}, named(text))
   const urls = [request_url, app.interactivity_url, app.options_url, ...commands.map(({ url }) => url)].filter(Boolean)
+  const presence = app.connected ? texts.connected : texts.notConnected
   const rows = [
-    [texts.connection, request_url ? [...new Set(urls)].map(code) : [texts.socketMode]],
+    [texts.connection, request_url ? [...new Set(urls)].map(code) : [texts.socketMode, presence]],
     [phrases.events, events.map(code)],
     [texts.commands, commands.map(({ name }) => code(`/${name}`))],
     [texts.shortcuts, shortcuts.map(({ name }) => named(name))],

@@ -110,16 +110,16 @@ function row(delivery, path) {
 }
 
 export const summaryAndAttempts = ({ type, at, state, attempts, next_attempt_at }) => [
-      element(
-        "summary",
-        {},
-        element("time", { datetime: at, title: fullTime(at) }, clockTime(at)),
-        element("code", {}, type),
-        element("span.condition", { "data-state": state }, states[state]),
-        element("span.quiet", {}, phrases.attempts(attempts.length)),
-      ),
-      element("ol.attempts", {}, attempts.map(attemptRow)),
-      next_attempt_at && element("p", {}, phrases.nextAttempt(exactTime(next_attempt_at))),
+  element(
+    "summary",
+    {},
+    element("time", { datetime: at, title: fullTime(at) }, clockTime(at)),
+    element("code", {}, type),
+    element("span.condition", { "data-state": state }, states[state]),
+    element("span.quiet", {}, phrases.attempts(attempts.length)),
+  ),
+  element("ol.attempts", {}, attempts.map(attemptRow)),
+  next_attempt_at && element("p", {}, phrases.nextAttempt(exactTime(next_attempt_at))),
 ]
 
 const attemptRow = ({ at, status, error, duration_ms }) =>

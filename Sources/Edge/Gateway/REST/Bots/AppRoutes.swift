@@ -89,6 +89,7 @@ extension RestService {
         let app = try await self.actions.existingApp(of: id, for: actor)
         let bot = try await self.actions.bot(id, of: actor)
         let (user, profile) = try await self.profile(of: id)
+        let isConnected = app.settings.requestURL == nil ? await self.settings.apps?.isReachable(id) : nil
         return .json(status) { writer in
             writer.beginObject()
             writer.field("bot_id", id)
@@ -96,6 +97,7 @@ extension RestService {
             writer.appSettingsFields(app.settings, commands: bot.commands)
             writer.field("paused", app.settings.isPaused)
             writer.field("has_secrets", app.secrets != nil)
+            if let isConnected { writer.field("connected", isConnected) }
             writer.field("created_at", app.createdAt)
             if let manifest { writer.ignoredField(of: manifest) }
             if let secrets {
