@@ -122,6 +122,8 @@ package struct Interaction: Sendable {
         // The app's own error can name its address, so only its owner sees that, in the log of deliveries.
         let cause: String
         switch answer.status {
+        // Taken as empty, it would close a modal that the app meant to keep open.
+        case .acknowledged where !answer.outcome.isAnswerComplete: cause = "sent an incomplete response"
         case .acknowledged: return answer.body
         case .unreachable: cause = "is not connected"
         case .disabled: cause = "is turned off"
