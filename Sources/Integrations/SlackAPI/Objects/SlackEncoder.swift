@@ -82,7 +82,7 @@ package struct SlackEncoder: Sendable {
 
     /// Apps expect every size to be there, so an account without a picture gets Roost's icon.
     func images(_ avatar: FileID?, sizes: [Int]) -> JSONObject {
-        let url = self.baseURL + (avatar.map { "/media/\($0)" } ?? "/icon-192.png")
+        let url = self.baseURL + (avatar.map { "/media/\($0)" } ?? "/page/current/icon-192.png")
         return JSONObject(sizes.map { .init(name: "image_\($0)", value: .string(url)) })
     }
 
