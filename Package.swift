@@ -53,6 +53,7 @@ let cryptoExtras = Target.Dependency.product(name: "CryptoExtras", package: "swi
 let x509 = Target.Dependency.product(name: "X509", package: "swift-certificates")
 let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
 let jwt = Target.Dependency.product(name: "JWTKit", package: "jwt-kit")
+let sqlite = Target.Dependency.product(name: "GRDBSQLite", package: "GRDB.swift")
 let grdb = Target.Dependency.product(name: "GRDB", package: "GRDB.swift")
 let hummingbird = Target.Dependency.product(name: "Hummingbird", package: "hummingbird")
 let hummingbirdHTTP2 = Target.Dependency.product(name: "HummingbirdHTTP2", package: "hummingbird")
@@ -119,7 +120,7 @@ let package = Package(
             "Storage", "Projections",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer", "CSearchWords", crypto,
-                grdb, log,
+                grdb, sqlite, log,
             ]),
 
         module("Storage", "FileChunks", ["ClusterModel", "Failpoints", "CChecksum", crypto, log]),

@@ -23,6 +23,7 @@ let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
 let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
 let x509 = Target.Dependency.product(name: "X509", package: "swift-certificates")
 let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
+let sqlite = Target.Dependency.product(name: "GRDBSQLite", package: "GRDB.swift")
 let grdb = Target.Dependency.product(name: "GRDB", package: "GRDB.swift")
 
 let package = Package(
@@ -49,7 +50,8 @@ let package = Package(
             "Core", "ChatMachine", ["ClusterModel", "ChatModel", "Placement", "CPrefetch", "CSearchWords", collections]),
         .systemLibrary(name: "CLinuxURing", path: "Sources/Storage/CLinuxURing", pkgConfig: "liburing"),
         .target(name: "CChecksum", path: "Sources/Storage/CChecksum"),
-        module("Storage", "WriteAheadLog", ["ClusterModel", "Failpoints", "CLinuxURing", "CChecksum", collections, log]),
+        module(
+            "Storage", "WriteAheadLog", ["ClusterModel", "Failpoints", "CLinuxURing", "CChecksum", collections, log]),
         .target(
             name: "CSearchTokenizer", dependencies: ["CSearchWords"], path: "Sources/Storage/CSearchTokenizer",
             linkerSettings: [.linkedLibrary("sqlite3")]),
@@ -57,7 +59,7 @@ let package = Package(
             "Storage", "Projections",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer", "CSearchWords", crypto,
-                grdb, log,
+                grdb, sqlite, log,
             ]),
         module(
             "Cluster", "PeerTransport",

@@ -306,6 +306,6 @@ package final class ShardProjection: Sendable {
     func execute(_ sql: String) throws { try self.writer.write { try $0.execute(sql: sql) } }
 
     static func bytes(_ row: Row, _ column: Int) throws -> [UInt8] {
-        try row.withUnsafeData(atIndex: column) { $0.map { [UInt8]($0) } ?? [] }
+        try row.decode(ColumnBytes?.self, atIndex: column)?.bytes ?? []
     }
 }
