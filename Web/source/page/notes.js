@@ -1,13 +1,14 @@
 // Below a conversation: the commands that the user sent there, and the messages that only they see.
 
 import { commands } from "../log/commands.js"
-import { people } from "../log/people.js"
+import { me, people } from "../log/people.js"
 import { phrases } from "../phrases.js"
 import { appBlocks, holdBlockFocus } from "./app-hooks.js"
 import { appLayout } from "./app-layout.js"
 import { faceOf } from "./avatar.js"
 import { arrange, element } from "./element.js"
-import { richText } from "./rich-text.js"
+import { readOut } from "./notice.js"
+import { plainText, richText } from "./rich-text.js"
 import { signed } from "./signed.js"
 
 /** Only changed notes are redrawn, so the others keep their controls. */
@@ -24,6 +25,10 @@ export function drawNotes(container, notes) {
       return old?.note === note ? old : Object.assign(noteRow(note, old), { note })
     }),
   )
+  const last = container.lastElementChild
+  if (container.isConnected && last && !rows.includes(last) && last.note.user_id !== me.id) {
+    readOut(`${last.ariaLabel}: ${last.note.parsed ? plainText(last.note) : last.note.text}`)
+  }
   if (!hadFocus || container.contains(document.activeElement) || refocusBlocks()) return
   container.closest(".scroller").focus({ preventScroll: true })
 }
