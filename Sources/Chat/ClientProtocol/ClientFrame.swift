@@ -52,7 +52,8 @@ package struct MessageDraft: Sendable, Hashable {
 
 package enum ClientFrame: Sendable, Hashable {
     /// `cluster` is the `cluster_id` of the `ready` that `resume` follows from, as the client sent it.
-    case auth(token: String, resume: [ResumePoint], cluster: String? = nil)
+    /// In a channel with more members than `summarizesAbove`, the client wants `members.changed` for others' joins and leaves.
+    case auth(token: String, resume: [ResumePoint], cluster: String? = nil, summarizesAbove: Int? = nil)
     case ping
     case send(MessageDraft)
     case fetch(ChannelID, after: UInt64, limit: UInt32)
@@ -156,7 +157,10 @@ package enum ClientFrame: Sendable, Hashable {
             }
         default: fields.refuse("resume", "must be an object")
         }
-        return .auth(token: token, resume: resume, cluster: fields.optionalString("cluster_id"))
+        let threshold = fields.integer("summarize_members_above", in: 0...Int64(Int32.max), default: -1) ?? -1
+        return .auth(
+            token: token, resume: resume, cluster: fields.optionalString("cluster_id"),
+            summarizesAbove: threshold < 0 ? nil : Int(threshold))
     }
 
     private static func fetch(_ fields: inout FieldReader) -> ClientFrame? {

@@ -130,6 +130,16 @@ package enum ServerFrame {
         }
     }
 
+    /// Stands for the joins and leaves between the channel's previous frame and `seq`.
+    package static func membersChanged(_ channel: ChannelID, seq: UInt64, memberCount: Int) -> [UInt8] {
+        JSONWriter.object { writer in
+            writer.field("type", "members.changed")
+            writer.field("channel_id", channel)
+            writer.field("seq", seq)
+            writer.field("member_count", memberCount)
+        }
+    }
+
     /// Own membership began. `seq` is that of the own `member.joined`, the channel's too: the next is seq + 1.
     package static func channelJoined(_ view: ChannelView, seq: UInt64) -> [UInt8] {
         var channel = view.channel

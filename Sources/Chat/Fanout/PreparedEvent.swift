@@ -14,6 +14,7 @@ package final class PreparedEvent: Sendable {
     package let author: UserID
     /// Whose membership this event ends: it is the last one that this user gets of the channel.
     package let leaver: UserID?
+    package let joiner: UserID?
 
     package init(_ event: DurableEvent, isBot: (UserID) -> Bool = { _ in false }) {
         self.channel = event.channel
@@ -29,7 +30,11 @@ package final class PreparedEvent: Sendable {
             .messageUnpinned, .channelUpdated, .channelArchived, .channelUnarchived, .memberJoined, .memberUpdated:
             self.leaver = nil
         }
+        self.joiner = if case .memberJoined(let user, _) = event.body { user } else { nil }
     }
+
+    /// What the event adds to the channel's number of members.
+    package var memberChange: Int { self.joiner != nil ? 1 : self.leaver != nil ? -1 : 0 }
 
     package func frame(for user: UserID) -> ByteBuffer {
         guard let authorFrame = self.authorFrame, user == self.author else { return self.frame }

@@ -111,17 +111,15 @@ extension ShardMachine {
     ) {
         guard !users.isEmpty else { return }
         let map = self.map
-        let placed = users.map { (shard: map.owner(of: .user($0)), user: $0) }
-            .sorted { ($0.shard, $0.user) < ($1.shard, $1.user) }
-        var start = 0
-        while start < placed.count {
-            let shard = placed[start].shard
-            var end = start
-            while end < placed.count, placed[end].shard == shard, end - start < Self.notifiedMax { end += 1 }
-            self.send(
-                .notify(message, kind, actor: author, at: self.clock, placed[start..<end].map(\.user)),
-                to: .shard(shard), &effects)
-            start = end
+        var byShard: [ShardID: [UserID]] = [:]
+        for user in users { byShard[map.owner(of: .user(user)), default: []].append(user) }
+        for (shard, found) in byShard.sorted(by: { $0.key < $1.key }) {
+            // The members of a channel come in order, and sorting them again is one pass.
+            let people = found.sorted()
+            for start in stride(from: 0, to: people.count, by: Self.notifiedMax) {
+                let part = Array(people[start...].prefix(Self.notifiedMax))
+                self.send(.notify(message, kind, actor: author, at: self.clock, part), to: .shard(shard), &effects)
+            }
         }
     }
 }

@@ -125,12 +125,12 @@ extension ShardMachine {
         _ target: ShardID, _ through: OutboxPosition, _ effects: inout ApplyEffects
     ) throws(Refusal) {
         let map = self.map
-        func isDelivered(_ entry: OutboxEntry) -> Bool {
-            entry.position <= through && map.owner(of: entry.target) == target
-        }
-        let done = self.outbox.filter(isDelivered)
+        func isDelivered(_ entry: OutboxEntry) -> Bool { map.owner(of: entry.target) == target }
+        // The outbox is in the order of positions, and a bulk change may have put thousands behind `through`.
+        let front = Array(self.outbox.prefix { $0.position <= through })
+        let done = front.filter(isDelivered)
         guard !done.isEmpty else { return }
-        self.outbox.removeAll(where: isDelivered)
+        self.outbox.replaceSubrange(..<front.count, with: front.filter { !isDelivered($0) })
         for entry in done { self.record(.delete(kind: .outbox, key: RecordKey.of(entry.position)), &effects) }
         effects.outboxAcked = true
     }

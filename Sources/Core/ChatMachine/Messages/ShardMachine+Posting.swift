@@ -64,7 +64,7 @@ extension ShardMachine {
         }
         let told = self.notify(
             addressees, of: event.messageID, by: actor.user, root: content.thread?.seq, in: index, &effects)
-        self.notifyWatchers(of: content, event.messageID, by: actor.user, but: told, &effects)
+        if let told { self.notifyWatchers(of: content, event.messageID, by: actor.user, but: told, &effects) }
         return event
     }
 
@@ -92,12 +92,17 @@ extension ShardMachine {
 
     /// Everybody hears of a message in one way only: as named, else as addressed directly, else as a thread's follower.
     ///
-    /// - Returns: the author and all who are notified.
+    /// - Returns: the author and all who are notified; nil if that is every member.
     private mutating func notify(
         _ addressees: Addressees, of message: MessageID, by author: UserID, root: UInt64?, in index: ChannelPlace,
         _ effects: inout ApplyEffects
-    ) -> Set<UserID> {
+    ) -> Set<UserID>? {
         let named = self.people(addressees, but: author, in: index)
+        guard !addressees.isBroadcast else {
+            // Followers and watchers are members, so none is left, and no set of the whole channel is needed.
+            self.notify(named, .mention, of: message, by: author, &effects)
+            return nil
+        }
         var told = Set(named)
         told.insert(author)
         var direct: [UserID] = []

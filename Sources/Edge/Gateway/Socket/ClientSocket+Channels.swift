@@ -40,7 +40,10 @@ extension ClientSocket {
     func take(_ place: SocketEntrance.Place) {
         guard self.isOpen, self.memberships[place.channel]?.place == nil else { return }
         let room = self.loop.join(place.channel, after: place.cursor, head: place.head)
-        let index = room.add(self, cursor: place.cursor)
+        let summary = self.summarizesAbove.map {
+            MemberSummary(threshold: $0, count: place.memberCount, at: place.head)
+        }
+        let index = room.add(self, cursor: place.cursor, summary: summary)
         self.memberships[place.channel] = Membership(place: index, joinedSeq: place.joinedSeq)
         guard self.loop.misses(place.channel, after: place.cursor) else { return }
         self.fallBehind(in: place.channel)
@@ -80,6 +83,15 @@ extension ClientSocket {
     }
 
     func noteRejoin(_ channel: ChannelID) { self.memberships[channel]?.rejoins = true }
+
+    func sendSummaries() {
+        guard self.mayOweSummaries, self.takesEvents else { return }
+        self.mayOweSummaries = false
+        let frames = self.memberships.compactMap { channel, membership in
+            membership.place.flatMap { self.loop.room(channel)?.takeSummary(at: $0) }
+        }
+        for frame in frames { self.gather(frame) }
+    }
 
     // MARK: Catching up
 
@@ -121,8 +133,7 @@ extension ClientSocket {
     private func take(_ events: [PreparedEvent], of channel: ChannelID) {
         for event in events {
             guard self.takesEvents, let place = self.memberships[channel]?.place else { return }
-            self.loop.room(channel)?.setCursor(event.seq, at: place)
-            self.gather(event.frame(for: self.user))
+            self.loop.room(channel)?.give(event, to: place)
             if self.left(event) { return }
         }
         self.flush()
@@ -140,9 +151,8 @@ extension ClientSocket {
                     let cursor = self.cursor(in: channel)
                 else { return }
                 guard event.seq == cursor + 1 else { continue }
-                self.loop.room(channel)?.setCursor(event.seq, at: place)
                 let prepared = PreparedEvent(event, isBot: self.loop.services.service.isBot)
-                self.gather(prepared.frame(for: self.user))
+                self.loop.room(channel)?.give(prepared, to: place)
                 if self.left(prepared) { return }
             }
             self.flush()
@@ -160,7 +170,7 @@ extension ClientSocket {
         guard let place = self.memberships[channel]?.place, let cursor = self.cursor(in: channel), cursor < head else {
             return
         }
-        self.loop.room(channel)?.setCursor(head, at: place)
+        self.loop.room(channel)?.reset(to: head, at: place)
         self.say(ServerFrame.channelReset(channel, head: head))
     }
 }

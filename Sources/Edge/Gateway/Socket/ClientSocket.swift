@@ -58,6 +58,8 @@ final class ClientSocket: ChannelInboundHandler {
     var behind: [ChannelID] = []
     var noticesWaiting: [UserNotice] = []
     var joining: Set<ChannelID> = []
+    /// A room may have skipped events for it. See `MemberSummary`.
+    var mayOweSummaries = false
     /// Nothing but `ping` was heard for a while.
     private(set) var isAway = false
     /// When each channel was last told that this socket's user types there.
@@ -201,6 +203,7 @@ final class ClientSocket: ChannelInboundHandler {
     func tick() -> Bool {
         self.step(.tick)
         self.judgePresence()
+        self.sendSummaries()
         self.flush()
         if !self.behind.isEmpty { self.catchUp() }
         return !self.behind.isEmpty || self.state.isImpatient(at: SocketServices.now())
@@ -213,6 +216,7 @@ final class ClientSocket: ChannelInboundHandler {
         if self.hasEntered { self.loop.judgePresence(of: self.user) }
     }
 
+    var summarizesAbove: Int? { self.state.summarizesAbove }
     /// `ready` was said.
     var hasEntered: Bool { self.state.session != nil }
     var isOpen: Bool { self.context != nil && self.state.isOpen }
@@ -248,6 +252,7 @@ final class ClientSocket: ChannelInboundHandler {
 
     private func sayClose(_ code: UInt16, _ reason: String, isFinal: Bool) {
         self.leaveAll()
+        self.loop.endSignIn(of: self)
         self.write(opcode: 8, [UInt8(code >> 8), UInt8(code & 0xFF)] + Array(reason.utf8.prefix(120)))
         self.loop.attend(to: self)
         guard isFinal else { return }

@@ -114,6 +114,8 @@ struct ConnectionState {
     private var requestsOpen = 0
     private var resume: [ResumePoint] = []
     private var resumedCluster: String?
+    /// From the first `auth`. See `MemberSummary`.
+    private(set) var summarizesAbove: Int?
     /// Who the verified token is, while the channels load.
     private var candidate: Session?
     private var strayControls = 0
@@ -223,7 +225,8 @@ extension ConnectionState {
         switch (ClientFrame.parse(bytes), self.phase) {
         case (.malformed, _):
             self.close(.malformed, at: now, into: &effects)
-        case (.frame(.auth(let token, let resume, let cluster), _), .awaitingAuth):
+        case (.frame(.auth(let token, let resume, let cluster, let threshold), _), .awaitingAuth):
+            self.summarizesAbove = threshold
             self.resumedCluster = cluster
             self.verifyFirst(token, resume: resume, into: &effects)
         case (.frame, .awaitingAuth), (.refused, .awaitingAuth):
@@ -250,7 +253,7 @@ extension ConnectionState {
         case .ping:
             effects.append(.say(ServerFrame.pong(ref)))
             return
-        case .auth(let token, _, _):
+        case .auth(let token, _, _, _):
             guard session.renewing.isEmpty else {
                 effects.append(.say(ServerFrame.error(ref, Problem(.rateLimited))))
                 return

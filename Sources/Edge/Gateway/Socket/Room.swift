@@ -1,4 +1,5 @@
 import ChatModel
+import ClientProtocol
 import ClusterModel
 import Fanout
 import NIOCore
@@ -11,6 +12,8 @@ final class Room {
     struct Member {
         let socket: ClientSocket
         var cursor: UInt64
+        /// nil for a reader who gets every event.
+        var summary: MemberSummary?
     }
 
     let channel: ChannelID
@@ -21,6 +24,8 @@ final class Room {
 
     /// Readers served in one turn of the loop: a big room must not hold up the small ones.
     static let sliceMax = 256
+    /// Readers whose cursors move without a write, for the price of one that is served.
+    private static let skipsPerWrite = 16
     /// Events that go out as one buffer.
     static let runBytesMax = 32 * 1024
 
@@ -31,8 +36,8 @@ final class Room {
     var isBusy: Bool { !self.runs.isEmpty }
 
     /// - Returns: the member's place, which changes when others leave (`placed` tells the socket).
-    func add(_ socket: ClientSocket, cursor: UInt64) -> Int {
-        self.members.append(Member(socket: socket, cursor: cursor))
+    func add(_ socket: ClientSocket, cursor: UInt64, summary: MemberSummary?) -> Int {
+        self.members.append(Member(socket: socket, cursor: cursor, summary: summary))
         return self.members.count - 1
     }
 
@@ -46,7 +51,36 @@ final class Room {
     }
 
     func cursor(at place: Int) -> UInt64 { self.members[place].cursor }
-    func setCursor(_ cursor: UInt64, at place: Int) { self.members[place].cursor = cursor }
+
+    /// The reader leaps over events. Nobody knows how many of them were joins, so its summaries end.
+    func reset(to cursor: UInt64, at place: Int) {
+        self.members[place].cursor = cursor
+        self.members[place].summary = nil
+    }
+
+    /// Gives a reader the event after its cursor. A failed write may end the socket and change the room.
+    func give(_ event: PreparedEvent, to place: Int) {
+        let socket = self.members[place].socket
+        let skips = self.members[place].summary?.skips(event, for: socket.user) ?? false
+        let summary = skips ? nil : self.takeSummary(at: place)
+        self.members[place].summary?.pass(event)
+        self.members[place].cursor = event.seq
+        guard !skips else {
+            self.members[place].summary?.isOwed = true
+            socket.mayOweSummaries = true
+            return
+        }
+        if let summary { socket.gather(summary) }
+        socket.gather(event.frame(for: socket.user))
+    }
+
+    /// The frame for the events that a reader has skipped, if there are any.
+    func takeSummary(at place: Int) -> ByteBuffer? {
+        guard let summary = self.members[place].summary, summary.isOwed else { return nil }
+        self.members[place].summary?.isOwed = false
+        return TextFrame.buffer(
+            ServerFrame.membersChanged(self.channel, seq: self.members[place].cursor, memberCount: summary.count))
+    }
 
     /// Takes events that follow each other; `pump` serves them.
     func append(_ event: PreparedEvent) {
@@ -61,7 +95,7 @@ final class Room {
     /// - Parameter gathers: other rooms wait, and may have events for the same sockets.
     /// - Returns: whether there is more to do.
     func pump(gathers: Bool) -> Bool {
-        var budget = Self.sliceMax
+        var budget = Self.sliceMax * Self.skipsPerWrite
         while let run = self.runs.first {
             if self.membersLeft == 0 { self.membersLeft = self.members.count }
             // Readers that still wait get newer events in the same write.
@@ -72,8 +106,12 @@ final class Room {
             while self.membersLeft > 0, budget > 0 {
                 self.membersLeft = min(self.membersLeft, self.members.count) - 1
                 guard self.membersLeft >= 0 else { break }
-                budget -= 1
-                self.serve(batch, to: self.membersLeft, gathers: gathers)
+                if self.skip(batch, at: self.membersLeft) {
+                    budget -= 1
+                } else {
+                    budget -= Self.skipsPerWrite
+                    self.serve(batch, to: self.membersLeft, gathers: gathers)
+                }
             }
             guard self.membersLeft <= 0 else { return true }
             self.membersLeft = 0
@@ -89,6 +127,11 @@ final class Room {
         let last: UInt64
         let buffer: ByteBuffer?
         let special: [UserID]
+        let changesMembers: Bool
+        /// For a batch of nothing but joins and leaves: what the events from each one on add to the number of members.
+        private(set) var changes: [Int] = []
+        /// Who made those changes, and whom they concern.
+        private(set) var parties: Set<UserID> = []
 
         init(_ events: [PreparedEvent]) {
             self.events = events
@@ -102,6 +145,17 @@ final class Room {
                 if let leaver = event.leaver, !special.contains(leaver) { special.append(leaver) }
             }
             self.special = special
+            self.changesMembers = events.contains { $0.memberChange != 0 }
+            if events.allSatisfy({ $0.memberChange != 0 }) {
+                var sum = 0
+                for event in events.reversed() {
+                    sum += event.memberChange
+                    self.changes.append(sum)
+                    self.parties.insert(event.author)
+                    self.parties.insert(event.joiner ?? event.leaver ?? event.author)
+                }
+                self.changes.reverse()
+            }
             guard events.count > 1 else {
                 self.buffer = events[0].frame
                 return
@@ -116,12 +170,32 @@ final class Room {
         }
     }
 
+    /// - Returns: whether the reader needs no write for this batch.
+    private func skip(_ batch: Batch, at place: Int) -> Bool {
+        let cursor = self.members[place].cursor
+        guard cursor < batch.last else { return true }
+        guard !batch.changes.isEmpty, cursor &+ 1 >= batch.first, self.members[place].summary != nil else {
+            return false
+        }
+        let socket = self.members[place].socket
+        let change = batch.changes[Int(cursor &+ 1 - batch.first)]
+        guard !batch.parties.contains(socket.user),
+            self.members[place].summary?.skipRun(after: cursor, change: change) == true
+        else { return false }
+        self.members[place].cursor = batch.last
+        socket.mayOweSummaries = true
+        return true
+    }
+
     private func serve(_ batch: Batch, to place: Int, gathers: Bool) {
         let member = self.members[place]
         guard member.cursor < batch.last else { return }
         let socket = member.socket
         guard socket.takesEvents else { return socket.fallBehind(in: self.channel) }
-        if member.cursor &+ 1 == batch.first, let buffer = batch.buffer, !batch.special.contains(socket.user) {
+        let takesBuffer = member.summary.map { !$0.isOwed && !batch.changesMembers } ?? true
+        if takesBuffer, member.cursor &+ 1 == batch.first, let buffer = batch.buffer,
+            !batch.special.contains(socket.user)
+        {
             self.members[place].cursor = batch.last
             return gathers ? socket.gather(buffer) : socket.deliver(buffer)
         }
@@ -131,8 +205,7 @@ final class Room {
             // may be another's now, or nobody's.
             guard place < self.members.count, self.members[place].socket === socket else { return }
             guard socket.takesEvents else { return socket.fallBehind(in: self.channel) }
-            self.members[place].cursor = event.seq
-            socket.gather(event.frame(for: socket.user))
+            self.give(event, to: place)
             // Its own removal is the last it hears; its place may be another's now.
             if socket.left(event) { return }
         }

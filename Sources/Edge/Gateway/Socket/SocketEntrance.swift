@@ -12,6 +12,8 @@ struct SocketEntrance: Sendable {
         let joinedSeq: UInt64
         /// Set when the client can not be brought up event by event: it is told to read the history.
         let resetHead: UInt64?
+        /// As of `head`.
+        let memberCount: Int
     }
 
     let ready: [UInt8]
@@ -47,12 +49,14 @@ extension SocketEntrance.Place {
     init(_ state: ChannelView, _ member: MemberRecord) {
         self.init(
             channel: state.channel.id, cursor: state.channel.seq, head: state.channel.seq,
-            joinedSeq: member.joinedSeq, resetHead: nil)
+            joinedSeq: member.joinedSeq, resetHead: nil, memberCount: Int(state.channel.memberCount))
     }
 
     fileprivate init(resetting state: ChannelView, _ member: MemberRecord) {
         let head = state.channel.seq
-        self.init(channel: state.channel.id, cursor: head, head: head, joinedSeq: member.joinedSeq, resetHead: head)
+        self.init(
+            channel: state.channel.id, cursor: head, head: head, joinedSeq: member.joinedSeq, resetHead: head,
+            memberCount: Int(state.channel.memberCount))
     }
 
     fileprivate init(_ state: ChannelView, _ member: MemberRecord, resume: Int64?, missedMax: UInt64) {
@@ -65,6 +69,8 @@ extension SocketEntrance.Place {
             self.init(resetting: state, member)
             return
         }
-        self.init(channel: state.channel.id, cursor: seq, head: head, joinedSeq: member.joinedSeq, resetHead: nil)
+        self.init(
+            channel: state.channel.id, cursor: seq, head: head, joinedSeq: member.joinedSeq, resetHead: nil,
+            memberCount: Int(state.channel.memberCount))
     }
 }

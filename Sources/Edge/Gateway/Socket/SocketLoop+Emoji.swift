@@ -10,7 +10,7 @@ extension SocketLoop {
         guard directory.secrets != nil, self.emojiTold != directory.emoji else { return }
         guard let before = self.emojiTold.replace(with: directory.emoji) else { return }
         let frames = ServerFrame.emojiChanges(from: before, to: directory.emoji)
-        for socket in Array(self.sockets.values) where socket.hasEntered {
+        self.inSlices(self.sockets.values.filter(\.hasEntered)) { socket in
             for frame in frames { socket.step(.news(frame)) }
         }
     }

@@ -17,6 +17,7 @@ struct LanePresence {
 extension SocketLoop {
     /// Milliseconds between two notes of one socket that somebody types in a channel.
     private static let typingPace: Int64 = 2_000
+    private static let largeTypingNotesMax = 8
 
     // MARK: Own devices
 
@@ -138,8 +139,24 @@ extension SocketLoop {
         guard let room = self.room(note.channel) else { return }
         let frame = TextFrame.buffer(ServerFrame.typing(note))
         // A failed write ends a socket on the spot and changes the room.
-        for member in Array(room.members) where member.socket.user != note.user && member.socket.takesEvents {
-            member.socket.deliver(frame)
+        let members = Array(room.members)
+        guard members.count > Room.sliceMax else {
+            for member in members where member.socket.user != note.user && member.socket.takesEvents {
+                member.socket.deliver(frame)
+            }
+            return
         }
+        // Notes may come faster than a large room can be told of them.
+        guard self.largeTypingNotes < Self.largeTypingNotesMax else { return }
+        self.largeTypingNotes += 1
+        self.inSlices(members) { member in
+            let socket = member.socket
+            // A reader who has moved on may have the message already, or have left the channel.
+            guard socket.user != note.user, socket.takesEvents, socket.cursor(in: note.channel) == member.cursor else {
+                return
+            }
+            socket.deliver(frame)
+        }
+        self.later(cost: 0) { self.largeTypingNotes -= 1 }
     }
 }

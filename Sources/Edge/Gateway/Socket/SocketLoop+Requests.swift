@@ -25,7 +25,32 @@ extension SocketLoop {
 
     // MARK: Signing in
 
+    /// A socket's first token waits for its turn in `signIns`.
     func verify(_ token: String, for socket: ClientSocket) {
+        guard !socket.hasEntered else { return self.check(token, for: socket) }
+        self.signIns.add(socket.id, token: token)
+        self.startSignIns()
+    }
+
+    func endSignIn(of socket: ClientSocket) {
+        guard self.signIns.remove(socket.id), self.signIns.hasWaiting else { return }
+        // Not here: a refused token ends its sign-in at once, and the calls would nest.
+        self.call { $0.startSignIns() }
+    }
+
+    private func startSignIns() {
+        while let (id, token) = self.signIns.next(at: SocketServices.now().uptime) {
+            if let socket = self.sockets[id] { self.check(token, for: socket) }
+        }
+        guard self.signIns.hasWaiting, !self.isSignInAlarmSet else { return }
+        self.isSignInAlarmSet = true
+        self.loop.scheduleTask(in: .milliseconds(SignInQueue.leaseMilliseconds)) {
+            self.isSignInAlarmSet = false
+            self.startSignIns()
+        }
+    }
+
+    private func check(_ token: String, for socket: ClientSocket) {
         if let known = self.services.authenticator.authenticateIfKnown(token: token) {
             return socket.step(.verified(known))
         }
@@ -85,6 +110,7 @@ extension SocketLoop {
     }
 
     func enter(_ socket: ClientSocket, _ actor: Actor) {
+        self.endSignIn(of: socket)
         self.addToSession(socket, actor.session)
     }
 
@@ -103,10 +129,14 @@ extension SocketLoop {
 
     /// The socket is gone.
     func exit(_ socket: ClientSocket) {
+        self.endSignIn(of: socket)
         guard let actor = socket.actor else { return }
         self.services.sessions.remove(SocketHandle(loop: self, id: socket.id), from: actor.session)
         self.users[actor.user]?.sockets.removeAll { $0 == socket.id }
-        self.replaceWatched([], of: socket)
+        // Thousands of sockets may go at once, and each may watch a thousand people.
+        if !socket.watched.isEmpty {
+            self.later(cost: 1 + socket.watched.count / 4) { self.replaceWatched([], of: socket) }
+        }
         self.judgePresence(of: actor.user)
         guard self.users[actor.user]?.sockets.isEmpty == true else { return }
         self.users[actor.user] = nil
@@ -296,7 +326,7 @@ extension SocketLoop {
         socket.take(
             SocketEntrance.Place(
                 channel: channel, cursor: member.joinedSeq, head: state.channel.seq, joinedSeq: member.joinedSeq,
-                resetHead: nil))
+                resetHead: nil, memberCount: Int(state.channel.memberCount)))
     }
 
     // MARK: Reading the log

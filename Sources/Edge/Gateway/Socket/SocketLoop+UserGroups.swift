@@ -21,8 +21,8 @@ extension SocketLoop {
                 outside: ServerFrame.groupUpdated(group.summary(isMember: false))
             )
         }
-        for socket in Array(self.sockets.values) where socket.hasEntered {
-            guard let account = directory.accounts[socket.user], account.role > .guest else { continue }
+        self.inSlices(self.sockets.values.filter(\.hasEntered)) { socket in
+            guard let account = directory.accounts[socket.user], account.role > .guest else { return }
             for frame in removals { socket.step(.news(frame)) }
             for update in updates {
                 socket.step(.news(update.group.contains(account.id) ? update.inside : update.outside))

@@ -55,7 +55,13 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     private var isPumpScheduled = false
     private var dirty: [ClientSocket] = []
     private var isFlushScheduled = false
-    private var laggards: [ClientSocket] = []
+    private var laggards: Deque<ClientSocket> = []
+    /// Work that grows with the number of sockets, in pieces. A cost of 1 is about one write.
+    private var chores: Deque<(cost: Int, work: () -> Void)> = []
+    var signIns = SignInQueue()
+    var isSignInAlarmSet = false
+    /// Typing notes for large rooms among the chores.
+    var largeTypingNotes = 0
     /// Pages of the log on their way, and who waits for a turn.
     var pagesOpen = 0
     var pageQueue = PageQueue()
@@ -72,6 +78,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     private var whenEmpty: [EventLoopPromise<Void>] = []
 
     static let pagesMax = 64
+    /// Sockets that catch up in one turn. Each may get many pages.
+    private static let laggardsMax = 32
 
     init(loop: any EventLoop, services: SocketServices) {
         self.loop = loop
@@ -145,8 +153,30 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             break
         }
         self.catchUpLaggards()
+        var budget = Room.sliceMax
+        while budget > 0, let chore = self.chores.popFirst() {
+            budget -= chore.cost
+            chore.work()
+        }
         self.flushDirty()
-        if !self.busyRooms.isEmpty || !self.laggards.isEmpty { self.wakePump() }
+        if !self.busyRooms.isEmpty || !self.laggards.isEmpty || !self.chores.isEmpty { self.wakePump() }
+    }
+
+    func later(cost: Int, _ work: @escaping () -> Void) {
+        self.chores.append((cost, work))
+        self.wakePump()
+    }
+
+    /// Visits a slice of `items` in each turn of the loop. Visits happen in the order of the calls.
+    func inSlices<Item>(_ items: [Item], _ visit: @escaping (Item) -> Void) {
+        guard items.count > Room.sliceMax || !self.chores.isEmpty else {
+            for item in items { visit(item) }
+            return
+        }
+        for start in stride(from: 0, to: items.count, by: Room.sliceMax) {
+            let slice = items[start...].prefix(Room.sliceMax)
+            self.later(cost: slice.count) { for item in slice { visit(item) } }
+        }
     }
 
     func catchUpLater(_ socket: ClientSocket) {
@@ -165,9 +195,10 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     }
 
     private func catchUpLaggards() {
-        let laggards = self.laggards
-        self.laggards = []
-        for socket in laggards { socket.catchUp() }
+        for _ in 0..<min(self.laggards.count, Self.laggardsMax) {
+            let socket = self.laggards.removeFirst()
+            socket.catchUp()
+        }
     }
 
     /// Sockets with unflushed bytes get one write at the end of the turn.
@@ -279,10 +310,18 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     ///
     /// All sockets are looked at when an account has changed, and each in its turn for what changed while it came in.
     private func followAccounts() {
+        let version = self.services.service.directory.accounts.version
+        let isChanged = version != self.accountsVersion
+        self.accountsVersion = version
+        let ids = isChanged ? Array(self.sockets.keys) : Array(self.buckets[self.turn])
+        let slices = stride(from: 0, to: ids.count, by: Room.sliceMax).map { ids[$0...].prefix(Room.sliceMax) }
+        for slice in slices.dropFirst() { self.later(cost: Room.sliceMax / 4) { self.followAccounts(of: slice) } }
+        if let first = slices.first { self.followAccounts(of: first) }
+    }
+
+    private func followAccounts(of ids: ArraySlice<UInt64>) {
         let accounts = self.services.service.directory.accounts
-        let isChanged = accounts.version != self.accountsVersion
-        self.accountsVersion = accounts.version
-        for id in isChanged ? Array(self.sockets.keys) : Array(self.buckets[self.turn]) {
+        for id in ids {
             guard let socket = self.sockets[id], let actor = socket.actor, let account = accounts[actor.user] else {
                 continue
             }

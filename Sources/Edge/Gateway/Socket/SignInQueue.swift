@@ -1,0 +1,48 @@
+/// Decides which sockets of one event loop verify their token and load their channels now. Pure.
+///
+/// After an outage thousands of clients connect at once. Their reads would fill the queues that every message must pass.
+///
+/// The newest goes first. Clients give up after some seconds, so in a long queue the oldest would leave just as its work is
+/// done, and nobody would get in.
+struct SignInQueue {
+    static let runningMax = 4
+    /// A sign-in that waits longer, as for a shard without a leader, no longer holds up others.
+    static let leaseMilliseconds: Int64 = 100
+
+    private var tokens: [UInt64: String] = [:]
+    /// Oldest first. May still have sockets that have gone.
+    private var order: [UInt64] = []
+    /// When each began.
+    private var running: [UInt64: Int64] = [:]
+
+    var hasWaiting: Bool { !self.tokens.isEmpty }
+
+    mutating func add(_ socket: UInt64, token: String) {
+        self.tokens[socket] = token
+        self.order.append(socket)
+        guard self.order.count > 2 * self.tokens.count + 64 else { return }
+        self.order = self.order.filter { self.tokens[$0] != nil }
+    }
+
+    /// The socket is in, or was closed.
+    ///
+    /// - Returns: whether that makes room for another.
+    mutating func remove(_ socket: UInt64) -> Bool {
+        self.tokens[socket] = nil
+        return self.running.removeValue(forKey: socket) != nil
+    }
+
+    /// - Parameter now: milliseconds.
+    mutating func next(at now: Int64) -> (socket: UInt64, token: String)? {
+        guard self.hasWaiting else { return nil }
+        if self.running.count >= Self.runningMax {
+            self.running = self.running.filter { now - $0.value < Self.leaseMilliseconds }
+        }
+        while self.running.count < Self.runningMax, let socket = self.order.popLast() {
+            guard let token = self.tokens.removeValue(forKey: socket) else { continue }
+            self.running[socket] = now
+            return (socket, token)
+        }
+        return nil
+    }
+}
