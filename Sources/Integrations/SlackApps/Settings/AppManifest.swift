@@ -56,6 +56,9 @@ package struct AppManifest: Sendable {
         self.displayName = names.map(TextRule.displayName.normal).first {
             TextRule.displayName.complaint(about: $0) == nil
         }
+        if let name, self.displayName != names.first.map(TextRule.displayName.normal) {
+            self.ignored.append(IgnoredSetting(display.path("name"), name, .invalid))
+        }
         self.username = names.reversed().lazy.compactMap(Self.username).first
         self.ignored += display.ignored(besides: "name") + bot.ignored(besides: "display_name")
     }
@@ -93,7 +96,7 @@ package struct AppManifest: Sendable {
     }
 
     private mutating func readShortcut(_ shortcut: ManifestSection) throws(Problem) {
-        let (id, type) = (try shortcut.text("callback_id"), try shortcut.text("type"))
+        let (id, type) = (try shortcut.text("callback_id"), try shortcut.text("type")?.prefix(bytes: 100).lowercased())
         guard type == "global" || type == "message" else {
             return self.ignored.append(IgnoredSetting(shortcut.path("type"), type, .invalid))
         }

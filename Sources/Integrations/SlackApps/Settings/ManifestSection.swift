@@ -69,15 +69,16 @@ struct ManifestSection {
         }
     }
 
-    /// Removes what copying from a file or a web page adds: a byte order mark, a code fence, and no-break spaces as
-    /// indentation. Lines keep their numbers.
+    /// Removes what copying from a file or a web page adds: a byte order mark, a code fence, a `//` comment, and no-break spaces as
+    /// indentation or after a key. Lines keep their numbers.
     private static func cleaned(_ text: String) -> String {
         let lines = text.unicodeScalars.drop { $0 == "\u{FEFF}" }.split(
             separator: "\n", omittingEmptySubsequences: false)
         return lines.map { line in
-            guard !line.starts(with: "```".unicodeScalars) else { return "" }
+            guard !line.starts(with: "```".unicodeScalars), !line.starts(with: "//".unicodeScalars) else { return "" }
             let rest = line.drop { $0 == " " || $0 == "\u{A0}" }
-            return String(repeating: " ", count: line.count - rest.count) + String(rest)
+            return String(repeating: " ", count: line.count - rest.count)
+                + String(rest).replacing(":\u{A0}", with: ": ")
         }.joined(separator: "\n")
     }
 
