@@ -1068,6 +1068,7 @@ export default {
   mayRead: "lesen",
   mayWrite: "schreiben",
   mayManage: "Kanäle verwalten",
+  tokenForAssistant: (url) => `Ein KI-Assistent kann dieses Token mit dem MCP-Server unter ${url} verwenden.`,
   tokenNamed: (name) => `Token von ${name}`,
   newToken: "Neues Token",
   askForNewToken: "Neues Token …",

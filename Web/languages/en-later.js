@@ -770,6 +770,7 @@ export default {
   mayRead: "read",
   mayWrite: "write",
   mayManage: "manage channels",
+  tokenForAssistant: (url) => `An AI assistant can use this token with the MCP server at ${url}`,
   tokenNamed: (name) => `Token of ${name}`,
   newToken: "New token",
   askForNewToken: "New token…",

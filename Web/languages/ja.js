@@ -1033,6 +1033,7 @@ export default {
   mayRead: "読み取り",
   mayWrite: "書き込み",
   mayManage: "チャンネルの管理",
+  tokenForAssistant: (url) => `AI アシスタントは、このトークンで MCP サーバー ${url} を利用できます。`,
   tokenNamed: (name) => `${name} のトークン`,
   newToken: "新しいトークン",
   askForNewToken: "新しいトークン…",

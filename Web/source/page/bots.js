@@ -53,7 +53,10 @@ function content() {
   ]
 }
 
-const showToken = ({ user, token }) => showOnce(phrases.tokenNamed(user.username), token)
+function showToken({ user, token }) {
+  const mcp = element("p.quiet", {}, phrases.tokenForAssistant(`${location.origin}/mcp`))
+  showOnce(phrases.tokenNamed(user.username), token, mcp)
+}
 
 function create(done) {
   const send = async ({ username, display_name }, form) => {
