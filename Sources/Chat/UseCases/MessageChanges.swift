@@ -65,11 +65,13 @@ package struct MessageChanges: Sendable {
         return try await self.change(message, by: actor) { snapshot in
             // The edited message gets its attachments from the snapshot.
             var content = snapshot.content
-            if !new.attachments.isEmpty { content.attachments = new.attachments }
+            if actor.isApp || !new.attachments.isEmpty { content.attachments = new.attachments }
             content.blocks = new.blocks
             let base = MessageSnapshot(content: content, editedAt: snapshot.editedAt, version: snapshot.version)
             let edit = EditMessage(
                 message, text: new.text, mentions: new.mentions, broadcast: new.broadcast, base, by: actor, key)
+            // An app can change its metadata and keep the text.
+            if actor.isApp, new.attachments != snapshot.content.attachments { return ReplaceMessage(edit) }
             let isSame = new.text.utf8.elementsEqual(content.text.utf8) && new.blocks == snapshot.content.blocks
             guard !isSame, !(new.blocks.isEmpty && snapshot.content.blocks.isEmpty) else { return edit }
             return ReplaceMessage(edit)

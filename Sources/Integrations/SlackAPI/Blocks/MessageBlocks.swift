@@ -8,7 +8,8 @@ package struct MessageBlocks: Sendable {
     package static let attachmentType = "attachment"
     /// On an attachment its other members, and on the first other block the message's `text`.
     static let sourceName = "app_source"
-    /// Marks the section that stands for the text of a message whose only blocks are in attachments.
+    /// Marks the section that stands for the text of a message whose only blocks are in attachments, and an
+    /// attachment whose blocks stand for its legacy actions.
     static let impliedName = "app_implied"
     private static let countMax = 50
 
@@ -20,12 +21,15 @@ package struct MessageBlocks: Sendable {
         self.all = parsed?.asArray?.compactMap(\.asObject) ?? []
     }
 
-    /// Empty if neither the message nor an attachment has blocks.
+    /// Empty if neither the message nor an attachment has blocks or controls.
     package init(text: String?, blocks: JSONValue?, attachments: [JSONObject], renderer: BlockRenderer)
         throws(BlocksError)
     {
         let own = blocks ?? .array([])
-        let inner = attachments.map { $0["blocks"].flatMap { $0 == .null ? nil : $0 } ?? .array([]) }
+        let inner: [JSONValue] = attachments.map { attachment in
+            if let actions = LegacyActions.block(for: attachment) { return .objects([actions]) }
+            return attachment["blocks"].flatMap { $0 == .null ? nil : $0 } ?? .array([])
+        }
         var validator = BlockValidator(reserving: [own] + inner)
         var all = renderer.render(try validator.blocks(own, max: Self.countMax, at: "/blocks"))
         guard !all.isEmpty || inner.contains(where: { $0 != .array([]) }) else {
@@ -53,10 +57,16 @@ package struct MessageBlocks: Sendable {
         source.put("blocks", nil)
         var block = JSONObject(fields: ["type": Self.attachmentType, "id": number])
         // As in Slack, blocks replace the attachment's other content. A card draws its own bar.
-        if blocks.isEmpty {
-            block.put(
-                "markdown", renderer.markdown(of: JSONObject(fields: ["attachments": JSONValue.objects([source])])))
-        } else {
+        if attachment.childObjects("blocks").isEmpty {
+            var card = source
+            if !blocks.isEmpty {
+                card.put("actions", nil)
+                card.put("fallback", nil)
+                block.put(Self.impliedName, .bool(true))
+            }
+            block.put("markdown", renderer.markdown(of: JSONObject(fields: ["attachments": JSONValue.objects([card])])))
+        }
+        if !blocks.isEmpty {
             block.put("color", source["color"]?.asString.flatMap(Self.color).map(JSONValue.string))
         }
         block.put("blocks", .objects(renderer.render(blocks)))
@@ -86,7 +96,7 @@ package struct MessageBlocks: Sendable {
         let attachments = self.all.filter(isAttachment).map { block in
             var attachment = block.childObject(Self.sourceName) ?? JSONObject()
             attachment.put("id", block["id"])
-            if let blocks = block["blocks"], blocks != .array([]) {
+            if let blocks = block["blocks"], blocks != .array([]), block[Self.impliedName] == nil {
                 attachment.put("blocks", BlockRenderer.withoutAdditions(blocks))
             }
             return attachment

@@ -43,7 +43,9 @@ extension SlackActions {
             return SlackDestination(channel: try await self.channel(name).channel, root: nil)
         }
         let channel = try await self.channel(name).channel
-        if self.encoder.ids == .native, MessageID(ts)?.channel != channel.id, SlackTimestamp(ts) == nil {
+        if self.encoder.ids == .native, MessageID(ts)?.channel != channel.id,
+            try await self.find(ts, in: channel.id) == nil
+        {
             throw SlackRefusal.noChannel
         }
         guard let named = try await self.find(ts, in: channel.id), let root = try await self.root(of: named) else {

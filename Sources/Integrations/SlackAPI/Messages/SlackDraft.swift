@@ -7,6 +7,7 @@ package struct SlackDraft: Sendable {
     package var post: HookPost
     /// Only an app's are kept. `post` has their text, for search, notifications and simple clients.
     package private(set) var blocks = MessageBlocks(stored: "")
+    private var source = AppSource()
 
     package init(_ post: HookPost) { self.post = post }
 
@@ -14,7 +15,11 @@ package struct SlackDraft: Sendable {
     ///   - arguments: those of `chat.postMessage`.
     ///   - renderer: nil for a bot that is not an app.
     init(_ arguments: JSONObject, names: MrkdwnNames, renderer: BlockRenderer?) throws {
-        if let renderer { self.blocks = try Self.blocks(in: SlackArguments(arguments), renderer) }
+        if let renderer {
+            let blocks = try Self.blocks(in: SlackArguments(arguments), renderer)
+            self.blocks = blocks
+            self.source = try AppSource(SlackArguments(arguments), hasBlocks: !blocks.all.isEmpty)
+        }
         guard !self.blocks.all.isEmpty else {
             self.post = try HookPost(slack: arguments, names: names)
             return
@@ -59,10 +64,12 @@ package struct SlackDraft: Sendable {
     }
 
     /// What `MessageContent.attachments` holds for it.
-    var attachments: String { self.post.attachments() }
+    var attachments: String { self.source.attachments(of: self.post) }
 
     /// The fields of Slack's message object that were stored as the app sent them.
     static func storedFields(of content: MessageContent) -> JSONObject {
-        MessageBlocks(stored: content.blocks).appFields
+        var fields = AppSource.fields(of: content)
+        fields.add(contentsOf: MessageBlocks(stored: content.blocks).appFields)
+        return fields
     }
 }

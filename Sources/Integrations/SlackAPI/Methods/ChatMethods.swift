@@ -48,12 +48,28 @@ enum ChatMethods {
 
     private static func update(_ call: SlackCall) async throws -> JSONObject {
         let (channel, old) = try await Self.target(of: call)
-        let view = try await call.slack.update(old.id, to: try await call.slack.draft(call.arguments.object))
+        let arguments = call.isApp ? Self.arguments(of: call, keeping: old.content) : call.arguments.object
+        let view = try await call.slack.update(old.id, to: try await call.slack.draft(arguments))
         let message =
             call.isApp ? try await call.slack.encode(view, in: channel.type) : Self.nativeMessage(view, thread: nil)
         return JSONObject(fields: [
             "text": message["text"], "channel": call.ids.channel(channel), "ts": call.ids.ts(view), "message": message,
         ])
+    }
+
+    /// As in Slack, an update keeps the attachments and the metadata that it does not name. One that names only these keeps
+    /// the text and the blocks.
+    private static func arguments(of call: SlackCall, keeping old: MessageContent) -> JSONObject {
+        var arguments = call.arguments.object
+        func isGiven(_ name: String) -> Bool { ![.null, .string("")].contains(arguments[name] ?? .null) }
+        var stored = SlackDraft.storedFields(of: old)
+        var kept = ["attachments", "metadata"].filter { !isGiven($0) }
+        if kept.count < 2, !["text", "markdown_text", "blocks"].contains(where: isGiven) {
+            kept += ["text", "blocks"]
+            if stored["text"] == nil, old.blocks.isEmpty { stored.add(["text": call.encoder.text(old)]) }
+        }
+        for name in kept { arguments.put(name, stored[name]) }
+        return arguments
     }
 
     /// The message to change. Tokens that are not an app's have always had one error for a wrong channel or message.

@@ -53,8 +53,8 @@ package struct UploadMethods: Sendable {
     private func complete(_ call: SlackCall) async throws -> JSONObject {
         // Older clients call the argument `channels`. Without either, an app's file stays private.
         let name = call.arguments.text("channel_id") ?? call.arguments.text("channels")
-        let place = try await call.slack.destination(
-            name ?? (call.isApp ? call.actor.user.description : nil), thread: call.threadTS)
+        // Other tokens have always been told of a wrong name first, then of wrong files, then of a hidden channel.
+        if !call.isApp, try await call.slack.channelID(name) == nil { throw SlackRefusal.noChannel }
         var draft = SlackDraft(HookPost(""))
         if let text = call.arguments.text("initial_comment") {
             draft = try await call.slack.draft(JSONObject(fields: ["text": text]))
@@ -63,6 +63,7 @@ package struct UploadMethods: Sendable {
         }
         var arrived: [(file: FileRecord, pieces: [FilePiece])] = []
         for file in try Self.files(call.arguments) { arrived.append(try await self.arrived(file, by: call.actor)) }
+        let place = try await call.slack.destination(name ?? call.actor.user.description, thread: call.threadTS)
         var files: [FileRecord] = []
         for (file, pieces) in arrived {
             files.append(try await self.copy(file, pieces, to: place.channel.id, by: call.actor))

@@ -34,7 +34,10 @@ enum UserMethods {
         let (user, profile) = try await SlackRefusal.translating([.notFound: "user_not_found"]) {
             try await call.slack.actions.answer(GetProfile(id))
         }
-        return call.encoder.user(user, profile, showsEmail: call.readsEmail)
+        var object = call.encoder.user(user, profile, showsEmail: call.readsEmail)
+        // A person's language is a setting of each browser, which the node does not know.
+        if call.arguments.flag("include_locale") { object.add(["locale": "en-US"]) }
+        return object
     }
 
     private static func list(_ call: SlackCall) async throws -> JSONObject {

@@ -7,6 +7,10 @@ import HookPayloads
 extension SlackEncoder {
     /// The text in `mrkdwn`.
     package func text(_ content: MessageContent) -> String {
+        MrkdwnWriting.text(of: self.withAllMentions(content), id: self.ids.reference)
+    }
+
+    private func withAllMentions(_ content: MessageContent) -> MessageContent {
         var content = content
         // The log keeps only mentions of members, but apps also need the ids of people outside the channel.
         if self.resolvesNames, MentionText.mayName(content.text) {
@@ -15,7 +19,7 @@ extension SlackEncoder {
                 word.candidates.lazy.compactMap(self.directory.accounts.account(named:)).first
             }.filter { !known.contains($0.username) }.map { Mention(user: $0.id, name: $0.username) }
         }
-        return MrkdwnWriting.text(of: content, id: self.ids.reference)
+        return content
     }
 
     /// Slack's name for a reaction, without colons.
@@ -64,7 +68,16 @@ extension SlackEncoder {
             "reactions": view.reactions.isEmpty ? nil : view.reactions.map(self.reaction),
             "files": view.content.files.isEmpty ? nil : view.content.files.map { self.file($0, of: view) },
         ])
-        object.add(contentsOf: SlackDraft.storedFields(of: view.content))
+        if object["bot_id"] == nil, view.content.blocks.isEmpty {
+            object.add(["client_msg_id": view.id.uuid])
+        } else {
+            object.add(contentsOf: SlackDraft.storedFields(of: view.content))
+        }
+        if object["blocks"] == nil, object["attachments"] == nil, !view.content.text.isEmpty {
+            let id = "text\(view.id.seq)"
+            object.add(["blocks": [RichTextWriter.block(of: self.withAllMentions(view.content), id: id, ids: self.ids)]]
+            )
+        }
         return object
     }
 
@@ -95,6 +108,16 @@ extension SlackEncoder {
             ])
         }
         return object
+    }
+}
+
+extension MessageID {
+    /// For `client_msg_id`, by which apps recognize a person's message and drop a repeated one.
+    fileprivate var uuid: String {
+        let digits = [self.channel.high ^ self.channel.low, self.seq].flatMap { word in
+            stride(from: 60, through: 0, by: -4).map { String(word >> UInt64($0) & 15, radix: 16) }
+        }
+        return [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { digits[$0].joined() }.joined(separator: "-")
     }
 }
 

@@ -40,7 +40,7 @@ package struct AppResponder: Sendable {
     package func respond(with body: JSONObject) async throws {
         let ephemeral = try await self.checkRights()
         let claim = self.claim
-        let isForAll = body["response_type"]?.asString == "in_channel"
+        let isForAll = body["response_type"]?.asString == "in_channel" && claim.botSeesChannel
         let isPrivate = body["response_type"]?.asString == "ephemeral"
         let original = claim.source == .command ? claim.nonce : claim.subject
         let deletes = body.isSet("delete_original")
@@ -88,7 +88,7 @@ package struct AppResponder: Sendable {
         }
     }
 
-    private static func hasContent(_ body: JSONObject) -> Bool {
+    static func hasContent(_ body: JSONObject) -> Bool {
         body.nonEmptyString("text") != nil || body.nonEmptyString("markdown_text") != nil
             || ["blocks", "attachments"].contains { body[$0]?.asArray?.isEmpty == false }
     }

@@ -83,6 +83,9 @@ package struct ControlHost: Sendable {
         let echoed = ["text", "value", "style", "url", "placeholder", "initial_" + control.kind.noun]
         action.add(contentsOf: JSONObject(control.element.members.filter { echoed.contains($0.name) }))
         if control.kind.source != .button { action.add(contentsOf: try values.state(of: control)) }
+        if let fields = LegacyActions.fields(of: control, action: action) {
+            return try await self.sendLegacyAction(fields, of: control)
+        }
         action.add(["action_ts": self.interaction.timestamp])
 
         var payload = try await self.payload("block_actions", for: control, state: values.state)
@@ -94,6 +97,27 @@ package struct ControlHost: Sendable {
             payload.add(["state": values.state, "response_url": try self.interaction.responseURL()])
         }
         try await self.interaction.send(.interaction(payload.bytes))
+    }
+
+    /// Unlike that of `block_actions`, the acknowledgement of `interactive_message` can replace the message.
+    private func sendLegacyAction(_ fields: JSONObject, of control: BlockControl) async throws {
+        let interaction = self.interaction
+        var payload = try await self.payload("interactive_message", for: control, state: JSONObject())
+        let (message, ts) = (payload["message"], payload.childObject("container")?["message_ts"])
+        payload.members.removeAll { $0.name == "message" || $0.name == "container" }
+        payload.add(contentsOf: fields)
+        payload.add([
+            "original_message": message, "message_ts": ts, "action_ts": interaction.timestamp,
+            "trigger_id": try interaction.triggerID(), "response_url": try interaction.responseURL(),
+        ])
+        guard let body = try await interaction.send(.interaction(payload.bytes)),
+            AppResponder.hasContent(body) || body.isSet("delete_original")
+        else { return }
+        do {
+            try await AppResponder(interaction.claim, interaction.slack).respond(with: body)
+        } catch let refusal as SlackRefusal {
+            throw interaction.invalidResponse(refusal)
+        }
     }
 
     // MARK: Suggestions
