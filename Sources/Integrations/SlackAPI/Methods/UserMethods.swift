@@ -76,7 +76,7 @@ extension SlackCall {
         return try await self.user(named: text)
     }
 
-    func user(named text: String) async throws -> UserID {
+    package func user(named text: String) async throws -> UserID {
         let id = if let id = UserID(slack: text) { id } else { try await self.slack.userID(text) }
         guard let id, try await self.knows(id) else { throw SlackRefusal.noUser }
         return id

@@ -117,9 +117,8 @@ package enum InteractionMethods {
 
     private static func publish(_ call: SlackCall, _ store: ViewStore) async throws -> JSONObject {
         let view = try store.validated(try call.arguments.json("view"), isHome: true)
-        guard let user = UserID(slack: try call.arguments.required("user_id")),
-            try await call.slack.actions.activeActor(user) != nil
-        else { throw SlackRefusal.noUser }
+        let user = try await call.user(named: try call.arguments.required("user_id"))
+        guard try await call.slack.actions.activeActor(user) != nil else { throw SlackRefusal.noUser }
         let id = ViewID(homeOf: call.actor.user, for: user)
         return try await store.show(view, as: id, frame: "view.published") { stack in
             let now = call.slack.actions.now()
