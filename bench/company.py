@@ -18,13 +18,16 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "ThirdParty"))
 
 from company_crowd import Bystanders, Crowd
-from company_data import CHANNELS_A_PERSON, Company, company_of, person, say
+from company_data import CHANNELS_A_PERSON, Company, company_of, in_parallel, person, say
+from company_storm import Storm
 
 MESSAGES_A_SECOND, TYPING_SECONDS, READ_SECONDS = 20, 2.0, 0.5
+BULK_JOINS, IMPORTED_PEOPLE, IMPORTED_MESSAGES = 1000, 2000, 20_000
 # What the web client requests when it opens, beside its socket and the channel's messages.
 FIRST_VIEW = [
     "/v1/users?limit=200",
@@ -115,11 +118,9 @@ class Run:
 
     def frames(self) -> Figures:
         crowd = self.people()
-        self.company.call(1, "POST", f"{self.general}/leave", {})
-        crowd.wait_quiet()
         before = crowd.counts["bytes"]
-        self.company.call(1, "POST", f"{self.general}/join", {})
-        crowd.wait_quiet()
+        self.company.sign_in(self.records.size + self.requests + 1)
+        crowd.wait_heartbeat()
         yield "sent to all clients when one person joins #general, MB", (crowd.counts["bytes"] - before) / 1e6
 
     def chat(self) -> Figures:
@@ -157,14 +158,69 @@ class Run:
                     plan.append((at + READ_SECONDS, reader, "read", {"channel_id": channel, "seq": 1 << 31}))
         return sorted(plan, key=lambda step: step[0])
 
-    def mention(self) -> Figures:
-        crowd = self.people()
+    def beside(self, name: str, event: Callable[[], object]) -> Figures:
+        """What a large event does to other people's messages, and to the nodes' opinion of each other."""
+        self.people()
+        self.company.settle(10)
+        suspicions = self.company.suspicions()
         with Bystanders(self.company) as others:
             time.sleep(1)
-            self.company.call(0, "POST", "/v1/messages", {"channel_id": self.records.general, "text": "@channel Hello"})
+            began = time.monotonic()
+            event()
+            say(f"{name} took {time.monotonic() - began:.1f} s")
             time.sleep(self.seconds)
-        crowd.wait_quiet()
-        yield "slowest other message during an @channel, s", others.slowest
+        self.people().wait_quiet()
+        yield f"during {name}: slowest other message, s", others.slowest
+        yield f"during {name}: times that a node was suspected", self.company.suspicions() - suspicions
+
+    def mention(self) -> Figures:
+        body = {"channel_id": self.records.general, "text": "@channel Hello"}
+        yield from self.beside("an @channel", lambda: self.company.call(0, "POST", "/v1/messages", body))
+
+    def bulk(self) -> Figures:
+        """New people sign up on 16 connections at once, and each joins the default channel."""
+        crowd, first = self.people(), self.records.size + self.requests + 2
+        before = crowd.counts["member frames"]
+        newcomers = range(first, first + BULK_JOINS)
+        yield from self.beside(f"{BULK_JOINS:,} joins", lambda: in_parallel(self.company.sign_in, newcomers, 16))
+        crowd.wait_heartbeat()
+        yield "frames that each client gets for those joins", (crowd.counts["member frames"] - before) / self.connected
+
+    def imports(self) -> Figures:
+        """New accounts, and a channel with a history that every connected person becomes a member of."""
+        members, start = self.records.user_ids[: self.connected], int(time.time() - 86_400) * 1000
+
+        def send(path: str, body: object) -> Any:
+            return self.company.call(0, "POST", "/v1/admin/import" + path, body)
+
+        def work() -> None:
+            for first in range(0, IMPORTED_PEOPLE, 500):
+                send("/users", {"users": [person(10_000_000 + number) for number in range(first, first + 500)]})
+            fields = {"key": "imported", "type": "public", "name": "imported", "created_at": start}
+            path = "/channels/" + send("/channels", fields)["id"]
+            for first in range(0, IMPORTED_MESSAGES, 1000):
+                numbers = range(first, first + 1000)
+                old = [{"at": start + n, "user_id": members[n % len(members)], "text": f"Old {n}"} for n in numbers]
+                send(f"{path}/messages", {"messages": old})
+            for first in range(0, len(members), 1000):
+                send(f"{path}/members", {"members": [{"user_id": user} for user in members[first : first + 1000]]})
+            send(f"{path}/finish", {})
+
+        yield from self.beside("an import", work)
+
+    def storm(self) -> Figures:
+        """Every socket breaks in the same moment, as when a load balancer restarts."""
+        times = []
+
+        def reconnect() -> None:
+            began = time.monotonic()
+            self.disconnect()
+            self.crowd = Crowd(self.company)
+            Storm(self.crowd, self.connected).run()
+            times.append(time.monotonic() - began)
+
+        yield from self.beside("a reconnect storm", reconnect)
+        yield "until everybody is connected again, s", times[0]
 
     def memory(self) -> Figures:
         self.people()
@@ -188,8 +244,9 @@ class Run:
             self.crowd = None
 
 
-# In the order in which they run. People are connected from `connect` to `memory`.
-ROWS = ["history", "lists", "join", "signup", "connect", "frames", "chat", "mention", "memory", "restart"]
+# In the order in which they run. People are connected from `connect` to `storm`.
+ROWS = ["history", "lists", "join", "signup", "connect", "frames", "chat", "mention", "memory"]
+ROWS += ["bulk", "imports", "storm", "restart"]
 
 
 def measure(size: int, folder: Path, options: argparse.Namespace) -> dict[str, float]:

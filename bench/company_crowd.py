@@ -10,10 +10,11 @@ from collections import Counter
 from company_data import Company, in_parallel
 from rawsocket import dial, frame
 
-HEARTBEAT_SECONDS, WATCHED = 25, 30
+HEARTBEAT_SECONDS, NODE_HEARTBEAT_SECONDS, WATCHED = 25, 30, 30
+AUTH = {"summarize_members_above": 200}
 PONG = b"\x8a\x80" + bytes(4)
 # Frames are not parsed. A mark that two reads split is missed, which is rare.
-MARKS = {"errors": b'"type":"error"', "messages": b'"type":"message.created"'}
+MARKS = {"errors": b'"type":"error"', "messages": b'"type":"message.created"', "member frames": b'"type":"member'}
 
 
 class Crowd(threading.Thread):
@@ -31,7 +32,10 @@ class Crowd(threading.Thread):
         self.start()
 
     def connect(self, number: int) -> None:
-        connection = dial(self.company.api(number).node.http_port, self.company.token(number))
+        self.adopt(number, dial(self.company.api(number).node.http_port, self.company.token(number), **AUTH))
+
+    def adopt(self, number: int, connection: socket.socket) -> None:
+        """Takes a socket that has got its `ready`."""
         connection.settimeout(None)
         self.sockets[number] = self.by_descriptor[connection.fileno()] = connection
         self.poll.register(connection, select.EPOLLIN)
@@ -85,6 +89,11 @@ class Crowd(threading.Thread):
             time.sleep(1)
             if self.counts["bytes"] - before <= len(self.sockets):
                 return
+
+    def wait_heartbeat(self) -> None:
+        """Until every socket has had the node's next heartbeat, which brings its summaries of joins."""
+        time.sleep(NODE_HEARTBEAT_SECONDS + 1)
+        self.wait_quiet()
 
     def close(self) -> None:
         self.stopped.set()

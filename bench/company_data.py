@@ -146,6 +146,11 @@ class Company:
         pages = (api.call(self.token(0), "GET", "/metrics") for api in self.apis)
         return [sum(map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", page, re.M))) for page in pages]
 
+    def suspicions(self) -> int:
+        """How often gossip has reported a node as suspect, by the logs of all nodes."""
+        logs = ((node.folder / "log").read_bytes() for node in self.cluster.nodes)
+        return sum(log.count(b"reports a node as suspect") for log in logs)
+
     def settle(self, seconds: int = 120) -> None:
         """Until the nodes together use less than a tenth of a core."""
         for _ in range(2 * seconds):

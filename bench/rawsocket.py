@@ -22,15 +22,19 @@ def read_until(connection, mark):
         seen += more
 
 
-def dial(port, token, tls=None):
-    """A signed-in socket. `tls` is an `ssl.SSLContext`."""
+def handshake():
+    return (b"GET /ws HTTP/1.1\r\nHost: roost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: "
+            + base64.b64encode(os.urandom(16)) + b"\r\nSec-WebSocket-Version: 13\r\n\r\n")
+
+
+def dial(port, token, tls=None, **auth):
+    """A signed-in socket. `tls` is an `ssl.SSLContext`, and `auth` has more fields of that frame."""
     connection = socket.create_connection(("127.0.0.1", port), 30)
     connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     if tls:
         connection = tls.wrap_socket(connection, server_hostname="127.0.0.1")
-    connection.sendall(b"GET /ws HTTP/1.1\r\nHost: roost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: "
-                       + base64.b64encode(os.urandom(16)) + b"\r\nSec-WebSocket-Version: 13\r\n\r\n")
+    connection.sendall(handshake())
     read_until(connection, b"\r\n\r\n")
-    connection.sendall(frame({"type": "auth", "token": token}))
+    connection.sendall(frame({"type": "auth", "token": token, **auth}))
     read_until(connection, b'"ready"')
     return connection

@@ -66,6 +66,10 @@ package struct PresenceTable: Sendable {
     private var pending: Set<UserID> = []
     package var hasPending: Bool { !self.pending.isEmpty }
     private var sweptAt = Int64.min
+    /// Everybody with a status that can end by the clock, and perhaps others.
+    private var timed: Set<UserID> = []
+    /// No report and no watch expires before this.
+    private var firstExpiry = Int64.min
 
     package init(shardMap: ShardMap, settings: PresenceSettings = PresenceSettings()) {
         self.shardMap = shardMap
@@ -129,6 +133,7 @@ package struct PresenceTable: Sendable {
     ) {
         guard var entry = self.entry(of: report.user, now) else { return }
         entry.said = PresenceSaid.later(entry.said, report.said)
+        if entry.said != nil { self.timed.insert(report.user) }
         switch report.status {
         case .online?, .away?:
             entry.devices[node] = Device(status: report.status ?? .away, heardAt: now.uptime)
@@ -155,6 +160,7 @@ package struct PresenceTable: Sendable {
                 return
             }
             self.entries[user]?.told = state
+            if state.until != nil { self.timed.insert(user) }
             effects.append(.tell(node, state))
             return
         }
@@ -236,6 +242,7 @@ package struct PresenceTable: Sendable {
         self.pending.remove(user)
         self.entries[user]?.told = state
         self.entries[user]?.toldAt = now.uptime
+        if state.until != nil { self.timed.insert(user) }
         for node in entry.watchers.keys.sorted() { effects.append(.tell(node, state)) }
     }
 
@@ -245,13 +252,25 @@ package struct PresenceTable: Sendable {
         for user in self.pending.sorted() { self.judge(user, now, &effects) }
         guard self.sweptAt == .min || now.uptime - self.sweptAt >= 1_000 else { return }
         self.sweptAt = now.uptime
-        // What is over is rare among those who are here: found first, changed after, so that nothing is copied.
-        let due = self.entries.filter { self.isDue($0.value, now) }
-        for user in due.keys.sorted() {
+        // Reports and watches are repeated long before they expire, so most seconds need no scan of everybody.
+        let scansAll = now.uptime >= self.firstExpiry
+        let due =
+            scansAll
+            ? Array(self.entries.filter { self.isDue($0.value, now) }.keys)
+            : self.timed.compactMap { user in self.entries[user].flatMap { self.isDue($0, now) ? user : nil } }
+        for user in due.sorted() {
             self.expire(user, now, choices)
             self.judge(user, now, &effects)
             self.forgetIdle(user)
         }
+        self.timed = self.timed.filter { self.entries[$0]?.said != nil || self.entries[$0]?.told?.until != nil }
+        guard scansAll else { return }
+        var first = now.uptime + min(self.settings.lifetime, self.settings.watchLifetime)
+        for entry in self.entries.values {
+            for device in entry.devices.values { first = min(first, device.heardAt + self.settings.lifetime) }
+            for end in entry.watchers.values { first = min(first, end) }
+        }
+        self.firstExpiry = first
     }
 
     private func isDue(_ entry: Entry, _ now: PresenceMoment) -> Bool {

@@ -14,6 +14,7 @@ export const connection = { state: "connecting", missed: 0, reason: null, lacksF
 const patience = 4_000 // An answer that takes longer means that the node is gone.
 const doubt = 2_000 // After that a ping asks whether the node still is there.
 const frameMax = 65_536 // Bytes. A node ends the connection at a larger one.
+const summarize_members_above = 200 // In a larger channel, the number of members may be half a minute old.
 const pauses = [0, 100, 400, 1_000, 2_000, 5_000, 10_000]
 const lacksFactor = 4499 // Not from a node: a 4403 after which the session can still set up a second factor.
 const final = new Set([1002, 1003, 1007, 1008, 1009, 4400, 4403, lacksFactor])
@@ -78,7 +79,7 @@ async function open() {
   const deadline = setTimeout(() => drop(opened, address), patience)
   opened.onopen = async () => {
     const position = await listener.resume()
-    if (opened === socket) opened.send(JSON.stringify({ type: "auth", token, ...position }))
+    if (opened === socket) opened.send(JSON.stringify({ type: "auth", token, summarize_members_above, ...position }))
   }
   opened.onmessage = ({ data }) => {
     if (opened !== socket) return opened.close() // A later one was faster.
