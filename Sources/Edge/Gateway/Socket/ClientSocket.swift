@@ -137,7 +137,8 @@ final class ClientSocket: ChannelInboundHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         switch event {
-        case ChannelEvent.inputClosed: self.step(.inputClosed)
+        // A proxy that stops ends thousands of sockets in one turn.
+        case ChannelEvent.inputClosed: self.loop.later(cost: 4) { self.step(.inputClosed) }
         case is ChannelShouldQuiesceEvent: break
         default: context.fireUserInboundEventTriggered(event)
         }

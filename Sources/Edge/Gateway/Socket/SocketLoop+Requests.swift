@@ -356,7 +356,8 @@ extension SocketLoop {
             } catch {
                 page = .failed
             }
-            self.call { $0.pageCame(page, of: channel, socket: id) }
+            // Each socket encodes its own page, and many pages come together.
+            self.call { loop in loop.later(cost: Room.sliceMax / 4) { loop.pageCame(page, of: channel, socket: id) } }
         }
         return true
     }
