@@ -1,5 +1,6 @@
 // A channel's members with their presence. Finds and adds people, removes members, and changes their roles.
 
+import { ifRouteIsUnknown } from "../log/older-nodes.js"
 import { me, people } from "../log/people.js"
 import { get, put, remove } from "../log/rest.js"
 import { isModerator, managesChannel } from "../log/rights.js"
@@ -16,6 +17,7 @@ import { isTouch } from "./writing.js"
 
 const rowsPerStep = 100
 const listedMembersMax = 1_000 // In a larger channel, a search asks for each person that it finds.
+const olderNodeMembersMax = 5_000 // An older node can only list them.
 const typingPause = 150
 const roles = { member: phrases.member, owner: phrases.owner }
 const { compare } = new Intl.Collator()
@@ -120,7 +122,7 @@ export function openMembers(channel) {
     const listed = channel.member_count > listedMembersMax ? 1 : listedMembersMax
     const [found] = await Promise.all([people.search(query), load(listed)])
     const ids = found.map(({ id }) => id)
-    await roster.lookUp(ids)
+    await roster.lookUp(ids).catch(ifRouteIsUnknown(() => roster.load(olderNodeMembersMax)))
     return ids.filter((id) => mayAdd || roster.roles.has(id))
   }
 

@@ -4,8 +4,8 @@ import Fanout
 
 /// Replaces other people's joins and leaves of a large channel with one frame, for one reader who asked for that. Pure.
 ///
-/// The reader's cursor passes those events without a write. The frame goes out before the channel's next other event, or at
-/// the socket's next heartbeat.
+/// The reader's cursor passes those events without a write. The frame goes out before the channel's next other event, at the
+/// end of a resume, or at the socket's next heartbeat.
 struct MemberSummary {
     private let threshold: Int
     /// The members as of the reader's cursor, or as of `countedTo` while the cursor is before that.
@@ -25,6 +25,9 @@ struct MemberSummary {
         event.memberChange != 0 && self.count > self.threshold && event.author != user && event.joiner != user
             && event.leaver != user
     }
+
+    /// A client knows that it has caught up when it reaches the `seq` that it was told at its entrance.
+    func endsCatchUp(_ event: PreparedEvent) -> Bool { event.seq == self.countedTo }
 
     /// Call it for every event that the cursor passes.
     mutating func pass(_ event: PreparedEvent) {

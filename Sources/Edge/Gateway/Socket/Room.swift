@@ -68,6 +68,9 @@ final class Room {
         guard !skips else {
             self.members[place].summary?.isOwed = true
             socket.mayOweSummaries = true
+            if self.members[place].summary?.endsCatchUp(event) == true, let last = self.takeSummary(at: place) {
+                socket.gather(last)
+            }
             return
         }
         if let summary { socket.gather(summary) }
