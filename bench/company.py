@@ -50,6 +50,7 @@ class Run:
         self.company, self.records = company, company.records
         self.requests: int = min(options.requests, self.records.active - 1)
         self.seconds: float = options.seconds
+        self.chat_seconds: float = options.chat_seconds
         self.connected: int = min(options.connected, self.records.active)
         self.general = f"/v1/channels/{self.records.general}"
         self.crowd: Crowd | None = None
@@ -127,13 +128,14 @@ class Run:
         for name, is_whole in ("a message alone", False), ("a message with typing and read markers", True):
             crowd = self.people()
             plan = self.conversation(is_whole)
-            self.company.settle(5)
+            self.company.wait_stored()
             cpu, written, received = self.company.cpu(), self.company.written(), crowd.counts["messages"]
             began = time.monotonic() - plan[0][0]
             for at, number, kind, fields in plan:
                 time.sleep(max(0, began + at - time.monotonic()))
                 crowd.send(number, kind, **fields)
             crowd.wait_quiet()
+            self.company.wait_stored()
             count = sum(kind == "send" for _, _, kind, _ in plan)
             yield f"20 a second, {name}: CPU, ms", 1000 * (self.company.cpu() - cpu) / count
             yield f"20 a second, {name}: written to disk, kB", (self.company.written() - written) / 1000 / count
@@ -145,7 +147,7 @@ class Run:
         teams = [(channel, [n for n in team if n < self.connected]) for channel, team in self.records.teams.items()]
         teams = [team for team in teams if team[1]]
         plan: list[tuple[float, int, str, dict[str, object]]] = []
-        for number in range(int(self.seconds * MESSAGES_A_SECOND)):
+        for number in range(int(self.chat_seconds * MESSAGES_A_SECOND)):
             at = number / MESSAGES_A_SECOND
             channel, members = chance.choice(teams)
             author = chance.choice(members)
@@ -268,7 +270,8 @@ def main() -> None:
     parser.add_argument("--rows", type=lambda text: text.split(","), default=ROWS, help=",".join(ROWS))
     parser.add_argument("--connected", type=int, default=15_000)
     parser.add_argument("--requests", type=int, default=300, help="for each row that measures one request")
-    parser.add_argument("--seconds", type=float, default=10, help="for each row that measures a stream of messages")
+    parser.add_argument("--seconds", type=float, default=10, help="of other people's messages after each large event")
+    parser.add_argument("--chat-seconds", type=float, default=50, help="for each row that measures a stream of messages")
     parser.add_argument("--keep", type=Path)
     parser.add_argument("--json", type=Path)
     options = parser.parse_args()

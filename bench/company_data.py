@@ -24,6 +24,8 @@ from roostkit.rest import register
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--log-level", "info"]
 CHANNELS_A_PERSON, READERS, OLD_MESSAGES, NEW_MESSAGES = 8, 80, 200, 10
 AUDIENCE = "roost-api"
+# A node indexes three seconds after a transaction, and looks once a second.
+INDEX_SECONDS = 4
 SYLLABLES = [consonant + vowel for consonant in "bdfghklmnprstvz" for vowel in "aeiou"]
 
 # With the default backlog of 5, parallel sign-ins would wait for retransmissions at the provider.
@@ -159,6 +161,15 @@ class Company:
             if self.cpu() - before < 0.05:
                 return
         say(f"the nodes are still busy after {seconds} s")
+
+    def wait_stored(self) -> None:
+        """Until SQLite and the search index have every message. A node puts that off, and looks idle meanwhile."""
+        for _ in range(60):
+            if not any(self.metric("roost_projection_backlog_rows")):
+                time.sleep(INDEX_SECONDS)
+                return self.settle(5)
+            time.sleep(2)
+        raise SystemExit("rows still wait for SQLite after two minutes")
 
     def spread_leaders(self) -> None:
         for _ in range(90):
