@@ -7,12 +7,16 @@ import ClusterModel
 /// `mrkdwn` has no headings, lists, tables or escapes. A heading becomes bold, a list gets bullets, a table keeps its
 /// pipes, and an escaped mark is written bare.
 package struct MrkdwnWriting {
-    /// - Parameter id: the id to write for a user, group or channel.
+    /// - Parameters:
+    ///   - namesEmoji: whether emoji outside code and links become `:wave:`.
+    ///   - id: the id to write for a user, group or channel.
     package static func text(
-        of content: MessageContent, id: @escaping (any PrefixedID) -> String = { $0.description }
+        of content: MessageContent, namesEmoji: Bool = false,
+        id: @escaping (any PrefixedID) -> String = { $0.description }
     ) -> String {
         let units = Array(content.text.utf16)
         var writer = MrkdwnWriting(units: units, entities: MessageParser.parse(content).entities[...], id: id)
+        writer.namesEmoji = namesEmoji
         return writer.text(in: units.indices, marks: [])
     }
 
@@ -36,6 +40,7 @@ package struct MrkdwnWriting {
     private let id: (any PrefixedID) -> String
     /// Slack shows a link's label as it is, so it can have no marks.
     private var isInLabel = false
+    private var namesEmoji = false
 
     private init(units: [UInt16], entities: ArraySlice<TextEntity>, id: @escaping (any PrefixedID) -> String) {
         self.units = units
@@ -47,17 +52,21 @@ package struct MrkdwnWriting {
         Self.escaped(String(decoding: self.units[range], as: UTF16.self))
     }
 
+    private func prose(_ range: Range<Int>) -> String {
+        self.namesEmoji && !self.isInLabel ? SlackEmoji.named(in: self.source(range)) : self.source(range)
+    }
+
     /// - Parameter marks: the emphasis that is open. Opening it again would close it.
     private mutating func text(in range: Range<Int>, marks: Set<String>) -> String {
         var (written, place) = ("", range.lowerBound)
         while let entity = self.entities.first, entity.offset < range.upperBound {
             self.entities.removeFirst()
             guard entity.offset >= place, entity.end <= range.upperBound else { continue }
-            written += self.source(place..<entity.offset)
+            written += self.prose(place..<entity.offset)
             written += self.text(of: entity, marks: marks)
             place = entity.end
         }
-        return written + self.source(place..<range.upperBound)
+        return written + self.prose(place..<range.upperBound)
     }
 
     private mutating func text(of entity: TextEntity, marks: Set<String>) -> String {

@@ -66,6 +66,26 @@ import Testing
         #expect(rig.edit(message, "one more", by: ada) == .refused(.quota))
     }
 
+    @Test func `a bot edits without end, and a deletion leaves none of its texts`() throws {
+        var rig = Rig.withRooms()
+        let bot = Actor(user: user(ada), role: .member, session: SessionID(ofApp: user(ada), secrets: 1))
+        let message = rig.post("0", by: ada)
+        for number in 1...1001 {
+            let snapshot = try rig.snapshot(message)
+            let edit = EditMessage(message, text: "\(number)", mentions: [], broadcast: nil, snapshot, by: bot, nil)
+            #expect(rig.apply(edit).view != nil)
+        }
+        guard case .edits(let edits) = try rig.read(ListEdits(message, viewer: actor(grace))) else {
+            Issue.record("no texts")
+            return
+        }
+        #expect(edits.map(\.text) == ["0"] + (501...1001).map { "\($0)" })
+        #expect(try rig.view(message).content.text == "1001")
+        #expect(try rig.restored() == rig.machine)
+        rig.apply(DeleteMessage(message, asModerator: false, by: actor(ada), nil))
+        #expect((rig.rows.events[general] ?? []).compactMap(\.event.text).filter { !$0.isEmpty }.isEmpty)
+    }
+
     // MARK: Deletion
 
     @Test func `a deletion leaves a tombstone, erases every event with a text of it, and takes mentions back`() throws {

@@ -93,11 +93,20 @@ extension ShardMachine {
         if let (shown, profile) = self.profile(of: user) {
             effects.notices.append((user, .userUpdated(shown, profile)))
         }
-        guard isListingChanged else { return }
+        guard isListingChanged || self.isNewsForApps(profile, after: old.extras.profile) else { return }
         self.send(
             .listAccount(
                 user, displayName: record.displayName, avatar: profile.avatar, version: self.changeVersion),
             to: .directory, &effects)
+    }
+
+    /// The directory stores no title or status. It hears of a change only to pass it on to a subscription.
+    private mutating func isNewsForApps(_ profile: ProfileExtra, after old: ProfileExtra) -> Bool {
+        let isSame =
+            profile.title.utf8.elementsEqual(old.title.utf8)
+            && profile.statusText.utf8.elementsEqual(old.statusText.utf8)
+        return !isSame && !self.isCongested
+            && self.hookQueues.indices.contains { self.hookQueues[$0].isSubscribed(to: .accountChanged) }
     }
 
     mutating func putProfile(of user: UserID, _ effects: inout ApplyEffects) {

@@ -150,7 +150,7 @@ package enum RowChange: Hashable, Sendable {
     case drop(ItemKind, key: [UInt8])
     /// All items whose keys begin so. None of them is ever kept again.
     case clear(ItemKind, prefix: [UInt8])
-    /// Texts, files and mentions of these events are blanked in their runs; of the first, which is the message, the
+    /// Texts, files and mentions of these events are blanked in their runs; if the first is a message, the
     /// items with its texts go.
     case erase(ChannelID, seqs: [UInt64])
     /// These events keep only the id of a deleted file.

@@ -27,15 +27,28 @@ extension ShardMachine {
         guard found.author == actor.user else { throw .forbidden }
         if let refusal = self.refusal(ofWritingTo: found.index, by: actor) { throw refusal }
         guard setsBlocks || !self.isEditWindowOver(found.mark.at) else { throw .editWindowOver }
-        let state = self.state(of: message.seq, in: found.index)
+        var state = self.state(of: message.seq, in: found.index)
         guard snapshot.version == state.edits.last ?? 0 else { throw .conflict }
         guard setsBlocks || !snapshot.content.text.utf8.elementsEqual(text.utf8) else {
             return self.view(found, snapshot.content, editedAt: snapshot.editedAt)
         }
-        guard state.edits.count < Self.editsMax else { throw .quota }
+        let isFull = state.edits.count >= Self.editsMax
+        guard !isFull || (actor.isBot && self.rules >= .fourth) else { throw .quota }
         guard !self.isCongested else { throw .congested }
+        if isFull { self.eraseOlderEdits(of: message, &state, &effects) }
         let content = self.edited(found, text, mentions, broadcast, snapshot, blocks: blocks, by: actor)
         return self.apply(content, to: found, instead: snapshot, state, key.stored, &effects)
+    }
+
+    /// Makes room for a bot that updates one message without end. A later deletion finds only the events in `edits`, so
+    /// the others lose their text now. Half go at once, because every erasure makes the projection tidy its file.
+    private mutating func eraseOlderEdits(
+        of message: MessageID, _ state: inout MessageStateRecord, _ effects: inout ApplyEffects
+    ) {
+        let older = Array(state.edits.prefix(Self.editsMax / 2))
+        state.edits.removeFirst(older.count)
+        for seq in older { self.record(.drop(.edit, key: ItemKey.of(message, edit: seq)), &effects) }
+        self.record(.erase(message.channel, seqs: older), &effects)
     }
 
     private func isEditWindowOver(_ createdAt: Timestamp) -> Bool {

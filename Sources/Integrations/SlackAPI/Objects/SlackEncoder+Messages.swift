@@ -7,7 +7,7 @@ import HookPayloads
 extension SlackEncoder {
     /// The text in `mrkdwn`.
     package func text(_ content: MessageContent) -> String {
-        MrkdwnWriting.text(of: self.withAllMentions(content), id: self.ids.reference)
+        MrkdwnWriting.text(of: self.withAllMentions(content), namesEmoji: self.ids == .slack, id: self.ids.reference)
     }
 
     private func withAllMentions(_ content: MessageContent) -> MessageContent {

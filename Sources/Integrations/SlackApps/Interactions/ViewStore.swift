@@ -92,7 +92,17 @@ struct ViewStore: Sendable {
 
     /// nil for another app's.
     func stack(_ id: ViewID) async throws -> ViewStack? {
-        try await self.surface(id.user, id.key).map { ViewStack($0.object) }
+        try await self.surface(id.user, id.key).map(self.stack(in:))
+    }
+
+    /// Tells the apps of one bot apart. Deleting an app cannot reach the views in every user's shard.
+    private var appCreatedAt: Int64? { self.actions.chat.directory.accounts.app(self.bot)?.createdAt.milliseconds }
+
+    /// Empty if an earlier app of the bot stored it.
+    private func stack(in surface: Surface) -> ViewStack {
+        let stored = surface.object
+        if let creation = stored["app_created_at"]?.asInteger, creation != self.appCreatedAt { return ViewStack() }
+        return ViewStack(stored)
     }
 
     private func surface(_ user: UserID, _ key: Surface.Key) async throws -> Surface? {
@@ -107,9 +117,11 @@ struct ViewStore: Sendable {
     func change(_ id: ViewID, _ change: (inout ViewStack) throws -> Void) async throws -> ViewStack {
         for attempt in 0..<10 {
             let stored = try await self.surface(id.user, id.key)
-            var stack = stored.map { ViewStack($0.object) } ?? ViewStack()
+            var stack = stored.map(self.stack(in:)) ?? ViewStack()
             try change(&stack)
-            let surface = Surface(key: id.key, bot: self.bot, revision: .randomNonZero(), json: stack.stored.bytes)
+            var object = stack.stored
+            object.add(["app_created_at": self.appCreatedAt])
+            let surface = Surface(key: id.key, bot: self.bot, revision: .randomNonZero(), json: object.bytes)
             guard surface.json.count <= Surface.bytesMax else { throw Self.tooLarge }
             let seconds = stack.views.isEmpty ? Self.closedSeconds : Self.lifeSeconds(of: id)
             do {

@@ -73,8 +73,9 @@ struct YAMLReader {
             guard let known = self.anchors[Array(anchor.utf8)] else { throw self.failure("an alias without an anchor") }
             try self.admit(known.count, depth: depth + known.height)
             return known
-        case .scalar(let scalar, _, let anchor):
-            try self.admit(1, depth: depth)
+        case .scalar(let scalar, let text, let anchor):
+            // A long text counts as several values, or its aliases would expand to a gigabyte.
+            try self.admit(1 + text.utf8.count / 128, depth: depth)
             (value, name) = (scalar, anchor)
         case .sequence(let anchor):
             try self.admit(1, depth: depth)

@@ -48,9 +48,12 @@ export function homePage() {
     column.ariaBusy = "true"
     refusal.replaceChildren()
     draw()
+    const cached = appViews.homes.get(botId)
     try {
       const { view } = await post(`/v1/bots/${botId}/home`, { client_id: clientId })
       if (view) appViews.publish(botId, view)
+      // It has expired, or its app was deleted. One that was published meanwhile stays.
+      else if (appViews.homes.get(botId) === cached) appViews.homes.delete(botId)
     } catch (problem) {
       refusal.append(explain(problem, botId), retry)
     }
