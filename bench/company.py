@@ -271,7 +271,7 @@ def main() -> None:
     parser.add_argument("--connected", type=int, default=15_000)
     parser.add_argument("--requests", type=int, default=300, help="for each row that measures one request")
     parser.add_argument("--seconds", type=float, default=10, help="of other people's messages after each large event")
-    parser.add_argument("--chat-seconds", type=float, default=50, help="for each row that measures a stream of messages")
+    parser.add_argument("--chat-seconds", type=float, default=50, help="for each row that measures a stream")
     parser.add_argument("--keep", type=Path)
     parser.add_argument("--json", type=Path)
     options = parser.parse_args()
