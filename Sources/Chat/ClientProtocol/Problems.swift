@@ -230,6 +230,7 @@ package struct Problem: Error, Sendable, Hashable {
     package var detail: String?
     package var errors: [FieldError]
     package var retryAfterSeconds: Int?
+    package var reason: ConflictReason?
 
     package init(
         _ code: ProblemCode, detail: String? = nil, errors: [FieldError] = [], retryAfterSeconds: Int? = nil
@@ -286,6 +287,7 @@ package struct Problem: Error, Sendable, Hashable {
             writer.field("title", self.code.title)
             writer.field("status", self.code.status)
             writer.field("code", self.code.rawValue)
+            if let reason = self.reason { writer.field("reason", reason.rawValue) }
             writer.field("detail", self.text)
             writer.field("request_id", requestID)
             guard !self.errors.isEmpty else { return }

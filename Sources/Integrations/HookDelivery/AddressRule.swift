@@ -12,8 +12,14 @@ struct AddressRule: Sendable {
         if self.allowed.contains(where: { $0.allows(address, port: origin.port) }) { return nil }
         if let kind = AddressRange.kind(of: address) {
             // Of a name, the owner does not learn where it leads: that may be a secret of the network.
-            let verb = if case .name = origin.host { "resolves to" } else { "is" }
-            return HookFailure("\(origin.host) \(verb) \(kind). An operator can allow it with --webhook-allow.")
+            let (verb, value) =
+                if case .name = origin.host {
+                    ("resolves to", "IP:\(origin.port)")
+                } else {
+                    ("is", AllowedAddress(address: address, port: origin.port).description)
+                }
+            return HookFailure(
+                "\(origin.host) \(verb) \(kind). An operator can allow it with --webhook-allow \(value).")
         }
         return self.refusal(ofPublic: origin)
     }

@@ -10,13 +10,15 @@ package struct MrkdwnWriting {
     /// - Parameters:
     ///   - namesEmoji: whether emoji outside code and links become `:wave:`.
     ///   - id: the id to write for a user, group or channel.
+    ///   - permalink: the URL of a message. Without it a reference to a message stays as it was typed.
     package static func text(
         of content: MessageContent, namesEmoji: Bool = false,
-        id: @escaping (any PrefixedID) -> String = { $0.description }
+        id: @escaping (any PrefixedID) -> String = { $0.description }, permalink: ((MessageID) -> String)? = nil
     ) -> String {
         let units = Array(content.text.utf16)
         var writer = MrkdwnWriting(units: units, entities: MessageParser.parse(content).entities[...], id: id)
         writer.namesEmoji = namesEmoji
+        writer.permalink = permalink
         return writer.text(in: units.indices, marks: [])
     }
 
@@ -38,6 +40,7 @@ package struct MrkdwnWriting {
     /// Those not yet written. Each precedes the ones that it contains.
     private var entities: ArraySlice<TextEntity>
     private let id: (any PrefixedID) -> String
+    private var permalink: ((MessageID) -> String)?
     /// Slack shows a link's label as it is, so it can have no marks.
     private var isInLabel = false
     private var namesEmoji = false
@@ -91,7 +94,10 @@ package struct MrkdwnWriting {
         case .rule: return "———"
         case .tableRow: return self.text(in: whole, marks: marks)
         case .escape: return self.source(inner)
-        case .tableDelimiter, .emoji, .messageLink: return self.source(whole)
+        case .tableDelimiter, .emoji: return self.source(whole)
+        case .messageLink(let message):
+            guard let permalink = self.permalink, !self.isInLabel else { return self.source(whole) }
+            return "<\(Self.escaped(permalink(message)))>"
         case .link(let url):
             self.isInLabel = true
             let label = self.text(in: inner, marks: marks)

@@ -105,7 +105,10 @@ package struct MCPServer: Sendable {
         do {
             return Self.content(try await self.tools.call(tool, arguments.asObject ?? JSONObject()), isError: false)
         } catch let problem as Problem {
-            return Self.content(problem.text, isError: true)
+            let sentences = problem.errors.filter { !$0.field.isEmpty }.map {
+                "The argument '\($0.field)' \($0.detail)."
+            }
+            return Self.content(sentences.isEmpty ? problem.text : sentences.joined(separator: " "), isError: true)
         }
     }
 

@@ -18,7 +18,7 @@ package struct SlackRefusal: Error {
         "channel_not_found",
         """
         'channel' must be the id or name of a channel that the bot can access, or a user's id or @username. \
-        'thread_ts' must be a message in that channel.
+        The bot must be added to a private channel first.
         """)
     package static let noMessage = SlackRefusal(
         "message_not_found", "'channel' and 'ts' must identify a message that the bot can access.")

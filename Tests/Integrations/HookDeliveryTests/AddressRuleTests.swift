@@ -42,7 +42,7 @@ struct AddressRuleTests {
         let rule = AddressRule(allowed: [])
         #expect(
             rule.complaint(about: "https://\(host)/x")?.sentence
-                == "127.0.0.1 is a loopback address. An operator can allow it with --webhook-allow.")
+                == "127.0.0.1 is a loopback address. An operator can allow it with --webhook-allow 127.0.0.1:443.")
     }
 
     @Test(
@@ -51,11 +51,17 @@ struct AddressRuleTests {
             ("https://[2606:4700::1111]/", nil), ("https://1.1.1.1/", nil), ("https://xn--bcher-kva.example/", nil),
             ("http://10.0.0.7:9000/", nil), ("https://10.0.0.7:9000/", nil), ("http://db.internal:9000/", nil),
             ("http://localhost:9001/", nil), ("http://[::1]:9002/", nil),
-            ("http://10.0.0.7/", "10.0.0.7 is a private address. An operator can allow it with --webhook-allow."),
-            ("http://10.0.0.8:9000/", "10.0.0.8 is a private address. An operator can allow it with --webhook-allow."),
+            (
+                "http://10.0.0.7/",
+                "10.0.0.7 is a private address. An operator can allow it with --webhook-allow 10.0.0.7:80."
+            ),
+            (
+                "http://10.0.0.8:9000/",
+                "10.0.0.8 is a private address. An operator can allow it with --webhook-allow 10.0.0.8:9000."
+            ),
             (
                 "https://localhost/",
-                "localhost resolves to a loopback address. An operator can allow it with --webhook-allow."
+                "localhost resolves to a loopback address. An operator can allow it with --webhook-allow IP:443."
             ),
             ("http://example.com/", HookFailure.unencrypted.sentence),
             ("http://1.1.1.1/", HookFailure.unencrypted.sentence),

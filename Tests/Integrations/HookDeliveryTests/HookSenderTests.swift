@@ -148,12 +148,13 @@ import Testing
                 #expect(await post("http://good.example:\(allowed.port)/status/200").isSuccess)
                 #expect(await post("http://both.example:\(allowed.port)/status/200").isSuccess)
                 #expect(allowed.requests.map { $0.head.headers["host"] }.last == ["both.example:\(allowed.port)"])
+                let advice = "An operator can allow it with --webhook-allow"
                 #expect(
                     await post("http://bad.example:\(allowed.port)/status/200").failure
-                        == "bad.example resolves to a loopback address. An operator can allow it with --webhook-allow.")
+                        == "bad.example resolves to a loopback address. \(advice) IP:\(allowed.port).")
                 #expect(
                     await post("http://127.0.0.2:\(allowed.port)/status/200").failure
-                        == "127.0.0.2 is a loopback address. An operator can allow it with --webhook-allow.")
+                        == "127.0.0.2 is a loopback address. \(advice) 127.0.0.2:\(allowed.port).")
                 #expect(await post("https://none.example/").failure == "Host none.example not found.")
             }
             #expect(allowed.requests.count == 2 && other.connections == 0)

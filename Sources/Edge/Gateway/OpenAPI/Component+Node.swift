@@ -14,6 +14,11 @@ extension Component {
         .init("code", .choice(ProblemCode.allCases.filter { $0 != .unknownType }.map(\.rawValue))),
         .init("detail", .described(.text, "A human-readable explanation. The wording may change.")),
         .init("request_id", .text),
+        .optional(
+            "reason",
+            .described(
+                .choice { (reason: ConflictReason) in reason.rawValue },
+                "With `conflict`: why a bot or an app did not carry out a command or an interaction.")),
         .sometimes(
             "errors",
             .described(

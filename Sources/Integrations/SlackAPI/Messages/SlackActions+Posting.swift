@@ -46,7 +46,7 @@ extension SlackActions {
         if self.encoder.ids == .native, MessageID(ts)?.channel != channel.id,
             try await self.find(ts, in: channel.id) == nil
         {
-            throw SlackRefusal.noChannel
+            throw SlackRefusal(SlackRefusal.noChannel.word, "'thread_ts' must be a message in that channel.")
         }
         guard let named = try await self.find(ts, in: channel.id), let root = try await self.root(of: named) else {
             throw SlackRefusal.noThread

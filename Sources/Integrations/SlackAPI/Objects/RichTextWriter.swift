@@ -8,7 +8,7 @@ struct RichTextWriter {
     private static let section = "rich_text_section"
 
     private let units: [UInt16]
-    private let ids: SlackIDs
+    private let encoder: SlackEncoder
     /// Those not yet written. Each precedes the ones that it contains.
     private var entities: ArraySlice<TextEntity>
     private var parts: [JSONObject] = []
@@ -17,18 +17,20 @@ struct RichTextWriter {
     /// Text that is not an element yet, because more of the same style may follow.
     private var run = (text: "", styles: Set<String>())
 
-    static func block(of content: MessageContent, id: String, ids: SlackIDs) -> JSONObject {
-        var writer = RichTextWriter(content, ids)
+    static func block(of content: MessageContent, id: String, by encoder: SlackEncoder) -> JSONObject {
+        var writer = RichTextWriter(content, encoder)
         writer.write(writer.units.indices, [])
         writer.begin(Self.section)
         return JSONObject(fields: ["type": "rich_text", "block_id": id, "elements": writer.parts])
     }
 
-    private init(_ content: MessageContent, _ ids: SlackIDs) {
+    private init(_ content: MessageContent, _ encoder: SlackEncoder) {
         self.units = Array(content.text.utf16)
-        self.ids = ids
+        self.encoder = encoder
         self.entities = MessageParser.parse(content).entities[...]
     }
+
+    private var ids: SlackIDs { self.encoder.ids }
 
     private func source(_ range: Range<Int>) -> String { String(decoding: self.units[range], as: UTF16.self) }
 
@@ -62,7 +64,9 @@ struct RichTextWriter {
             self.write(inner, styles)
         case .tableRow: self.write(whole, styles)
         case .escape: self.add(self.source(inner), styles)
-        case .task, .rule, .tableDelimiter, .messageLink: self.add(self.source(whole), styles)
+        case .task, .rule, .tableDelimiter: self.add(self.source(whole), styles)
+        case .messageLink(let message):
+            self.add(element: ["type": "link", "url": self.encoder.permalink(message, thread: nil)])
         case .link(let url):
             let label = self.source(inner)
             self.add(element: ["type": "link", "url": url, "text": label == url || label.isEmpty ? nil : label])

@@ -7,7 +7,9 @@ import HookPayloads
 extension SlackEncoder {
     /// The text in `mrkdwn`.
     package func text(_ content: MessageContent) -> String {
-        MrkdwnWriting.text(of: self.withAllMentions(content), namesEmoji: self.ids == .slack, id: self.ids.reference)
+        MrkdwnWriting.text(
+            of: self.withAllMentions(content), namesEmoji: self.ids == .slack, id: self.ids.reference,
+            permalink: { self.permalink($0, thread: nil) })
     }
 
     private func withAllMentions(_ content: MessageContent) -> MessageContent {
@@ -75,7 +77,7 @@ extension SlackEncoder {
         }
         if object["blocks"] == nil, object["attachments"] == nil, !view.content.text.isEmpty {
             let id = "text\(view.id.seq)"
-            object.add(["blocks": [RichTextWriter.block(of: self.withAllMentions(view.content), id: id, ids: self.ids)]]
+            object.add(["blocks": [RichTextWriter.block(of: self.withAllMentions(view.content), id: id, by: self)]]
             )
         }
         return object

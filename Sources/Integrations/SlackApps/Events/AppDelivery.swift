@@ -9,6 +9,8 @@ import UseCases
 package struct AppDelivery: Sendable {
     package let id: String
     package let type: String
+    /// Which command or interaction it was; nil for an event.
+    package let name: String?
     package let channel: ChannelID?
     package let attempts: [HookAttempt]
     package let next: Timestamp?
@@ -19,7 +21,9 @@ package struct AppDelivery: Sendable {
     /// One row for each part of a stored delivery.
     package static func rows(of delivery: HookDelivery, after restoration: Restoration?) -> [AppDelivery] {
         guard delivery.event != RecordFailedCall.event else {
-            return [AppDelivery(delivery, id: "call_\(delivery.at.milliseconds)", type: delivery.answer)]
+            let words = delivery.answer.unicodeScalars.split(separator: " ", maxSplits: 1).map { String($0) }
+            let id = "call_\(delivery.at.milliseconds)"
+            return [AppDelivery(delivery, id: id, type: words.first ?? "", name: words.dropFirst().first)]
         }
         let entries = EventReceipt(stored: delivery.answer).entries
         guard !entries.isEmpty else {
@@ -32,9 +36,10 @@ package struct AppDelivery: Sendable {
         }
     }
 
-    private init(_ delivery: HookDelivery, id: String, type: String) {
+    private init(_ delivery: HookDelivery, id: String, type: String, name: String? = nil) {
         self.id = id
         self.type = type
+        self.name = name
         self.channel = delivery.event.channel == .accounts ? nil : delivery.event.channel
         self.attempts = delivery.attempts
         self.next = delivery.next

@@ -1,9 +1,11 @@
 import ChatMachine
 import ChatModel
 import ChatService
+import ClientProtocol
 import ClusterModel
 import Foundation
 import Logging
+import SlackAPI
 import Synchronization
 
 /// Adds the commands and interactions that an app did not acknowledge to its delivery log.
@@ -20,8 +22,9 @@ final class FailedCallLog: Sendable {
 
     /// Does not wait for the log.
     func record(_ answer: AppAnswer, to payload: AppPayload, of bot: UserID) {
-        guard !answer.isAcknowledged, answer.status != .disabled, let label = payload.label, self.takeTurn(of: bot)
+        guard !answer.isAcknowledged, answer.status != .disabled, let type = payload.type, self.takeTurn(of: bot)
         else { return }
+        let label = "\(type) \(payload.name)".prefix(bytes: HookDelivery.answerBytesMax)
         let outcome = answer.outcome
         let start = Int64(Date().timeIntervalSince1970 * 1_000) - Int64(outcome.milliseconds)
         let attempt = HookAttempt(
@@ -46,11 +49,29 @@ final class FailedCallLog: Sendable {
 
 extension AppPayload {
     /// Slack's name for this kind of payload. nil for events, whose scheduler logs them.
-    fileprivate var label: String? {
+    fileprivate var type: String? {
         switch self {
         case .event: nil
         case .command: "slash_commands"
         case .interaction, .suggestion: "interactive"
+        }
+    }
+
+    /// What the app's listener is registered for. It has nothing that a person typed or chose.
+    fileprivate var name: String {
+        switch self {
+        case .event: return ""
+        case .command(let fields): return fields.first { $0.name == "command" }?.value ?? ""
+        case .interaction(let json), .suggestion(let json):
+            guard let payload = (try? JSONValue(parsing: json, limits: JSONObject.storedLimits))?.asObject else {
+                return ""
+            }
+            let ids = [
+                payload["actions"]?.asArray?.first?.asObject?["action_id"], payload["action_id"],
+                payload["callback_id"], payload["view"]?.asObject?["callback_id"],
+            ]
+            let id = ids.compactMap { $0?.asString }.first { !$0.isEmpty }
+            return [payload["type"]?.asString, id].compactMap { $0 }.joined(separator: " ")
         }
     }
 }

@@ -13,9 +13,9 @@ extension Interaction {
     /// A command works in every conversation, because it sends only what the person typed. A response for everyone still
     /// needs the bot in the channel.
     ///
-    /// - Returns: the id that the ephemeral responses carry.
+    /// - Returns: the id that the ephemeral responses carry, and whether the app can post here.
     package consuming func run(_ command: InvokeRequest, in channel: ChannelRecord, thread: MessageID?) async throws
-        -> String
+        -> (id: String, botSeesChannel: Bool)
     {
         self.claim.source = .command
         self.claim.channel = channel.id
@@ -37,7 +37,7 @@ extension Interaction {
                 throw self.invalidResponse(refusal)
             }
         }
-        return self.claim.commandID
+        return (self.claim.commandID, self.claim.botSeesChannel)
     }
 
     /// With `should_escape`, names become references such as `<@U…|ada>`. Everything else stays as it was typed.

@@ -43,7 +43,7 @@ package struct Interaction: Sendable {
         guard directory.accounts.app(bot) != nil else { throw Problem(.notFound) }
         guard let app = directory.accounts.runningApp(bot),
             let slack = SlackActions(environment.actions, for: app, baseURL: environment.baseURL)
-        else { throw Problem(.conflict, detail: "The app '\(directory.accounts[bot]?.username ?? "")' is turned off.") }
+        else { throw Problem(notRunning: bot, in: directory) }
         self.environment = environment
         self.app = app
         self.person = person
@@ -72,7 +72,7 @@ package struct Interaction: Sendable {
     func checkBotSees(_ channel: ChannelID) async throws {
         guard try await self.botSees(channel) else {
             throw Problem(
-                .conflict, detail: "The app '\(self.appName)' is not in this channel. Add it as a member first.")
+                conflict: .notInChannel, "The app '\(self.appName)' is not in this channel. Add it as a member first.")
         }
     }
 
@@ -120,24 +120,33 @@ package struct Interaction: Sendable {
     func send(_ payload: AppPayload) async throws(Problem) -> JSONObject? {
         let answer = await self.environment.transport.send(payload, to: self.app.bot)
         // The app's own error can name its address, so only its owner sees that, in the log of deliveries.
-        let cause: String
+        let cause: (reason: ConflictReason, text: String)
         switch answer.status {
         // Taken as empty, it would close a modal that the app meant to keep open.
-        case .acknowledged where !answer.outcome.isAnswerComplete: cause = "sent an incomplete response"
+        case .acknowledged where !answer.outcome.isAnswerComplete: cause = (.appError, "sent an incomplete response")
         case .acknowledged: return answer.body
-        case .unreachable: cause = "is not connected"
-        case .disabled: cause = "is turned off"
-        case .rejected: cause = "responded with an error"
-        case .ignored, .unanswered: cause = "did not respond"
+        case .unreachable: cause = (.notConnected, "is not connected")
+        case .disabled: throw Problem(notRunning: self.app.bot, in: self.actions.chat.directory)
+        case .rejected: cause = (.appError, "responded with an error")
+        case .ignored, .unanswered: cause = (.noResponse, "did not respond")
         }
-        throw Problem(.conflict, detail: "The app '\(self.appName)' \(cause). Try again later.")
+        throw Problem(conflict: cause.reason, "The app '\(self.appName)' \(cause.text). Try again later.")
     }
 
     /// For an acknowledgement whose content cannot be used.
     func invalidResponse(_ refusal: SlackRefusal) -> Problem {
         Problem(
-            .conflict, detail: "The app '\(self.appName)' sent an invalid response (\(refusal.word)): \(refusal.detail)"
+            conflict: .appError,
+            "The app '\(self.appName)' sent an invalid response (\(refusal.word)): \(refusal.detail)"
         )
+    }
+}
+
+extension Problem {
+    fileprivate init(notRunning bot: UserID, in directory: DirectorySnapshot) {
+        let name = directory.accounts[bot]?.username ?? ""
+        let reason: ConflictReason = directory.accounts.app(bot)?.settings.isPaused == true ? .paused : .disabled
+        self.init(conflict: reason, "The app '\(name)' is \(reason.rawValue).")
     }
 }
 

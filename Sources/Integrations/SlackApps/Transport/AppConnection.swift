@@ -225,7 +225,10 @@ package final class AppConnection: @unchecked Sendable {
             self.pending[id] = nil
             let (status, failure): (AppAnswer.Status, String) =
                 if let end = envelope.end, end <= self.read {
-                    (.ignored, "The app did not acknowledge within 3 seconds. It may have no listener for this.")
+                    (
+                        .ignored,
+                        "The app did not acknowledge within 3 seconds. Its listener is missing, slow, or failed."
+                    )
                 } else {
                     (.unanswered, "No response within 3 seconds.")
                 }

@@ -34,6 +34,7 @@ extension RestService {
                 writer.beginObject()
                 writer.field("id", row.id)
                 writer.field("type", row.type)
+                writer.field("name", row.name)
                 writer.field("channel_id", row.channel?.description)
                 writer.field("at", row.at)
                 writer.field("state", row.state.name)
@@ -54,6 +55,11 @@ extension RouteDoc {
                 .text,
                 "The event's type, `slash_commands` or `interactive` for one that failed, or `skipped` for events that "
                     + "were not sent.")),
+        .init(
+            "name",
+            .described(
+                .nullable(.text),
+                "The command that failed, or the interaction's type with its `action_id` or `callback_id`.")),
         .init("channel_id", .nullable(.id(ChannelID.self))), .init("at", .time),
         .init("state", .choice { (state: HookDelivery.State) in state.name }),
         .init("next_attempt_at", .nullable(.time)), .init("attempts", deliveryAttempts),

@@ -61,12 +61,12 @@ extension RestService {
         }
         let name = try await self.actions.user(bot.id).username
         guard bot.scopes.contains(.write) else {
-            throw Problem(.conflict, detail: "The bot '\(name)' lacks the scope write, so it cannot respond.")
+            throw Problem(conflict: .readOnly, "The bot '\(name)' lacks the scope write, so it cannot respond.")
         }
         if self.chat.directory.accounts.app(bot.id) != nil {
-            let id = try await self.interaction(call, with: bot.id, clientID: try ControlRequest.clientID(in: object))
+            let run = try await self.interaction(call, with: bot.id, clientID: try ControlRequest.clientID(in: object))
                 .run(request, in: view.channel, thread: try await self.thread(of: request, for: actor))
-            return Self.invoked(id, bot.id)
+            return Self.invoked(run.id, bot.id, seesChannel: run.botSeesChannel)
         }
         try await self.checkAnswering(bot, named: name, in: request.channel)
         let thread = try await self.thread(of: request, for: actor)
@@ -79,11 +79,12 @@ extension RestService {
         return Self.invoked(id, bot.id)
     }
 
-    private static func invoked(_ id: String, _ bot: UserID) -> RestAnswer {
+    private static func invoked(_ id: String, _ bot: UserID, seesChannel: Bool? = nil) -> RestAnswer {
         .json(.accepted) { writer in
             writer.beginObject()
             writer.field("id", id)
             writer.field("bot_id", bot)
+            if let seesChannel { writer.field("bot_sees_channel", seesChannel) }
             writer.endObject()
         }
     }
@@ -104,10 +105,11 @@ extension RestService {
         do {
             _ = try await self.actions.channel(channel, viewer: actor)
         } catch let problem as Problem where problem.code == .notFound {
-            throw Problem(.conflict, detail: "The bot '\(name)' is not in this channel. Add it as a member first.")
+            throw Problem(
+                conflict: .notInChannel, "The bot '\(name)' is not in this channel. Add it as a member first.")
         }
         guard await self.chat.presence.states(of: [bot.id]).contains(where: { $0.status != .offline }) else {
-            throw Problem(.conflict, detail: "The bot '\(name)' is not connected. Try again later.")
+            throw Problem(conflict: .notConnected, "The bot '\(name)' is not connected. Try again later.")
         }
     }
 

@@ -82,7 +82,7 @@ extension RestService {
         // The first request is under way or was cut off. An app cannot recognize a repeated command or click.
         guard !call.isRepetition else {
             throw Problem(
-                .conflict, detail: "The app may have received this request already. Check before you send a new one.")
+                conflict: .repeated, "The app may have received this request already. Check before you send a new one.")
         }
         return Interaction.Environment(self.actions, transport: transport, baseURL: self.baseURLForApps(call))
     }

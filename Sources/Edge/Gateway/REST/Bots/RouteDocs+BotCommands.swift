@@ -47,7 +47,13 @@ extension RouteDoc {
         ]),
         answers: [
             .json(
-                202, .object([.init("id", .text), .init("bot_id", .id(UserID.self))]),
+                202,
+                .object([
+                    .init("id", .text), .init("bot_id", .id(UserID.self)),
+                    .optional(
+                        "bot_sees_channel",
+                        .described(.bool, "Only for a Slack app. If false, it can respond only to the caller.")),
+                ]),
                 "The invocation was sent to the bot's sockets, or its app has acknowledged it.")
         ],
         refusals: [.notFound, .channelArchived, .conflict, .userDeactivated, .unsupportedVersion])

@@ -178,7 +178,7 @@ extension RestService {
                 writer.beginObject()
                 writer.key("message")
                 writer.message(view, showsClientID: false)
-                writer.field("mrkdwn", MrkdwnWriting.text(of: view.content) { $0.slackForm })
+                writer.field("mrkdwn", MrkdwnWriting.text(of: view.content, id: { $0.slackForm }))
                 writer.endObject()
             }
         }
