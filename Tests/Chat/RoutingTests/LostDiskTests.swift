@@ -138,8 +138,12 @@ import Testing
             return count.map { $0 <= 1 } ?? false
         }
         #expect(isEmpty)
-        let files = try FileManager.default.contentsOfDirectory(atPath: cluster.folder(2) + "/shards")
-        #expect(files.filter { $0.hasSuffix(".sqlite") && $0 != "0000.sqlite" } == [])
+        // The directory's replica may go before the last of the others.
+        let isDeleted = await cluster.eventually(40) {
+            let files = try? FileManager.default.contentsOfDirectory(atPath: cluster.folder(2) + "/shards")
+            return files?.allSatisfy { !$0.hasSuffix(".sqlite") || $0 == "0000.sqlite" } ?? false
+        }
+        #expect(isDeleted)
         #expect(try await self.statistics(second).replicasRemoved >= 1)
         try await self.post(5, "n", second.router)
         try await cluster.finish()

@@ -19,6 +19,9 @@ import Testing
     private func start(
         _ wait: Wait, _ settings: ReplicationSettings = ReplicationSettings()
     ) async throws -> (InProcessCluster, InProcessCluster.Member) {
+        var settings = settings
+        // Only rows that are in SQLite wait for the index.
+        settings.rowPatience.rowsMin = 0
         let cluster = try InProcessCluster(settings)
         let node = try await cluster.start(
             1, founding: true, on: WaitingPlatform(base: DiskPlatform(directory: cluster.folder(1)), wait: wait))

@@ -34,9 +34,11 @@ import Testing
         var rig = Rig.withRooms()
         rig.apply(Self.put(Self.surface(1, revision: 1), seconds: 10))
         rig.apply(Self.put(Self.surface(1, revision: 2), seconds: 60))
-        rig.tick(milliseconds: 30_000)
+        rig.pass(milliseconds: 30_000)
+        rig.apply(TimersDue())
         #expect(try Self.stored(rig, 1) != nil)
-        rig.tick(milliseconds: 31_000)
+        rig.pass(milliseconds: 31_000)
+        rig.apply(TimersDue())
         #expect(try Self.stored(rig, 1) == nil)
         #expect(try rig.restored() == rig.machine)
     }

@@ -28,6 +28,8 @@ struct AppConnectionTests {
             isNodeReady: { self.isNodeReady }, onClose: { _ in })
 
         init() {
+            // Deadlines before time zero cannot be represented.
+            self.loop.advanceTime(by: .hours(1))
             self.connection.start(connections: 1)
             self.frames = []
         }

@@ -54,7 +54,7 @@ enum ProblemDetails {
         "media": "image", "messages": "message", "nodes": "node", "passkeys": "passkey", "outgoing": "webhook",
         "reminders": "reminder",
         "saved": "message", "scheduled": "scheduled message", "sessions": "session", "threads": "thread",
-        "users": "user",
+        "users": "user", "views": "view", "ephemeral": "ephemeral message",
     ]
 
     /// Routes that look up several things, or take their ids from the query or the body.

@@ -58,9 +58,13 @@ import Testing
         "/v1/webhooks/outgoing/:id/redeliver",
         "/v1/webhooks/outgoing/:id/deliveries/:delivery/redeliver", "/v1/users/me/email/verify", "/v1/admin/mail/test",
         "/v1/push/devices/:id/test", "/v1/admin/backup/now", "/v1/admin/scim/token", "/v1/admin/export",
+        "/v1/apps", "/v1/bots/:id/app", "/v1/bots/:id/app/rotate", "/v1/bots/:id/home", "/v1/views/:id/submit",
     ]
     /// A repetition changes nothing.
-    private static let idempotent: Set = ["/v1/markdown", "/v1/push/devices"]
+    private static let idempotent: Set = [
+        "/v1/markdown", "/v1/push/devices", "/v1/apps/manifest", "/v1/messages/:id/options", "/v1/views/:id/options",
+        "/v1/ephemeral/:id/options", "/v1/views/:id/close",
+    ]
 
     @Test func `a header that counts is declared where it counts`() async throws {
         let node = RestNode()
