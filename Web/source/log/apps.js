@@ -1,5 +1,6 @@
 // The workspace's apps, with their shortcuts and whether they have a home tab.
 
+import { phrases } from "../phrases.js"
 import { changed } from "./changes.js"
 import { newKey } from "./http.js"
 import { people } from "./people.js"
@@ -8,6 +9,10 @@ import { connection } from "./socket.js"
 
 /** Names this tab in requests to apps. Frames reach every tab and device, but a modal opens only where it was asked for. */
 export const clientId = newKey()
+
+/** Why a bot or an app did not carry out a request. */
+export const botRefusal = (problem, botId) =>
+  phrases.botRefusals[problem.reason]?.(people.name(botId)) ?? problem.message
 
 const listLasts = 60_000
 

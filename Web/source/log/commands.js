@@ -1,17 +1,19 @@
 // Commands with a slash, which bots carry out. What was asked here and what a bot answers to the asker alone are notes: they
-// are kept nowhere, and gone with the page.
+// are kept nowhere, and gone with the page. A note's `after` is the channel's seq when it came, which is its place among the
+// messages.
 
 import { phrases } from "../phrases.js"
-import { clientId } from "./apps.js"
+import { botRefusal, clientId } from "./apps.js"
 import { changed } from "./changes.js"
+import { channels } from "./channel.js"
 import { outbox } from "./outbox.js"
 import { me, people, peopleIn } from "./people.js"
-import { get, post } from "./rest.js"
+import { get, post, put } from "./rest.js"
 
 const listLasts = 30_000
 const notesMax = 50
 const foreignCommand =
-  /^\/(active|archive|away|dm|dnd|giphy|invite|join|kick|leave|me|msg|mute|remind|rename|search|shrug|status|topic|who)(?=\s|$)/i
+  /^\/(active|archive|away|dm|dnd|giphy|join|kick|leave|me|msg|mute|remind|rename|search|shrug|status|topic|who)(?=\s|$)/i
 
 /** Why a text that starts with a command of other chat products is not posted, or undefined. */
 export function commandRefusal(text) {
@@ -24,6 +26,7 @@ class Commands {
   offered = []
   #readAt = -Infinity
   #notes = []
+  #lastKey = 0
   #hearing = Promise.resolve()
 
   /** Resolves when the list is new enough. */
@@ -35,49 +38,76 @@ class Commands {
     this.#readAt = Date.now()
   }
 
+  /** The command that a text starts with, if a bot offers it. */
   offers(text) {
     const name = text.slice(1).split(/\s/, 1)[0].toLowerCase()
-    return this.offered.some((command) => command.name === name)
+    return this.offered.find((command) => command.name === name)
   }
 
   /** A text that begins with a path, or with a command that is known neither here nor elsewhere, is a message. */
   async send(channelId, text, threadId = null, isAlsoInChannel = false) {
     const typed = { channel_id: channelId, text, ...(threadId && { thread_id: threadId }) }
+    const note = { ...typed, user_id: me.id, ...this.#place(channelId) }
     try {
       await this.read()
     } catch (problem) {
       // What may be a command is not shown to the channel. Older nodes have none.
-      if (problem.passes) return this.#add({ ...typed, user_id: me.id, refusal: problem.message })
+      if (problem.passes) return this.#add({ ...note, refusal: problem.message })
     }
-    if (!this.offers(text)) {
+    const botId = this.offers(text)?.bot_id
+    if (!botId) {
+      if (/^\/invite(\s|$)/i.test(text)) return this.#invite(note)
       const refusal = commandRefusal(text)
-      return refusal
-        ? this.#add({ ...typed, user_id: me.id, refusal })
-        : outbox.send(channelId, text, threadId, [], isAlsoInChannel)
+      return refusal ? this.#add({ ...note, refusal }) : outbox.send(channelId, text, threadId, [], isAlsoInChannel)
     }
-    const note = this.#add({ ...typed, user_id: me.id })
+    this.#add(note)
     try {
-      await post("/v1/commands", { ...typed, client_id: clientId })
+      const { bot_sees_channel } = await post("/v1/commands", { ...typed, client_id: clientId })
+      if (bot_sees_channel !== false) return
+      this.#change(note, { absentBot: botId, remark: phrases.botIsAbsent(people.name(botId)) })
     } catch (problem) {
-      this.#replace(note, { ...note, refusal: problem.message })
+      const absentBot = problem.reason === "not_in_channel" && botId
+      this.#change(note, { absentBot, refusal: botRefusal(problem, botId) })
+    }
+  }
+
+  async #invite(note) {
+    this.#add(note)
+    const outcome = await import("./invite-command.js").then(
+      ({ invite }) => invite(note.channel_id, note.text),
+      () => ({ refusal: phrases.notLoaded }),
+    )
+    this.#change(note, outcome)
+  }
+
+  /** Adds the bot that could not see the channel of a command. */
+  async addBot(note) {
+    try {
+      await put(`/v1/channels/${note.channel_id}/members/${note.absentBot}`, {})
+      this.#change(note, { absentBot: null, refusal: null, remark: phrases.botWasAdded(people.name(note.absentBot)) })
+    } catch (problem) {
+      this.#change(note, { refusal: problem.message })
     }
   }
 
   /** A note waits for the names in it, and what replaces or deletes it must not overtake it. */
   hear(frame) {
     const isDeleted = frame.type === "ephemeral.deleted"
+    const place = this.#place(frame.channel_id)
     const known = isDeleted || people.know(peopleIn(frame))
     this.#hearing = Promise.all([this.#hearing, known]).then(() => {
       const old = frame.ephemeral_id && this.#notes.find((note) => note.ephemeral_id === frame.ephemeral_id)
       const note = { ...frame, thread_id: frame.thread_id ?? undefined }
       if (isDeleted) this.discard(old)
-      else if (old) this.#replace(old, note)
-      else this.#add(note)
+      else if (old) this.#change(old, { blocks: undefined, ...note })
+      else this.#add({ ...note, ...place })
     })
   }
 
-  notesIn(channelId, threadId) {
-    return this.#notes.filter((note) => note.channel_id === channelId && note.thread_id === threadId)
+  notesIn(channel, threadId) {
+    const notes = this.#notes.filter((note) => note.channel_id === channel.id && note.thread_id === threadId)
+    for (const note of notes) note.after ??= channel.seq // Only its view knows a channel that the user is not in.
+    return notes.sort((one, other) => one.after - other.after)
   }
 
   discard(note) {
@@ -85,15 +115,18 @@ class Commands {
     changed(this)
   }
 
-  #replace(old, note) {
-    this.#notes = this.#notes.map((each) => (each === old ? note : each))
+  #place(channelId) {
+    return { key: `note-${++this.#lastKey}`, after: channels.get(channelId)?.seq, at: new Date().toISOString() }
+  }
+
+  #change({ key }, fields) {
+    this.#notes = this.#notes.map((each) => (each.key === key ? { ...each, ...fields } : each))
     changed(this)
   }
 
   #add(note) {
     this.#notes = [...this.#notes, note].slice(-notesMax)
     changed(this)
-    return note
   }
 }
 

@@ -58,6 +58,16 @@ function showToken({ user, token }) {
   showOnce(phrases.tokenNamed(user.username), token, mcp)
 }
 
+/** Resolves with whether the bot got a new token. `content` follows the question. */
+export const askForToken = ({ id, username }, content) =>
+  confirm({
+    title: phrases.newToken,
+    text: phrases.newTokenEndsOld(username),
+    content,
+    verb: phrases.newToken,
+    act: () => post(`${path}/${id}/token`).then(showToken),
+  })
+
 function create(done) {
   const send = async ({ username, display_name }, form) => {
     showToken(
@@ -102,14 +112,7 @@ async function createApp(done) {
 
 function row({ user, scopes: allowed, has_app }, reload) {
   const { id, username, owner_id, created_at } = user
-  const renew = () =>
-    confirm({
-      title: phrases.newToken,
-      text: phrases.newTokenEndsOld(username),
-      content: has_app && element("p", {}, phrases.appSettings.tokenEndsSecrets),
-      verb: phrases.newToken,
-      act: () => post(`${path}/${id}/token`).then(showToken),
-    })
+  const rotate = () => attempt(import("./app-settings/app-form.js").then(({ askForSecrets }) => askForSecrets(id)))
   const end = () =>
     confirm({
       title: phrases.endNamed(username),
@@ -137,7 +140,9 @@ function row({ user, scopes: allowed, has_app }, reload) {
         element("a", { href: `#/app-settings/${id}` }, has_app ? phrases.appSettings.open : phrases.appSettings.add),
       ),
     ),
-    element("button.secondary", { type: "button", onclick: renew }, phrases.askForNewToken),
+    has_app
+      ? element("button.secondary", { type: "button", onclick: rotate }, phrases.appSettings.askForNewSecrets)
+      : element("button.secondary", { type: "button", onclick: () => askForToken(user) }, phrases.askForNewToken),
     element("button.secondary.grave", { type: "button", onclick: end }, phrases.askToEnd),
   )
 }

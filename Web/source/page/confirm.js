@@ -5,6 +5,16 @@ import { openDialog } from "./dialog.js"
 import { element } from "./element.js"
 import { form } from "./form.js"
 
+/** Escape is easily pressed by mistake. It closes the dialog only after the question that `questionNow` gives, if any. */
+export function askOnEscape(dialog, questionNow) {
+  dialog.addEventListener("cancel", async (event) => {
+    const question = event.target === dialog && event.cancelable && questionNow()
+    if (!question) return
+    event.preventDefault()
+    if (await confirm(question)) dialog.close()
+  })
+}
+
 /**
  * Resolves with true if the user confirmed, and with false if they cancelled. `verb` labels the button, and `content` follows
  * `text`, for example a preview. If `act` is given, it runs first: when it throws, the dialog stays open and shows the error.

@@ -16,7 +16,7 @@ import { ChannelReading, isFromOthers } from "./channel-reading.js"
 import { element, named } from "./element.js"
 import { openMembers } from "./later.js"
 import { MessageTools } from "./message-tools.js"
-import { drawNotes } from "./notes.js"
+import { readOutNotes } from "./notes.js"
 import { readOut } from "./notice.js"
 import { plainText } from "./rich-text.js"
 import { addressOf, replaceWith, route } from "./route.js"
@@ -55,13 +55,12 @@ export class MessageList {
     this.#placeLine()
     this.isEarly = connection.state !== "live"
     this.letters = element("div.letters")
-    this.notes = element("div.notes")
     this.element = element(
       "div.scroller",
       { role: "log", "aria-live": "off", "aria-label": phrases.messagesIn(channel.title), tabindex: 0 },
     )
     this.sheets = new Sheets(this.element, (sheet, height) => this.#scrolled(sheet, height))
-    this.element.append(element("div.sheet", {}, beginning(channel), this.sheets.element, this.letters, this.notes))
+    this.element.append(element("div.sheet", {}, beginning(channel), this.sheets.element, this.letters))
     this.tools = new MessageTools(this)
     const sizes = new ResizeObserver(() => {
       if (this.#isAtEnd) this.#scrollToEnd()
@@ -70,13 +69,12 @@ export class MessageList {
     sizes.observe(this.element.firstChild)
     sizes.observe(this.element) // A phone's keyboard takes height away.
     this.element.addEventListener("scroll", () => this.#moved(), { passive: true })
-    watch([channel, people], this.element, () => this.draw())
+    watch([channel, people, commands], this.element, () => this.draw())
     watch(connection, this.element, () => this.isEarly && this.draw())
     watch(attention, this.element, () => this.#look())
     watch(inboxCalls, this.element, () => this.#lookSoon())
     watch(route, this.element, () => (this.#isCovered ? this.reading.save() : this.#lookSoon()))
     watch(outbox, this.element, () => this.#drawLetters())
-    watch(commands, this.element, () => drawNotes(this.notes, commands.notesIn(channel.id)))
   }
 
   /** True if a new message appears in the window. */
@@ -223,15 +221,24 @@ export class MessageList {
     if (read_seq <= this.lastRead) this.newCount = unread
     this.#hadUnread = unread > 0
     const firstNew = this.#firstAfter(this.lastRead)
+    const notes = commands.notesIn(this.channel)
     for (const sheet of this.sheets.drawn) {
       const messages = this.#shown(sheet.page)
       if (messages) {
-        this.#drawSheet(sheet, messages, { before: this.#lastBefore(sheet.page), firstNew, editing: this.editing })
+        const ownNotes = notes.filter((note) => this.#pageOfNote(note) === sheet.page)
+        const before = this.#lastBefore(sheet.page)
+        this.#drawSheet(sheet, messages, { before, firstNew, editing: this.editing, notes, ownNotes })
       } else this.#show(sheet.page) // The page was forgotten, or could not be read.
     }
     if (this.isEarly) this.#catchUp()
     else this.#lookSoon()
     this.#readOut()
+    readOutNotes(notes)
+  }
+
+  /** Pages without messages are hidden, so their notes go to the next one. */
+  #pageOfNote({ after }) {
+    return Math.min(this.channel.pages.beside(pageOf(Math.max(after, 1)) - 1, 1), this.sheets.length - 1)
   }
 
   /** Shows what this device held until all events since then are in. Only then it is known what is new. */
@@ -313,7 +320,7 @@ export class MessageList {
   }
 
   #rowAt(seq) {
-    const rows = [...this.sheets.element.querySelectorAll(".message")]
+    const rows = [...this.sheets.element.querySelectorAll(".message[data-seq]")]
     return rows.find((row) => row.message.seq >= seq) ?? rows.at(-1)
   }
 
@@ -421,7 +428,7 @@ export class MessageList {
 
   #drawLetters() {
     const last = this.#lastBefore(this.sheets.length)
-    drawLetters(this.letters, outbox.of(this.channel.id), last)
+    drawLetters(this.letters, outbox.of(this.channel.id), last, commands.notesIn(this.channel))
   }
 }
 

@@ -1,57 +1,56 @@
-// Below a conversation: the commands that the user sent there, and the messages that only they see.
+// The commands that the user sent in a conversation, and the messages that only they see.
 
+import { channels } from "../log/channel.js"
 import { commands } from "../log/commands.js"
 import { me, people } from "../log/people.js"
 import { phrases } from "../phrases.js"
-import { appBlocks, holdBlockFocus } from "./app-hooks.js"
+import { appBlocks } from "./app-hooks.js"
 import { appLayout } from "./app-layout.js"
 import { faceOf } from "./avatar.js"
-import { arrange, element } from "./element.js"
+import { element } from "./element.js"
 import { readOut } from "./notice.js"
 import { plainText, richText } from "./rich-text.js"
 import { signed } from "./signed.js"
+import { clockTime, fullTime } from "./times.js"
 
-/** Only changed notes are redrawn, so the others keep their controls. */
-export function drawNotes(container, notes) {
-  const rows = [...container.children]
-  const hadFocus = container.contains(document.activeElement)
-  const refocusBlocks = holdBlockFocus()
-  arrange(
-    container,
-    notes.map((note) => {
-      const old = rows.find((row) =>
-        row.note === note || (note.ephemeral_id && row.note.ephemeral_id === note.ephemeral_id)
-      )
-      return old?.note === note ? old : Object.assign(noteRow(note, old), { note })
-    }),
-  )
-  const last = container.lastElementChild
-  if (container.isConnected && last && !rows.includes(last) && last.note.user_id !== me.id) {
-    readOut(`${last.ariaLabel}: ${last.note.parsed ? plainText(last.note) : last.note.text}`)
-  }
-  if (!hadFocus || container.contains(document.activeElement) || refocusBlocks()) return
-  container.closest(".scroller").focus({ preventScroll: true })
+const heard = new WeakSet()
+
+/** Each note is read out once, however often its row is drawn. */
+export function readOutNotes(notes) {
+  const last = notes.findLast((note) => !heard.has(note))
+  for (const note of notes) heard.add(note)
+  if (!last) return
+  if (last.user_id !== me.id) readOut(`${labelOf(last)}: ${last.parsed ? plainText(last) : last.text}`)
+  else if (last.remark) readOut(last.remark)
 }
 
-function noteRow(note, old) {
+const labelOf = (note) => `${people.name(note.user_id)}, ${phrases.onlyYou}`
+
+/** `old` is the row that this one replaces. */
+export function noteRow(note, old) {
   const author = people.get(note.user_id)
   const asText =
     () => (note.parsed ? appLayout(note) ?? richText(note) : element("div.text", { dir: "auto" }, note.text))
+  const button = (text, onclick) => element("button.link", { type: "button", onclick }, text)
+  const mayAdd = note.absentBot && me.role !== "guest" && channels.get(note.channel_id)?.isDirect === false
   return element(
     "article.message.note",
-    { "aria-label": `${author.display_name}, ${phrases.onlyYou}` },
+    { "aria-label": labelOf(note) },
     element("span.author", {}, signed(author)),
     faceOf(author),
+    element("time", { datetime: note.at, title: fullTime(note.at) }, clockTime(note.at)),
     element(
       "div.body",
       {},
       note.blocks ? appBlocks(note, old, asText) : asText(),
       note.refusal && element("p.refusal", { role: "alert" }, note.refusal),
+      note.remark && element("p.remark", {}, note.remark),
       element(
         "p.marks",
         {},
         phrases.onlyYou,
-        element("button.link", { type: "button", onclick: () => commands.discard(note) }, phrases.discard),
+        mayAdd && button(phrases.addBot(people.name(note.absentBot)), () => commands.addBot(note)),
+        button(phrases.discard, () => commands.discard(note)),
       ),
     ),
   )

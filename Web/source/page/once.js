@@ -2,6 +2,7 @@
 
 import { phrases } from "../all-phrases.js"
 import { copyText } from "./clipboard.js"
+import { askOnEscape } from "./confirm.js"
 import { openDialog } from "./dialog.js"
 import { element } from "./element.js"
 
@@ -16,6 +17,11 @@ export function showOnce(title, value, ...more) {
       element("p.quiet", {}, phrases.shownOnce),
       ...more,
     ), { staysOpen: true, onclose: () => shown.abort() })
+  let isCopied = false
+  dialog.addEventListener("copy", () => (isCopied = true))
+  dialog.addEventListener("click", ({ target }) => (isCopied ||= Boolean(target.closest(".copyable button"))))
+  const question = { title: phrases.closeUncopied, text: phrases.shownOnce, verb: phrases.close }
+  askOnEscape(dialog, () => !isCopied && question)
   // A secret must not stay on the screen over another page.
   const { hash } = location
   addEventListener("hashchange", () => location.hash !== hash && dialog.close(), { signal: shown.signal })

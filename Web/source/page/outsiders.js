@@ -1,9 +1,11 @@
 // Tells the sender about mentioned people who are not in the channel, and offers to add them.
 
 import { newKey } from "../log/http.js"
+import { outbox } from "../log/outbox.js"
 import { me, people } from "../log/people.js"
 import { get, post, put } from "../log/rest.js"
 import { locale, phrases } from "../phrases.js"
+import { attempt } from "./actions.js"
 import { offer, say } from "./notice.js"
 
 const pageSize = 200
@@ -11,6 +13,8 @@ const requestsMax = 50
 const addedMax = 20
 const namesMax = 5
 const texts = phrases.outsiders
+
+const isBot = (id) => people.get(id).is_bot
 
 /** `mentioned` is the outbox's `outsiders`. */
 export async function reportOutsiders(channel, mentioned) {
@@ -27,7 +31,7 @@ export async function reportOutsiders(channel, mentioned) {
   const text = sentences.join(" · ")
   const active = ids.filter((id) => !people.get(id).deactivated_at)
   const mayAdd = !channel.isDirect && me.role !== "guest" && active.length > 0 && ids.length <= addedMax
-  if (mayAdd) offer(text, texts.add, () => addAndNotify(channel, mentioned, ids))
+  if (mayAdd) offer(text, ids.every(isBot) ? texts.addOnly : texts.add, () => addAndNotify(channel, mentioned, ids))
   else say(text, { isLong: true })
 }
 
@@ -55,7 +59,10 @@ async function membersAt(path) {
   return ids
 }
 
-/** A new member has no unread messages from before they joined, so a second message mentions them and links to the first. */
+/**
+ * A new member has no unread messages from before they joined, so a second message mentions them and links to the first.
+ * A bot would take that message for an instruction, so the user is offered to send it their own again.
+ */
 async function addAndNotify(channel, { message_id, thread_id }, ids) {
   const added = []
   const refused = []
@@ -71,15 +78,25 @@ async function addAndNotify(channel, { message_id, thread_id }, ids) {
   }
   const failures = refused.length ? [texts.notAdded(names(refused), reason)] : []
   const successes = []
-  if (added.length) {
-    const text = texts.message(added.map((id) => `@${people.get(id).username}`).join(" "), `<#${message_id}>`)
+  const bots = added.filter(isBot)
+  const readers = added.filter((id) => !isBot(id))
+  if (bots.length) offer(texts.botsAdded(names(bots)), texts.sendAgain, () => attempt(sendAgain(message_id)))
+  if (readers.length) {
+    const text = texts.message(readers.map((id) => `@${people.get(id).username}`).join(" "), `<#${message_id}>`)
     await post("/v1/messages", { client_id: newKey(), channel_id: channel.id, text, ...(thread_id && { thread_id }) })
       .then(
-        () => successes.push(texts.added(names(added))),
-        (problem) => failures.push(texts.notNotified(names(added), problem.message)),
+        () => successes.push(texts.added(names(readers))),
+        (problem) => failures.push(texts.notNotified(names(readers), problem.message)),
       )
   }
-  say([...successes, ...failures].join(" · "), { isRefusal: failures.length > 0, isLong: true })
+  const report = [...successes, ...failures].join(" · ")
+  if (report) say(report, { isRefusal: failures.length > 0, isLong: true })
+}
+
+async function sendAgain(messageId) {
+  const { channel_id, text, thread_id } = await get(`/v1/messages/${messageId}`)
+  if (!text) throw new Error(phrases.deletedMessage)
+  outbox.send(channel_id, text, thread_id)
 }
 
 function names(ids) {

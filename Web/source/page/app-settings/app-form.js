@@ -1,8 +1,10 @@
 // The form that creates or changes a Slack app, and the dialog with its secrets.
 
 import { me } from "../../log/people.js"
+import { post } from "../../log/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { select } from "../admin/select.js"
+import { confirm } from "../confirm.js"
 import { element } from "../element.js"
 import { openForm } from "../form-dialog.js"
 import { field } from "../form.js"
@@ -10,6 +12,7 @@ import { copyable, showOnce } from "../once.js"
 import { eventNames } from "./event-names.js"
 import { itemList } from "./item-list.js"
 import { manifestField } from "./manifest-field.js"
+import { publicURLWarning } from "./public-url-warning.js"
 
 const texts = phrases.appSettings
 const scopes = { read: phrases.mayRead, write: phrases.mayWrite, manage: phrases.mayManage }
@@ -86,15 +89,33 @@ export function openAppForm({ app: known, makesBot = false, verb, save }) {
   fill(app)
 }
 
-const botFields = () => [
-  field(phrases.name, element("input", { name: "display_name", maxlength: 64, dir: "auto" })),
-  field(
-    phrases.username,
-    element("input", { name: "username", required: true, minlength: 2, maxlength: 32, autocapitalize: "none" }),
-    phrases.fieldErrors.usernameLetters,
-  ),
-  checks(phrases.botMay, Object.entries(scopes).map(([value, text]) => check("scopes", value, text))),
-]
+/** The username follows the name until it is given a value of its own. */
+function botFields() {
+  const username = element("input", {
+    name: "username",
+    required: true,
+    minlength: 2,
+    maxlength: 32,
+    autocapitalize: "none",
+  })
+  let derived = ""
+  function oninput({ target }) {
+    const follows = !username.value || username.value === derived
+    derived = usernameFrom(target.value)
+    if (!follows) return
+    username.value = derived
+    username.dispatchEvent(new Event("input", { bubbles: true })) // Clears an earlier error.
+  }
+  return [
+    field(phrases.name, element("input", { name: "display_name", maxlength: 64, dir: "auto", oninput })),
+    field(phrases.username, username, phrases.fieldErrors.usernameLetters),
+    checks(phrases.botMay, Object.entries(scopes).map(([value, text]) => check("scopes", value, text))),
+  ]
+}
+
+const usernameFrom = (name) =>
+  name.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase().replace(/[^\w.]+/g, "-").replace(/^[-_.]+/, "")
+    .slice(0, 32).replace(/[-_.]+$/, "")
 
 const checks = (legend, boxes) => element("fieldset.checks", {}, element("legend", {}, legend), boxes)
 
@@ -144,6 +165,15 @@ const shortcutList = () =>
     ],
   })
 
+/** `done` gets the app with its new secrets. */
+export const askForSecrets = (botId, done = showSecrets) =>
+  confirm({
+    title: texts.newSecrets,
+    text: texts.newSecretsEndOld,
+    verb: texts.newSecrets,
+    act: () => post(`/v1/bots/${botId}/app/rotate`).then(done),
+  })
+
 /** As the variables that Bolt reads, and one by one for other programs. */
 export function showSecrets({ user, bot_token, app_token, signing_secret }) {
   const variables = Object.entries({
@@ -156,6 +186,7 @@ export function showSecrets({ user, bot_token, app_token, signing_secret }) {
     texts.secretsOf(user.username),
     variables.map((pair) => pair.join("=")).join("\n"),
     element("p", {}, texts.secretsAbout),
+    publicURLWarning(),
     element(
       "details.app-urls",
       {},

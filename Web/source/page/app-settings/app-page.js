@@ -4,13 +4,16 @@ import { me, people } from "../../log/people.js"
 import { get, patch, post, remove } from "../../log/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../actions.js"
+import { askForToken } from "../bots.js"
 import { confirm } from "../confirm.js"
 import { element, iconButton, named } from "../element.js"
 import { say } from "../notice.js"
 import { go, route } from "../route.js"
-import { dateOf } from "../times.js"
+import { dateOf, exactTime } from "../times.js"
 import { appDeliveries } from "./app-deliveries.js"
-import { openAppForm, showSecrets } from "./app-form.js"
+import { askForSecrets, openAppForm, showSecrets } from "./app-form.js"
+import { failureOf } from "./failures.js"
+import { publicURLWarning } from "./public-url-warning.js"
 
 const texts = phrases.appSettings
 
@@ -34,12 +37,16 @@ function appPart(botId) {
   const path = `/v1/bots/${botId}/app`
   const about = element("div.about.app-about")
   const section = element("section.hooks", {}, about)
+  const warning = publicURLWarning()
   let log = null
+  let failure = null
 
   async function load() {
     await people.know([botId])
     try {
-      draw(await get(path))
+      const [app, { items }] = await Promise.all([get(path), get(`${path}/deliveries`, { limit: 20 }).catch(noLog)])
+      failure = lastFailure(items)
+      draw(app)
     } catch (problem) {
       if (problem.code === "not_found") return draw(null)
       show(element("p.refusal", {}, problem.message), actions(button("retry", phrases.tryAgain, load)))
@@ -57,15 +64,17 @@ function appPart(botId) {
     if (!app) return drawMissing()
     const toggle = () => attempt(patch(path, { paused: !app.paused }).then(draw))
     show(
-      ...facts(app),
+      ...facts(app, failure),
+      warning,
       actions(
         button("change", phrases.askToChange, () => change(app)),
         button("pause", app.paused ? phrases.resume : phrases.pause, toggle),
-        button("rotate", texts.askForNewSecrets, rotate),
+        button("rotate", texts.askForNewSecrets, () => askForSecrets(botId, drawWithSecrets)),
+        button("token", texts.askForBotToken, () => renew(app.user)),
         button("delete", phrases.askToEnd, end, "button.secondary.grave"),
       ),
     )
-    section.append(log ??= appDeliveries(path))
+    section.append(log ??= appDeliveries(path, load))
   }
 
   function drawMissing() {
@@ -108,13 +117,7 @@ function appPart(botId) {
       },
     })
 
-  const rotate = () =>
-    confirm({
-      title: texts.newSecrets,
-      text: texts.newSecretsEndOld,
-      verb: texts.newSecrets,
-      act: () => post(`${path}/rotate`).then(drawWithSecrets),
-    })
+  const renew = async (user) => (await askForToken(user, element("p", {}, texts.tokenEndsSecrets))) && load()
 
   const end = () =>
     confirm({
@@ -133,9 +136,28 @@ const button = (action, text, onclick, kind = "button.secondary") =>
 
 const actions = (...buttons) => element("div.actions", {}, buttons)
 
-function facts(app) {
-  const { user, paused, has_secrets, request_url, events, commands, shortcuts, home, read_email, created_at } = app
-  const isActive = has_secrets && !paused
+/** The settings are shown without it, and the list of deliveries says why it is missing. */
+const noLog = () => ({ items: [] })
+
+/** The latest attempt, if it failed. A 404 only means that the app has no listener for that one request. */
+function lastFailure(deliveries) {
+  const attempts = deliveries.filter(({ type }) => type !== "skipped").flatMap(({ attempts }) => attempts)
+  const last = attempts.sort((one, other) => new Date(one.at) - new Date(other.at)).at(-1)
+  return last && last.status !== 404 && failureOf(last) ? last : null
+}
+
+/** `[state, label, explanation]`. A connection shows that a Socket Mode app runs, whatever failed before. */
+function conditionOf({ paused, has_secrets, request_url, connected }, failure) {
+  if (!has_secrets) return ["failed", texts.disabled, texts.revoked]
+  if (paused) return ["paused", phrases.hookPaused]
+  if (!request_url && !connected) return ["failed", texts.notConnected, texts.startApp]
+  if (request_url && failure) return ["failed", texts.failing, `${exactTime(failure.at)} · ${failureOf(failure)}`]
+  return ["active", phrases.hookActive]
+}
+
+function facts(app, failure) {
+  const { user, request_url, events, commands, shortcuts, home, read_email, created_at } = app
+  const [state, label, explanation] = conditionOf(app, failure)
   const code = (text) => element("code", {}, named(text))
   const urls = [request_url, app.interactivity_url, app.options_url, ...commands.map(({ url }) => url)].filter(Boolean)
   const presence = app.connected ? texts.connected : texts.notConnected
@@ -152,14 +174,10 @@ function facts(app) {
       {},
       named(user.display_name),
       " ",
-      element(
-        "span.condition",
-        { "data-state": isActive ? "active" : "paused" },
-        isActive ? phrases.hookActive : phrases.hookPaused,
-      ),
+      element("span.condition", { "data-state": state }, label),
     ),
     element("p.quiet", {}, named(`@${user.username}`), ` · ${phrases.since(dateOf(created_at))}`),
-    !has_secrets && element("p.refusal", {}, texts.revoked),
+    explanation && element("p.refusal", {}, explanation),
     element(
       "dl",
       {},

@@ -1,6 +1,7 @@
 // Says which app speaks, and why a request to it failed.
 
 import { phrases } from "../../all-phrases.js"
+import { botRefusal } from "../../log/apps.js"
 import { people } from "../../log/people.js"
 import { avatar } from "../avatar.js"
 import { element } from "../element.js"
@@ -19,6 +20,5 @@ export function appByline(botId) {
 }
 
 export function explain(problem, botId) {
-  if (problem.code === "conflict") return phrases.blocks.noResponse(people.name(botId))
-  return problem.code === "not_found" ? phrases.blocks.gone : problem.message
+  return problem.code === "not_found" ? phrases.blocks.gone : botRefusal(problem, botId)
 }

@@ -9,6 +9,7 @@ import { post, postOnce } from "../../log/rest.js"
 import { confirm } from "../confirm.js"
 import { openDialog } from "../dialog.js"
 import { element, iconButton } from "../element.js"
+import { discardQuestion } from "../form-dialog.js"
 import { isTouch } from "../writing.js"
 import { appByline, explain } from "./app-voice.js"
 import { Surface } from "./surface.js"
@@ -147,9 +148,7 @@ class Modal {
 
   async #dismiss() {
     const isEdited = [...this.#surfaces.values()].some((surface) => surface.isEdited)
-    const { discardQuestion, discardAbout, keepEditing } = phrases.blocks
-    const question = { title: discardQuestion, text: discardAbout, verb: phrases.discard, cancel: keepEditing }
-    if (!isEdited || (await confirm(question))) this.dialog.close()
+    if (!isEdited || (await confirm(discardQuestion()))) this.dialog.close()
   }
 
   #closed() {

@@ -32,11 +32,14 @@ export function select(spec, context) {
     "aria-expanded": "false",
     "aria-labelledby": naming.labelId && `${naming.labelId} ${shown.id}`,
     "aria-describedby": naming.hintId,
-    onclick: choose,
+    onclick: () => choose(),
     onkeydown(event) {
-      if (event.key !== "ArrowDown") return
+      const { key, ctrlKey, metaKey } = event
+      const isLetter = /^\S$/u.test(key) && !metaKey && (!ctrlKey || event.getModifierState("AltGraph"))
+      if (key !== "ArrowDown" && !isLetter) return
       event.preventDefault()
-      choose()
+      event.stopPropagation()
+      choose(isLetter ? key : "")
     },
   }, shown)
   const clear = iconButton("close", phrases.blocks.clear(label), () => remove(values[0]))
@@ -81,10 +84,11 @@ export function select(spec, context) {
   }
 
   /** Several choices are one action, which is sent when the list closes. */
-  function choose() {
+  function choose(search = "") {
     let isChanged = false
     const isChosen = ({ key }) => values.some((value) => source.describe(value).key === key)
     list = openList(button, label, source, {
+      search,
       offers: (option) => !isMulti || !(isFull() || isChosen(option)),
       isChosen,
       limit: () => isFull() && phrases.blocks.chooseAtMost(spec.max_selected_items),
@@ -106,9 +110,9 @@ export function select(spec, context) {
 }
 
 /** The list stays open if `onpick` returns true. */
-function openList(button, label, source, { offers, isChosen, limit, onpick, onclose }) {
+function openList(button, label, source, { search, offers, isChosen, limit, onpick, onclose }) {
   // On a phone the keyboard would cover a list that needs no search.
-  const autofocus = !isTouch() || source.minLength > 0
+  const autofocus = !isTouch() || source.minLength > 0 || Boolean(search)
   const field = element("input", { type: "text", autofocus, "aria-label": label, placeholder: phrases.search })
   const status = element("p.quiet", { role: "status" })
   const list = new OptionList(field, label, { onpick: pick, onenter: () => list.selected && pick(list.selected) })
@@ -142,6 +146,7 @@ function openList(button, label, source, { offers, isChosen, limit, onpick, oncl
     timer = setTimeout(load, text ? typingPause : 0)
   }
 
+  field.value = search
   field.addEventListener("input", look)
   list.element.tabIndex = -1
   look()

@@ -109,7 +109,9 @@ function row(delivery, path) {
   return made
 }
 
-export const summaryAndAttempts = ({ type, at, state, attempts, next_attempt_at }) => [
+const outcomeOf = ({ status, error, duration_ms }) => error ?? phrases.answered(status, numeral(duration_ms))
+
+export const summaryAndAttempts = ({ type, at, state, attempts, next_attempt_at }, describe = outcomeOf) => [
   element(
     "summary",
     {},
@@ -118,18 +120,12 @@ export const summaryAndAttempts = ({ type, at, state, attempts, next_attempt_at 
     element("span.condition", { "data-state": state }, states[state]),
     element("span.quiet", {}, phrases.attempts(attempts.length)),
   ),
-  element("ol.attempts", {}, attempts.map(attemptRow)),
+  element("ol.attempts", {}, attempts.map((attempt) => attemptRow(attempt.at, describe(attempt)))),
   next_attempt_at && element("p", {}, phrases.nextAttempt(exactTime(next_attempt_at))),
 ]
 
-const attemptRow = ({ at, status, error, duration_ms }) =>
-  element(
-    "li",
-    {},
-    element("time", { datetime: at }, exactTime(at)),
-    " · ",
-    named(error ?? phrases.answered(status, numeral(duration_ms))),
-  )
+const attemptRow = (at, outcome) =>
+  element("li", {}, element("time", { datetime: at }, exactTime(at)), " · ", named(outcome))
 
 const part = (title, text) => text ? [element("h3", {}, title), element("pre", { dir: "ltr", tabindex: 0 }, text)] : []
 
