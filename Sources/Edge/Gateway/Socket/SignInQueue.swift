@@ -6,14 +6,15 @@
 /// done, and nobody would get in.
 struct SignInQueue {
     static let runningMax = 4
-    /// A sign-in that waits longer, as for a shard without a leader, no longer holds up others.
-    static let leaseMilliseconds: Int64 = 100
+    /// When no sign-in begins for so long, the running ones are stuck, as on a shard without a leader, and no longer count.
+    /// Slow ones keep counting while any ends: a node that is short of CPU must not take on more.
+    static let leaseMilliseconds: Int64 = 250
 
     private var tokens: [UInt64: String] = [:]
     /// Oldest first. May still have sockets that have gone.
     private var order: [UInt64] = []
-    /// When each began.
-    private var running: [UInt64: Int64] = [:]
+    private var running: Set<UInt64> = []
+    private var lastStart: Int64 = 0
 
     var hasWaiting: Bool { !self.tokens.isEmpty }
 
@@ -29,18 +30,17 @@ struct SignInQueue {
     /// - Returns: whether that makes room for another.
     mutating func remove(_ socket: UInt64) -> Bool {
         self.tokens[socket] = nil
-        return self.running.removeValue(forKey: socket) != nil
+        return self.running.remove(socket) != nil
     }
 
     /// - Parameter now: milliseconds.
     mutating func next(at now: Int64) -> (socket: UInt64, token: String)? {
         guard self.hasWaiting else { return nil }
-        if self.running.count >= Self.runningMax {
-            self.running = self.running.filter { now - $0.value < Self.leaseMilliseconds }
-        }
+        if self.running.count >= Self.runningMax, now - self.lastStart >= Self.leaseMilliseconds { self.running = [] }
         while self.running.count < Self.runningMax, let socket = self.order.popLast() {
             guard let token = self.tokens.removeValue(forKey: socket) else { continue }
-            self.running[socket] = now
+            self.running.insert(socket)
+            self.lastStart = now
             return (socket, token)
         }
         return nil

@@ -23,6 +23,16 @@ import Testing
         #expect(first == [1_000, 999, 998, 997] && madeRoom == [true, false] && second == [995])
     }
 
+    @Test func `slow sign-ins keep counting while others end`() {
+        var queue = self.queue(of: 100)
+        var started = self.start(&queue, at: 0)
+        for turn: Int64 in 1...10 {
+            _ = queue.remove(started[started.count - 1])
+            started += self.start(&queue, at: turn * SignInQueue.leaseMilliseconds)
+        }
+        #expect(started.count == SignInQueue.runningMax + 10)
+    }
+
     @Test func `sign-ins that hang hold up the others only for their lease`() {
         var queue = self.queue(of: 6)
         let lease = SignInQueue.leaseMilliseconds
