@@ -1159,7 +1159,7 @@ export default {
       "Die Zugangsdaten der App gelten nicht mehr. Der Bot, seine Befehle und seine Nachrichten bleiben erhalten.",
     askForBotToken: "Neues Bot-Token …",
     disabled: "deaktiviert",
-    failing: "letzte Anfrage fehlgeschlagen",
+    failing: "kürzlich fehlgeschlagen",
     startApp: "Starte die App mit ihren aktuellen Zugangsdaten. Sie erhält nichts, bis sie verbunden ist.",
     noPublicURL:
       "Dieser Workspace hat keine öffentliche URL. Die App erhält daher vielleicht Adressen, die sie nicht erreicht, etwa ihre response_url.",

@@ -841,7 +841,7 @@ export default {
     deleteAbout: "The app’s secrets stop working. The bot, its commands and its messages are kept.",
     askForBotToken: "New bot token…",
     disabled: "disabled",
-    failing: "last request failed",
+    failing: "failed recently",
     startApp: "Start the app with its current secrets. It receives nothing until it connects.",
     noPublicURL:
       "This workspace has no public URL, so the app may be sent addresses that it cannot reach, such as its response_url.",

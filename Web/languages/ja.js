@@ -1123,7 +1123,7 @@ export default {
     deleteAbout: "アプリのシークレットは使えなくなります。ボット、コマンド、メッセージは残ります。",
     askForBotToken: "新しいボットトークン…",
     disabled: "無効",
-    failing: "直近のリクエストが失敗",
+    failing: "最近失敗しました",
     startApp: "現在のシークレットでアプリを起動してください。接続するまでアプリには何も届きません。",
     noPublicURL:
       "このワークスペースには公開 URL がないため、response_url など、アプリから到達できないアドレスが送られることがあります。",

@@ -16,6 +16,7 @@ import { failureOf } from "./failures.js"
 import { publicURLWarning } from "./public-url-warning.js"
 
 const texts = phrases.appSettings
+const failedCallLasts = 10 * 60_000
 
 export function appSettingsPage() {
   if (!/^usr_\w+$/.test(route.part)) return null
@@ -141,7 +142,9 @@ const noLog = () => ({ items: [] })
 
 /** The latest attempt, if it failed. A 404 only means that the app has no listener for that one request. */
 function lastFailure(deliveries) {
-  const attempts = deliveries.filter(({ type }) => type !== "skipped").flatMap(({ attempts }) => attempts)
+  // Commands and clicks that succeed are not logged, so one that failed counts only for a while.
+  const counts = ({ type, name, at }) => type !== "skipped" && (!name || Date.now() - new Date(at) < failedCallLasts)
+  const attempts = deliveries.filter(counts).flatMap(({ attempts }) => attempts)
   const last = attempts.sort((one, other) => new Date(one.at) - new Date(other.at)).at(-1)
   return last && last.status !== 404 && failureOf(last) ? last : null
 }
