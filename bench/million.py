@@ -158,6 +158,7 @@ def measure(count, shards, requests):
         rows["sidebar"] = figures([client.get("/v1/users/me/channels", limit=200)[0] for _ in range(requests // 4)])
         rows["rss_mb"] = node.rss_kb() / 1024
         rows["stop_s"] = node.terminate()
+        rows["disk_mb"] = sum(file.stat().st_size for file in (node.data / "shards").rglob("*") if file.is_file()) / 1e6
         began = time.monotonic()
         node.start().wait_ready()
         rows["start_s"] = time.monotonic() - began
@@ -177,12 +178,12 @@ def main():
         print(json.dumps(table[-1]), flush=True)
     if options.json:
         options.json.write_text(json.dumps(table, indent=1))
-    print("\n| messages | page of 50 p50 / p99 | newest 20, frequent word | rarer | rare | 200 channels p99 | start s | MB |")
-    print("| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |")
+    print("\n| messages | page of 50 p50 / p99 | newest 20, frequent word | rarer | rare | 200 channels p99 | start s | memory MB | SQLite MB |")
+    print("| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |")
     for row in table:
         cells = [f"{row['count']:,}"]
         cells += [f"{row[key]['p50']:.1f} / {row[key]['p99']:.1f} (node {row[key]['at_node']:.1f})" for key in ("page", "frequent", "rarer", "rare")]
-        cells += [f"{row['sidebar']['p99']:.1f}", f"{row['start_s']:.1f}", f"{row['rss_mb']:.0f}"]
+        cells += [f"{row['sidebar']['p99']:.1f}", f"{row['start_s']:.1f}", f"{row['rss_mb']:.0f}", f"{row['disk_mb']:.0f}"]
         print("| " + " | ".join(cells) + " |")
 
 
