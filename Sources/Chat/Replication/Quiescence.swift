@@ -120,7 +120,7 @@ final class Quiescence {
         if replica.isLeader, replica.routine == .none { replica.routine = .begun }
     }
 
-    /// What is under way at one tick may have just begun. At the next it may be lost, and only a group with ticks repeats it.
+    /// A write or read that is still pending at a second tick may be lost. The group then wakes, because retries need ticks.
     private func checkRoutine(of replica: ShardReplica) {
         if self.mayBeQuiet(replica), let point = replica.raft.quietPoint {
             replica.quiet = point
@@ -211,7 +211,7 @@ final class Quiescence {
 enum QuietRoutine {
     case none
     case begun
-    /// The last tick found some under way.
+    /// Some were still pending at the last tick.
     case unfinished
 }
 

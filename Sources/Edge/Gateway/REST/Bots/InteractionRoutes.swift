@@ -79,7 +79,7 @@ extension RestService {
 
     private func environment(_ call: RestCall) throws(Problem) -> Interaction.Environment {
         guard let transport = self.settings.apps else { throw Problem(.notFound) }
-        // The first request is under way or was cut off. An app cannot recognize a repeated command or click.
+        // The first request is in progress or was cut off. An app cannot recognize a repeated command or click.
         guard !call.isRepetition else {
             throw Problem(
                 conflict: .repeated, "The app may have received this request already. Check before you send a new one.")
