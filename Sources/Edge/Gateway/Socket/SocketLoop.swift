@@ -122,7 +122,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             case .call(let body): body(self)
             }
         }
-        self.pump()
+        // Other threads can fill the inbox without a pause, and a slice for each batch would stop all input.
+        if !self.isPumpScheduled { self.pump() }
     }
 
     // MARK: Events
@@ -147,6 +148,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
 
     /// Hands out a slice of what waits and writes it; the rest gets another turn, so that HTTP and small rooms get theirs.
     private func pump() {
+        // What the slice adds must not set the timer: the rest of the slice would use up its delay.
+        self.isPumpScheduled = true
         while let room = self.busyRooms.popFirst() {
             guard room.pump(gathers: !self.busyRooms.isEmpty) else { continue }
             self.busyRooms.append(room)
@@ -159,6 +162,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             chore.work()
         }
         self.flushDirty()
+        self.isPumpScheduled = false
         if !self.busyRooms.isEmpty || !self.laggards.isEmpty || !self.chores.isEmpty { self.wakePump() }
     }
 
@@ -187,11 +191,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     private func wakePump() {
         guard !self.isPumpScheduled else { return }
         self.isPumpScheduled = true
-        // Not `execute`: NIO reads no socket while a task is ready, so a large room would stop all input until its end.
-        self.loop.scheduleTask(in: .microseconds(20)) {
-            self.isPumpScheduled = false
-            self.pump()
-        }
+        self.loop.executeAfterInput { self.pump() }
     }
 
     private func catchUpLaggards() {
