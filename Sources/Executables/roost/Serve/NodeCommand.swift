@@ -22,7 +22,7 @@ struct NodeCommand: AsyncParsableCommand {
                 Afterwards, remove the lost nodes with 'roost ctl remove' and add new ones.
 
                 With --damaged, the command instead resumes groups whose only voter is this node and whose log has \
-                lost acknowledged entries.
+                lost acknowledged entries. Each continues from what is left on disk, and is empty if nothing is.
                 """)
 
         @Option(help: ArgumentHelp("The running node's data directory.", valueName: "dir"))

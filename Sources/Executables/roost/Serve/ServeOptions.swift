@@ -98,12 +98,18 @@ struct ServeOptions: ParsableArguments {
     var trustedProxies: String?
     @Option(
         help: ArgumentHelp(
-            "Addresses or CIDR ranges that outgoing webhooks may reach even if they are private or use plain HTTP.",
+            """
+            Addresses or CIDR ranges that outgoing webhooks, Slack apps and Web Push may reach even if they are \
+            private or use plain HTTP.
+            """,
             valueName: "ip:port,…"))
     var webhookAllow: String?
     @Option(
         help: ArgumentHelp(
-            "Restrict outgoing webhooks and link previews to these ports on public addresses (default: all ports).",
+            """
+            Restrict outgoing webhooks, Slack apps, Web Push and link previews to these ports on public addresses \
+            (default: all ports).
+            """,
             valueName: "port,…"))
     var webhookPorts: String?
     @Option(help: ArgumentHelp("The maximum size of an uploaded file (default: 1G).", valueName: "size"))
