@@ -32,7 +32,7 @@ package final class LoopExecutor: SerialExecutor, TaskExecutor {
 
     package func checkIsolated() { self.loop.preconditionInEventLoop() }
 
-    /// Only what waited at the beginning: jobs that jobs make take another turn, so that sockets get theirs.
+    /// Only what waited at the beginning: jobs that jobs make queue behind the loop's other tasks.
     private func run() {
         let batch = self.jobs.withLock { jobs in
             defer { jobs.waiting = [] }

@@ -35,7 +35,7 @@ extension HookScheduler {
             }
         }
         self.skip(through: last.seq, expired: expired, errand)
-        // In the next turn, so that a long backlog neither deepens the stack nor holds the loop.
+        // In a new task, so that a long backlog neither deepens the stack nor delays the loop's other tasks.
         errand.router.loop.execute {
             guard self.works[errand.shard]?.isFull == false, let head = self.hearing(errand)?.head, head > last.seq
             else { return self.end(errand) }

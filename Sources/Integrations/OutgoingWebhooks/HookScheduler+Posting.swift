@@ -48,7 +48,7 @@ extension HookScheduler {
         guard HookSchedule.hasExpired(event, at: errand.now) else {
             return self.send(event, hearing, attempts: 1, errand, then: finish)
         }
-        // In the next turn, so that a long backlog neither deepens the stack nor holds the loop.
+        // In a new task, so that a long backlog neither deepens the stack nor delays the loop's other tasks.
         let delivery = HookPoster.unsent(event.messageID, event.body.kind, HookSchedule.expired, errand)
         errand.router.loop.execute { finish(delivery) }
     }

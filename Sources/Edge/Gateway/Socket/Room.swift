@@ -19,13 +19,15 @@ final class Room {
     let channel: ChannelID
     private(set) var members: ContiguousArray<Member> = []
     /// Events on their way to this room's readers, and how many readers are still to get the first of them.
-    private var runs: [[PreparedEvent]] = []
+    private(set) var runs: [[PreparedEvent]] = []
     private var membersLeft = 0
 
     /// Readers served in one turn of the loop: a big room must not hold up the small ones.
     static let sliceMax = 256
     /// Readers whose cursors move without a write, for the price of one that is served.
     private static let skipsPerWrite = 16
+    /// Runs of up to 64 events that may wait. Events can come faster than a large room is served.
+    static let runsMax = 128
     /// Events that go out as one buffer.
     static let runBytesMax = 32 * 1024
 
@@ -87,6 +89,8 @@ final class Room {
 
     /// Takes events that follow each other; `pump` serves them.
     func append(_ event: PreparedEvent) {
+        // Readers find the gap at the next run, and catch up from the log.
+        if self.runs.count == Self.runsMax { self.runs.removeSubrange(1...) }
         guard let last = self.runs.indices.last, self.runs.count > 1 || self.membersLeft == 0,
             let previous = self.runs[last].last, previous.seq &+ 1 == event.seq, self.runs[last].count < 64
         else { return self.runs.append([event]) }

@@ -122,8 +122,9 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             case .call(let body): body(self)
             }
         }
-        // Other threads can fill the inbox without a pause, and a slice for each batch would stop all input.
-        if !self.isPumpScheduled { self.pump() }
+        // Other threads can fill the inbox without a pause, and a slice for each batch would stop all input. Writes that
+        // were left for a later task would use up the pump's delay.
+        if self.isPumpScheduled { self.flushDirty() } else { self.pump() }
     }
 
     // MARK: Events

@@ -1,6 +1,10 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import Fanout
+import NIOCore
+import NIOPosix
+import Synchronization
 import Testing
 
 @testable import Gateway
@@ -26,6 +30,41 @@ import Testing
             #expect(
                 (1...3).contains(summaries.count) && summaries.allSatisfy { $0.string("type") == "members.changed" })
             #expect(summaries.last?.int("member_count") == 1_001 && summaries.last?.int("seq") == 1_001)
+            await client.close()
+        }
+    }
+
+    @Test func `a room keeps a bounded number of events, and always the newest`() {
+        let room = Room(channel: ChannelID(high: 1, low: 1))
+        let body = EventBody.messageCreated(MessageContent(text: "Hello", clientID: nil, thread: nil))
+        for seq: UInt64 in 1...20_000 {
+            let event = DurableEvent(
+                channel: room.channel, seq: seq, at: Timestamp(milliseconds: 1), actor: UserID(high: 1, low: 1),
+                body: body)
+            room.append(PreparedEvent(event))
+        }
+        #expect(room.runs.count <= Room.runsMax && room.runs.last?.last?.seq == 20_000)
+    }
+
+    @Test func `a reader gets the events that its room dropped, in order`() async throws {
+        try await SocketScene.run { scene in
+            let anna = scene.service.addUser("anna")
+            let channel = scene.service.addChannel("all", of: [anna])
+            let client = try await scene.enter(anna).client
+            scene.service.post("First", in: channel, by: anna)
+            let first = try #require(try await client.read("message.created").int("seq"))
+            let count = Int64(Room.runsMax * 64 + 500)
+            // The loops wait, so that all events reach the room in one batch.
+            let gate = Mutex(())
+            gate.withLock { _ in
+                for loop in MultiThreadedEventLoopGroup.singleton.makeIterator() {
+                    loop.execute { gate.withLock { _ in } }
+                }
+                for _ in 1...count { scene.service.post("More", in: channel, by: anna) }
+            }
+            var seqs: [Int64?] = []
+            for _ in 1...count { seqs.append(try await client.read("message.created").int("seq")) }
+            #expect(seqs.elementsEqual((1...count).map { first + $0 }))
             await client.close()
         }
     }
