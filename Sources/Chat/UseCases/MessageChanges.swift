@@ -162,14 +162,19 @@ package struct MessageChanges: Sendable {
     }
 
     /// The draft with whom it names.
-    package func addressed(_ draft: MessageDraft, by actor: Actor) async throws(ServiceError) -> MessageDraft {
+    ///
+    /// - Parameter findsOnline: false for a text that is not posted now. Its `@here` then lists nobody.
+    package func addressed(
+        _ draft: MessageDraft, by actor: Actor, findsOnline: Bool = true
+    ) async throws(ServiceError) -> MessageDraft {
         if let draft = self.addressedAtOnce(draft) { return draft }
-        let named = try await self.addressees(in: draft.content.text, of: draft.channel, by: actor)
+        let named = try await self.addressees(
+            in: draft.content.text, of: draft.channel, by: actor, findsOnline: findsOnline)
         return draft.naming(named.mentions, named.broadcast)
     }
 
     private func addressees(
-        in text: String, of channel: ChannelID, by actor: Actor
+        in text: String, of channel: ChannelID, by actor: Actor, findsOnline: Bool = true
     ) async throws(ServiceError) -> (mentions: [Mention], broadcast: Broadcast?) {
         let accounts = self.chat.directory.accounts
         let words = MentionText.words(text)
@@ -189,7 +194,8 @@ package struct MessageChanges: Sendable {
         }
         found += await self.channels(in: text, by: actor).prefix(MessageContent.mentionsMax - found.count)
         if isToAll { return (found, .channel) }
-        return (found, isToOnline ? .here(try await self.online(in: channel, by: actor)) : nil)
+        guard isToOnline else { return (found, nil) }
+        return (found, .here(findsOnline ? try await self.online(in: channel, by: actor) : []))
     }
 
     private enum Meaning {
@@ -266,20 +272,6 @@ package struct MessageChanges: Sendable {
             if case .refused = error { return .success(nil) }
             return .failure(error)
         }
-    }
-
-    /// Members who are here now, of the first thousand.
-    func online(in channel: ChannelID, by actor: Actor) async throws(ServiceError) -> [UserID] {
-        let query = ListMembers(channel, viewer: actor, after: nil, limit: UInt32(MessageContent.onlineMax))
-        let members: [MemberRecord]
-        do throws(ServiceError) {
-            members = try await self.chat.answer(query)
-        } catch .refused {
-            // The post itself is refused for the same reason, and says so.
-            return []
-        }
-        let states = await self.chat.presence.states(of: members.map(\.user))
-        return states.filter { $0.status == .online }.map(\.user)
     }
 
     // MARK: Whom a text names in vain

@@ -153,6 +153,10 @@ final class FakeChatService: ChatService, FeedSource {
                 return .views(
                     [MessageView(id: query.message, author: event.actor, createdAt: event.at, content: content)],
                     head: 0)
+            case let query as ListMembers:
+                guard let members = state.channels[query.channel]?.members.values else { return .refused(.notFound) }
+                let later = members.filter { member in query.after.map { member.user > $0 } ?? true }
+                return .members(Array(later.sorted { $0.user < $1.user }.prefix(Int(query.limit))))
             case let query as GetSidebar: return .sidebar(state.channels(of: query.user), .initial)
             case let query as GetEvents:
                 guard let channel = state.channels[query.channel], channel.members[query.viewer.user] != nil else {

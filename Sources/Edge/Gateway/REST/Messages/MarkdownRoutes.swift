@@ -23,12 +23,11 @@ extension RestService {
         if let problem = fields.problem { throw problem }
         guard let channel, let text else { throw Problem(.invalid) }
         let draft = MessageDraft(channel: channel, content: MessageContent(text: text, clientID: nil, thread: nil))
-        var content = try await self.messageChanges.addressed(draft, by: actor).content
         // A preview must not show a guest which usernames exist, nor show anyone who is online.
+        var content = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content
         let named = MessageChanges.absent(content.mentions, in: draft.content)
         let hidden = Set(named).subtracting(await self.messageChanges.known(named, to: actor))
         content.mentions.removeAll { hidden.contains($0.user) }
-        if case .here = content.broadcast { content.broadcast = .here([]) }
         return await .json(texts: text.utf8.count) { [content] writer in
             writer.beginObject()
             writer.textFields(of: content)

@@ -71,7 +71,7 @@ extension RestService {
     }
 
     private func contentForLater(_ draft: MessageDraft, by actor: Actor) async throws -> MessageContent {
-        var content = try await self.messageChanges.addressed(draft, by: actor).content
+        var content = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content
         // Who is here now is not who will be.
         if case .here = content.broadcast { content.broadcast = nil }
         return content
