@@ -47,6 +47,8 @@ final class ClientSocket: ChannelInboundHandler {
     private var isReadingPaused = false
     private var isCutting = false
     private var hasClosedOutput = false
+    /// The peer has closed, and the socket waits for its turn to be closed too.
+    private(set) var hasInputEnded = false
     private var effects: [ConnectionState.Effect] = []
 
     /// Who it is; known from `enter` on.
@@ -137,8 +139,10 @@ final class ClientSocket: ChannelInboundHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         switch event {
-        // A proxy that stops ends thousands of sockets in one turn.
-        case ChannelEvent.inputClosed: self.loop.later(cost: 4) { self.step(.inputClosed) }
+        case ChannelEvent.inputClosed:
+            self.hasInputEnded = true
+            // A proxy that stops ends thousands of sockets in one turn.
+            self.loop.later(cost: 4) { self.step(.inputClosed) }
         case is ChannelShouldQuiesceEvent: break
         default: context.fireUserInboundEventTriggered(event)
         }

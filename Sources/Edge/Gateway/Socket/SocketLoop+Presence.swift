@@ -12,6 +12,8 @@ struct LanePresence {
     var told: [UserID: PresenceStatus] = [:]
     /// The sockets here that want to hear of somebody.
     var watchers: [UserID: Set<UInt64>] = [:]
+    /// The latest change of each watched person, until its turn among the loop's chores.
+    var unsent: [UserID: PresenceState] = [:]
 }
 
 extension SocketLoop {
@@ -80,6 +82,7 @@ extension SocketLoop {
             self.presences.watchers[user]?.remove(socket.id)
             guard self.presences.watchers[user]?.isEmpty == true else { continue }
             self.presences.watchers[user] = nil
+            self.presences.unsent[user] = nil
             self.services.hub.unwatchPresence(of: user, lane: lane)
         }
         for user in users.subtracting(socket.watched) {
@@ -89,10 +92,20 @@ extension SocketLoop {
         socket.watched = users
     }
 
+    /// When a proxy restarts, everybody's presence changes at once.
     func take(_ state: PresenceState) {
-        guard let watchers = self.presences.watchers[state.user] else { return }
+        guard let count = self.presences.watchers[state.user]?.count else { return }
+        guard self.presences.unsent.updateValue(state, forKey: state.user) == nil else { return }
+        self.later(cost: count) { self.sendPresence(of: state.user) }
+    }
+
+    private func sendPresence(of user: UserID) {
+        guard let state = self.presences.unsent.removeValue(forKey: user), let watchers = self.presences.watchers[user]
+        else { return }
         let frame = ServerFrame.presenceChanged(state)
-        for id in watchers { self.sockets[id]?.step(.news(frame)) }
+        for id in watchers {
+            if let socket = self.sockets[id], !socket.hasInputEnded { socket.step(.news(frame)) }
+        }
     }
 
     /// Somebody has another name, picture, status or role. Its own devices are told of it by its notices.

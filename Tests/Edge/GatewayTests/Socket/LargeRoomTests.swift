@@ -1,4 +1,5 @@
 import ChatModel
+import ChatService
 import ClientProtocol
 import ClusterModel
 import Fanout
@@ -10,6 +11,33 @@ import Testing
 @testable import Gateway
 
 @Suite struct LargeRoomTests {
+    /// Holds the event loops, so that all that `body` causes reaches them together.
+    private func inOneBatch(_ body: () -> Void) {
+        let gate = Mutex(())
+        gate.withLock { _ in
+            for loop in MultiThreadedEventLoopGroup.singleton.makeIterator() {
+                loop.execute { gate.withLock { _ in } }
+            }
+            body()
+        }
+    }
+
+    @Test func `presence changes that wait together are sent as the last one`() async throws {
+        try await SocketScene.run { scene in
+            let ben = scene.service.addUser("ben")
+            let watcher = try await scene.enter(scene.service.addUser("anna")).client
+            try await watcher.say(#"{"type":"presence.watch","ref":1,"user_ids":["\#(ben)"]}"#)
+            _ = try await watcher.read("ok")
+            self.inOneBatch {
+                for status: PresenceStatus? in [.online, nil, .online, .away] {
+                    scene.service.people.devicesChanged(of: ben, lane: 0, status)
+                }
+            }
+            #expect(try await watcher.read("presence.changed").string("status") == "away")
+            await watcher.close()
+        }
+    }
+
     @Test func `a thousand joins cost a reader who asks for summaries one frame`() async throws {
         try await SocketScene.run { scene in
             let anna = scene.service.addUser("anna")
@@ -54,14 +82,7 @@ import Testing
             scene.service.post("First", in: channel, by: anna)
             let first = try #require(try await client.read("message.created").int("seq"))
             let count = Int64(Room.runsMax * 64 + 500)
-            // The loops wait, so that all events reach the room in one batch.
-            let gate = Mutex(())
-            gate.withLock { _ in
-                for loop in MultiThreadedEventLoopGroup.singleton.makeIterator() {
-                    loop.execute { gate.withLock { _ in } }
-                }
-                for _ in 1...count { scene.service.post("More", in: channel, by: anna) }
-            }
+            self.inOneBatch { for _ in 1...count { scene.service.post("More", in: channel, by: anna) } }
             var seqs: [Int64?] = []
             for _ in 1...count { seqs.append(try await client.read("message.created").int("seq")) }
             #expect(seqs.elementsEqual((1...count).map { first + $0 }))
