@@ -306,6 +306,11 @@ export default {
 
   // People of a channel
   owner: "Inhaber",
+  someMembers: (shown, total) =>
+    `${count(shown, { other: "#" })} von ${
+      count(total, { one: "# Mitglied", other: "# Mitgliedern" })
+    }. Weitere sind über die Suche zu finden.`,
+  morePeopleMatch: "Es gibt weitere Treffer. Ein längerer Name grenzt die Suche ein.",
   membersOf: (title) => `Mitglieder von ${title}`,
   roleOf: (name) => `Rolle von ${name}`,
   addPerson: (name) => `${name} hinzufügen`,
@@ -339,6 +344,15 @@ export default {
   lastMessageUnsent: "Die letzte Nachricht lässt sich bearbeiten, sobald sie gesendet ist.",
   messageTooLong: "Diese Nachricht ist zu lang.",
   sendAsFile: "Als Datei senden",
+  broadcast: {
+    channelTitle: "Alle Mitglieder benachrichtigen?",
+    channel: (number) => count(number, { other: "Diese Nachricht benachrichtigt alle # Mitglieder des Kanals." }),
+    hereTitle: "Alle benachrichtigen, die online sind?",
+    here: (number) =>
+      count(number, { other: "Dieser Kanal hat # Mitglieder. Diese Nachricht benachrichtigt alle, die online sind." }),
+    hereLimit: (number) =>
+      count(number, { other: "Höchstens # Personen werden benachrichtigt, auch wenn mehr online sind." }),
+  },
   notifiesChannel: "Alle Mitglieder benachrichtigen",
   notifiesHere: "Mitglieder benachrichtigen, die online sind",
   alsoSendTo: (name) => `Auch an #${name} senden`,

@@ -163,6 +163,11 @@ export default {
 
   // People of a channel
   owner: "Owner",
+  someMembers: (shown, total) =>
+    `${count(shown, { other: "#" })} of ${
+      count(total, { one: "# member", other: "# members" })
+    }. Search to find someone.`,
+  morePeopleMatch: "More people match. Type more of the name, or show more.",
   membersOf: (title) => `Members of ${title}`,
   roleOf: (name) => `Role of ${name}`,
   addPerson: (name) => `Add ${name}`,

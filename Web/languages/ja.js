@@ -299,6 +299,11 @@ export default {
 
   // People of a channel
   owner: "オーナー",
+  someMembers: (shown, total) =>
+    `${count(total, { other: "メンバー#人" })}中${
+      count(shown, { other: "#人" })
+    }を表示しています。ほかのメンバーは検索で見つかります。`,
+  morePeopleMatch: "ほかにも一致する人がいます。名前の続きを入力するか、さらに表示してください。",
   membersOf: (title) => `${title} のメンバー`,
   roleOf: (name) => `${name} の役割`,
   addPerson: (name) => `${name} を追加`,
@@ -332,6 +337,16 @@ export default {
   lastMessageUnsent: "最後のメッセージは送信後に編集できます。",
   messageTooLong: "メッセージが長すぎます。",
   sendAsFile: "ファイルとして送信",
+  broadcast: {
+    channelTitle: "メンバー全員に通知しますか？",
+    channel: (number) => count(number, { other: "このメッセージはチャンネルのメンバー#人全員に通知されます。" }),
+    hereTitle: "オンラインの全員に通知しますか？",
+    here: (number) =>
+      count(number, {
+        other: "このチャンネルのメンバーは#人です。このメッセージはオンラインのメンバーに通知されます。",
+      }),
+    hereLimit: (number) => count(number, { other: "オンラインの人数がそれより多くても、通知されるのは最大#人です。" }),
+  },
   notifiesChannel: "メンバー全員に通知",
   notifiesHere: "オンラインのメンバーに通知",
   alsoSendTo: (name) => `#${name} にも投稿する`,

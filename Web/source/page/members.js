@@ -1,5 +1,6 @@
 // A channel's members with their presence. Finds and adds people, removes members, and changes their roles.
 
+import { watch } from "../log/changes.js"
 import { ifRouteIsUnknown } from "../log/older-nodes.js"
 import { me, people } from "../log/people.js"
 import { get, put, remove } from "../log/rest.js"
@@ -11,21 +12,26 @@ import { select } from "./admin/select.js"
 import { isComposing } from "./composing.js"
 import { confirm } from "./confirm.js"
 import { openDialog } from "./dialog.js"
-import { element } from "./element.js"
+import { arrange, element } from "./element.js"
 import { followPresence, personLink } from "./person-facts.js"
 import { isTouch } from "./writing.js"
 
 const rowsPerStep = 100
-const listedMembersMax = 1_000 // In a larger channel, a search asks for each person that it finds.
+const matchesPerStep = 50
+const listedMembersMax = 1_000 // A larger channel is not sorted, and a search asks for each person that it finds.
 const olderNodeMembersMax = 5_000 // An older node can only list them.
 const typingPause = 150
+const refreshPause = 1_000
+const pausePerRequest = 200 // A refresh that took many requests delays the next one.
 const roles = { member: phrases.member, owner: phrases.owner }
 const { compare } = new Intl.Collator()
 
 /** The roles of a channel's members by user id, loaded page by page. */
 class Roster {
   roles = new Map()
+  paged = new Set() // The ids in the server's order, without those that were looked up.
   isComplete = false
+  requestCount = 0
   #cursor = null
   #lookups = new Map() // user id → the promise of its request
 
@@ -34,9 +40,13 @@ class Roster {
   }
 
   async load(count) {
-    while (!this.isComplete && this.roles.size < count) {
+    while (!this.isComplete && this.paged.size < count) {
+      this.requestCount += 1
       const { items, next_cursor } = await get(this.path, { limit: 200, ...(this.#cursor && { cursor: this.#cursor }) })
-      for (const { user_id, role } of items) this.roles.set(user_id, role)
+      for (const { user_id, role } of items) {
+        this.roles.set(user_id, role)
+        this.paged.add(user_id)
+      }
       this.#cursor = next_cursor
       this.isComplete = !next_cursor
     }
@@ -51,15 +61,42 @@ class Roster {
         this.#lookups.delete(id)
         throw problem
       })
-    for (const id of ids) if (!this.roles.has(id) && !this.#lookups.has(id)) this.#lookups.set(id, request(id))
+    const unknown = ids.filter((id) => !this.roles.has(id) && !this.#lookups.has(id))
+    for (const id of unknown) this.#lookups.set(id, request(id))
+    this.requestCount += unknown.length
     await Promise.all(ids.map((id) => this.#lookups.get(id)))
   }
 }
 
+/** The people who match a query, loaded page by page. */
+class Matches {
+  ids = new Set()
+  isComplete = false
+  #cursor = null
+
+  constructor(query) {
+    this.query = query
+  }
+
+  async load(count) {
+    while (!this.isComplete && this.ids.size < count) {
+      const page = { query: this.query, limit: matchesPerStep, ...(this.#cursor && { cursor: this.#cursor }) }
+      const { items, next_cursor } = await get("/v1/users", page)
+      for (const person of items) {
+        people.learn(person)
+        this.ids.add(person.id)
+      }
+      this.#cursor = next_cursor
+      this.isComplete = !next_cursor
+    }
+  }
+}
+
 export function openMembers(channel) {
-  const roster = new Roster(channel)
+  let roster = new Roster(channel)
   const mayAdd = !channel.isDirect && !channel.archived_at && me.role !== "guest"
   const list = element("ul.people")
+  const extent = element("p.quiet.extent", { hidden: true })
   const more = element("button.secondary", { type: "button", hidden: true, onclick: showMore }, phrases.showMore)
   const label = mayAdd ? phrases.findOrAddPeople : phrases.findPeople
   const search = element("input", {
@@ -84,53 +121,104 @@ export function openMembers(channel) {
     },
   })
   let mayManage = null
-  let shownCount = rowsPerStep
+  let found = new Matches("")
+  let steps = 1
+  let rows = new Map()
   let timer = null
   let turn = 0
+  let isStale = false
+  let isRefreshing = false
 
   async function draw() {
     const asked = (turn += 1)
     const query = search.value.trim().replace(/^@/, "")
-    const ids = await attempt(query ? matches(query) : firstMembers())
+    if (query !== found.query) [found, steps] = [new Matches(query), 1]
+    const shown = await attempt(read(roster))
     if (asked !== turn) return
-    more.hidden = !ids || Boolean(query) || (roster.isComplete && shownCount >= roster.roles.size)
-    if (!ids) return list.replaceChildren(notLoaded(draw))
-    list.replaceChildren(...ids.map((id) => (roster.roles.has(id) ? memberRow(id) : candidateRow(id))))
-    if (!ids.length) list.append(element("li.quiet", {}, phrases.nobodyFound))
+    more.hidden = !shown?.hasMore
+    extent.hidden = more.hidden
+    if (!shown) return list.replaceChildren(notLoaded(draw))
+    const { ids, hasMore } = shown
+    const total = Math.max(roster.isComplete ? roster.roles.size : channel.member_count, ids.length)
+    extent.textContent = query ? phrases.morePeopleMatch : phrases.someMembers(ids.length, total)
+    drawRows(ids)
+    if (!ids.length && !hasMore) list.append(element("li.quiet", {}, phrases.nobodyFound))
   }
 
-  async function load(count) {
-    await roster.load(count)
-    const role = roster.roles.get(me.id)
+  /** A row that is still right keeps its element, and with it the focus. */
+  function drawRows(ids) {
+    const hadFocus = list.contains(document.activeElement)
+    rows = new Map(ids.map((id) => {
+      const role = roster.roles.get(id)
+      const key = `${id} ${role && isManaged(id) ? "managed" : role}`
+      const row = rows.get(key) ?? (role ? memberRow(id) : candidateRow(id))
+      const choice = row.querySelector("select")
+      if (choice && choice.value !== role) choice.value = role
+      return [key, row]
+    }))
+    arrange(list, [...rows.values()])
+    if (hadFocus && !list.contains(document.activeElement)) list.closest("dialog").focus()
+  }
+
+  const isManaged = (id) => mayManage && id !== me.id
+  const isLarge = () => channel.member_count > listedMembersMax
+  const read = (source) => (found.query ? matches(source, found) : firstMembers(source))
+
+  async function load(source, count) {
+    await source.load(count)
+    const role = source.roles.get(me.id)
     if (channel.isDirect || channel.archived_at) mayManage = false
-    else mayManage ??= role && !isModerator() ? role === "owner" : await managesChannel(channel)
+    else if (role && !isModerator()) mayManage = role === "owner"
+    else mayManage ??= await managesChannel(channel)
   }
 
-  /** The server lists members by id, so each step is sorted by name on its own and earlier rows stay in place. */
-  async function firstMembers() {
-    await load(shownCount + 1)
-    const ids = [...roster.roles.keys()].slice(0, shownCount)
-    await people.know(ids)
-    const sorted = []
-    while (ids.length) {
-      sorted.push(...ids.splice(0, rowsPerStep).sort((one, other) => compare(people.name(one), people.name(other))))
-    }
-    return sorted
+  /** The server lists members by id. Sorting by name needs them all, so a large channel keeps the server's order. */
+  async function firstMembers(source) {
+    const count = steps * rowsPerStep
+    const isSorted = !isLarge()
+    await load(source, Math.max(count, isSorted ? listedMembersMax : 0) + 1)
+    const all = isSorted ? [...source.roles.keys()] : [...source.paged].filter((id) => source.roles.has(id))
+    await people.know(isSorted ? all : all.slice(0, count))
+    if (isSorted) all.sort((one, other) => compare(people.name(one), people.name(other)))
+    return { ids: all.slice(0, count), hasMore: !source.isComplete || all.length > count }
   }
 
-  async function matches(query) {
-    const listed = channel.member_count > listedMembersMax ? 1 : listedMembersMax
-    const [found] = await Promise.all([people.search(query), load(listed)])
-    const ids = found.map(({ id }) => id)
-    await roster.lookUp(ids).catch(ifRouteIsUnknown(() => roster.load(olderNodeMembersMax)))
-    return ids.filter((id) => mayAdd || roster.roles.has(id))
+  async function matches(source, matching) {
+    await Promise.all([matching.load(steps * matchesPerStep), load(source, isLarge() ? 1 : listedMembersMax)])
+    const ids = [...matching.ids]
+    await source.lookUp(ids).catch(ifRouteIsUnknown(() => source.load(olderNodeMembersMax)))
+    return { ids: ids.filter((id) => mayAdd || source.roles.has(id)), hasMore: !matching.isComplete }
   }
 
   async function showMore() {
-    const first = list.childElementCount
-    shownCount += rowsPerStep
+    const first = rows.size
+    steps += 1
     await draw()
-    list.children[first]?.querySelector("a").focus()
+    list.children[first]?.querySelector("a")?.focus()
+  }
+
+  /** A summary does not say who joined or left, so the shown members are read again, once for a run of events. */
+  async function refresh() {
+    const pause = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds))
+    isStale = true
+    if (isRefreshing) return
+    isRefreshing = true
+    while (isStale) {
+      await pause(refreshPause)
+      if (!list.isConnected) return
+      isStale = false
+      const fresh = new Roster(channel)
+      try {
+        await read(fresh)
+        roster = fresh
+        if (list.isConnected) await draw()
+      } catch (problem) {
+        if (problem.passes) isStale = true
+        else list.replaceChildren(notLoaded(refresh))
+      }
+      await pause(fresh.requestCount * pausePerRequest)
+    }
+    isRefreshing = false
   }
 
   /** Without a role, an existing member keeps theirs. */
@@ -143,7 +231,7 @@ export function openMembers(channel) {
   function memberRow(id) {
     const name = people.name(id)
     const link = personLink(id)
-    if (!mayManage || id === me.id) {
+    if (!isManaged(id)) {
       return element("li", {}, link, roster.roles.get(id) === "owner" && element("span.quiet", {}, phrases.owner))
     }
     const onchange = async ({ target }) => {
@@ -180,8 +268,15 @@ export function openMembers(channel) {
   }
 
   followPresence(list)
-  openDialog(phrases.membersOf(channel.sign), () => element("div.fields", {}, search, list, more), {
+  openDialog(phrases.membersOf(channel.sign), () => element("div.fields", {}, search, list, extent, more), {
     className: "members",
+  })
+  // A channel that the user has not joined has no events, but its count is polled.
+  const version = () => `${channel.membersChangedAt} ${channel.member_count}`
+  let seen = version()
+  watch(channel, list, () => {
+    if (seen !== version()) refresh()
+    seen = version()
   })
   draw()
 }

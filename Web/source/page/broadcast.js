@@ -1,0 +1,47 @@
+// The question before a message notifies a large channel with `@channel`, `@all` or `@here`.
+
+import { me } from "../log/people.js"
+import { get, post } from "../log/rest.js"
+import { managesChannel } from "../log/rights.js"
+import { phrases } from "../phrases.js"
+import { confirm } from "./confirm.js"
+import { element } from "./element.js"
+
+const unaskedMembersMax = 50
+const hereMax = 1_000 // The server notifies no more for `@here`.
+
+/** "channel" or "here" if the text may need the question, or else null. It also matches code and quotes. */
+export function likelyBroadcast(channel, text) {
+  if (!(channel.member_count > unaskedMembersMax) || me.role === "guest") return null
+  if (/@(channel|all)(?![a-z\d])/i.test(text)) return "channel"
+  return /@here(?![a-z\d])/i.test(text) ? "here" : null
+}
+
+/** The same, as the server reads the text, and null if the user is known to lack the right. */
+export async function actualBroadcast(channel, text) {
+  const [{ parsed }, isAllowed] = await Promise.all([
+    post("/v1/markdown", { channel_id: channel.id, text }),
+    mayBroadcast(channel),
+  ])
+  if (!isAllowed) return null
+  if (parsed.mentions_channel) return "channel"
+  return parsed.entities.some(({ type }) => type === "broadcast") ? "here" : null
+}
+
+/** Only administrators can read the workspace's setting. */
+async function mayBroadcast(channel) {
+  const right = channel.mention_right ?? (me.role === "admin" ? (await get("/v1/admin/settings")).mention_right : null)
+  return right === "owners" ? await managesChannel(channel) : right !== "nobody"
+}
+
+export function confirmBroadcast({ member_count }, kind) {
+  const texts = phrases.broadcast
+  const isHere = kind === "here"
+  return confirm({
+    title: isHere ? texts.hereTitle : texts.channelTitle,
+    text: isHere ? texts.here(member_count) : texts.channel(member_count),
+    content: isHere && member_count > hereMax && element("p", {}, texts.hereLimit(hereMax)),
+    verb: phrases.send,
+    isGrave: false,
+  })
+}
