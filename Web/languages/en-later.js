@@ -163,6 +163,14 @@ export default {
 
   // People of a channel
   owner: "Owner",
+  broadcast: {
+    channelTitle: "Notify all members?",
+    channel: (number) => count(number, { other: "This message notifies all # members of the channel." }),
+    hereTitle: "Notify everyone who is online?",
+    here: (number) =>
+      count(number, { other: "This channel has # members. This message notifies those who are online." }),
+    hereLimit: (number) => count(number, { other: "At most # people are notified, even if more are online." }),
+  },
   someMembers: (shown, total) =>
     `${count(shown, { other: "#" })} of ${
       count(total, { one: "# member", other: "# members" })

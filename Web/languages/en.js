@@ -182,14 +182,6 @@ export default {
   lastMessageUnsent: "You can edit your last message once it is sent.",
   messageTooLong: "This message is too long.",
   sendAsFile: "Send as a file",
-  broadcast: {
-    channelTitle: "Notify all members?",
-    channel: (number) => count(number, { other: "This message notifies all # members of the channel." }),
-    hereTitle: "Notify everyone who is online?",
-    here: (number) =>
-      count(number, { other: "This channel has # members. This message notifies those who are online." }),
-    hereLimit: (number) => count(number, { other: "At most # people are notified, even if more are online." }),
-  },
   notifiesChannel: "Notify all members",
   notifiesHere: "Notify members who are online",
   alsoSendTo: (name) => `Also send to #${name}`,

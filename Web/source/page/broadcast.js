@@ -3,21 +3,13 @@
 import { me } from "../log/people.js"
 import { get, post } from "../log/rest.js"
 import { managesChannel } from "../log/rights.js"
-import { phrases } from "../phrases.js"
+import { phrases } from "../all-phrases.js"
 import { confirm } from "./confirm.js"
 import { element } from "./element.js"
 
-const unaskedMembersMax = 50
 const hereMax = 1_000 // The server notifies no more for `@here`.
 
-/** "channel" or "here" if the text may need the question, or else null. It also matches code and quotes. */
-export function likelyBroadcast(channel, text) {
-  if (!(channel.member_count > unaskedMembersMax) || me.role === "guest") return null
-  if (/@(channel|all)(?![a-z\d])/i.test(text)) return "channel"
-  return /@here(?![a-z\d])/i.test(text) ? "here" : null
-}
-
-/** The same, as the server reads the text, and null if the user is known to lack the right. */
+/** "channel" or "here", as the server reads the text. Null for neither, or if the user is known to lack the right. */
 export async function actualBroadcast(channel, text) {
   const [{ parsed }, isAllowed] = await Promise.all([
     post("/v1/markdown", { channel_id: channel.id, text }),
