@@ -80,6 +80,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     static let pagesMax = 64
     /// Sockets that catch up in one turn. Each may get many pages.
     private static let laggardsMax = 32
+    private static let choreTimeMax = TimeAmount.milliseconds(3)
 
     init(loop: any EventLoop, services: SocketServices) {
         self.loop = loop
@@ -157,14 +158,22 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             break
         }
         self.catchUpLaggards()
-        var budget = Room.sliceMax
-        while budget > 0, let chore = self.chores.popFirst() {
-            budget -= chore.cost
-            chore.work()
-        }
         self.flushDirty()
+        if !self.chores.isEmpty { self.runChores() }
         self.isPumpScheduled = false
         if !self.busyRooms.isEmpty || !self.laggards.isEmpty || !self.chores.isEmpty { self.wakePump() }
+    }
+
+    /// Also stops by the clock: a write that finds its socket broken closes it, at many times the expected cost.
+    private func runChores() {
+        let deadline = NIODeadline.now() + Self.choreTimeMax
+        var budget = Room.sliceMax
+        while let chore = self.chores.popFirst() {
+            budget -= chore.cost
+            chore.work()
+            self.flushDirty()
+            guard budget > 0, NIODeadline.now() < deadline else { return }
+        }
     }
 
     func later(cost: Int, _ work: @escaping () -> Void) {
