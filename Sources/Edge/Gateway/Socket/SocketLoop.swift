@@ -81,6 +81,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     /// Sockets that catch up in one turn. Each may get many pages.
     private static let laggardsMax = 32
     private static let choreTimeMax = TimeAmount.milliseconds(3)
+    /// Chores make other threads send more work, which would use up a shorter delay before the loop reads.
+    private static let chorePause = TimeAmount.milliseconds(1)
 
     init(loop: any EventLoop, services: SocketServices) {
         self.loop = loop
@@ -160,8 +162,9 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         self.catchUpLaggards()
         self.flushDirty()
         if !self.chores.isEmpty { self.runChores() }
+        guard self.chores.isEmpty else { return self.loop.executeAfterInput(delay: Self.chorePause) { self.pump() } }
         self.isPumpScheduled = false
-        if !self.busyRooms.isEmpty || !self.laggards.isEmpty || !self.chores.isEmpty { self.wakePump() }
+        if !self.busyRooms.isEmpty || !self.laggards.isEmpty { self.wakePump() }
     }
 
     /// Also stops by the clock: a write that finds its socket broken closes it, at many times the expected cost.
