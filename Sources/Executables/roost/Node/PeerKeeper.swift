@@ -83,9 +83,18 @@ final class PeerKeeper: PeerDirectory, Sendable {
             if record.state == .removed {
                 transport?.expel(record.id)
             } else {
-                transport?.connect(to: record.id, at: record.address)
                 gossip?.contact(record.id, record.address)
             }
+        }
+        self.dialMembers()
+    }
+
+    /// Does nothing until the transport has this node's identity: peers would refuse the hello as a cluster mismatch.
+    func dialMembers() {
+        let (transport, registry) = self.state.withLock { ($0.transport, $0.registry) }
+        guard let transport, transport.standing != .empty else { return }
+        for record in registry.nodes where record.state != .removed {
+            transport.connect(to: record.id, at: record.address)
         }
     }
 
@@ -141,8 +150,10 @@ final class PeerKeeper: PeerDirectory, Sendable {
             parts?.gossip.contact(node, hello.address)
             if self.isNewProcess(hello.nonce, of: node) { parts?.host.peerRestarted(node) }
         case .rejected(let node, let refusal, let isByPeer):
-            self.logger.warning(
-                "Peer handshake refused", metadata: ["member": "\(node.short)", "refusal": "\(refusal)"])
+            // Every node refuses as not ready while it starts.
+            self.logger.log(
+                level: refusal == .notReady ? .debug : .warning, "Peer handshake refused",
+                metadata: ["member": "\(node.short)", "refusal": "\(refusal)"])
             if isByPeer { self.judge(.refused(by: node, refusal, at: .now)) }
         case .claimed(let cluster):
             if let parts { self.claimed(by: cluster, parts) }
