@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import DequeModule
 import Fanout
 import NIOCore
 import UseCases
@@ -12,8 +13,24 @@ struct LanePresence {
     var told: [UserID: PresenceStatus] = [:]
     /// The sockets here that want to hear of somebody.
     var watchers: [UserID: Set<UInt64>] = [:]
-    /// The latest change of each watched person, until its turn among the loop's chores.
+    /// The latest change of each watched person, until its turn in `queue`.
     var unsent: [UserID: PresenceState] = [:]
+    var queue: Deque<UserID> = []
+    /// The change whose turn it is, and the watchers that have not got it yet.
+    var current: (user: UserID, frame: [UInt8])?
+    var recipients: Set<UInt64> = []
+
+    var hasUnsent: Bool { !self.recipients.isEmpty || !self.queue.isEmpty }
+
+    mutating func popFrame() -> (socket: UInt64, frame: [UInt8])? {
+        while self.recipients.isEmpty, let user = self.queue.popFirst() {
+            guard let state = self.unsent.removeValue(forKey: user) else { continue }
+            self.current = (user, ServerFrame.presenceChanged(state))
+            self.recipients = self.watchers[user] ?? []
+        }
+        guard let socket = self.recipients.popFirst(), let current else { return nil }
+        return (socket, current.frame)
+    }
 }
 
 extension SocketLoop {
@@ -80,6 +97,7 @@ extension SocketLoop {
         guard let lane = self.lane else { return }
         for user in socket.watched.subtracting(users) {
             self.presences.watchers[user]?.remove(socket.id)
+            if self.presences.current?.user == user { self.presences.recipients.remove(socket.id) }
             guard self.presences.watchers[user]?.isEmpty == true else { continue }
             self.presences.watchers[user] = nil
             self.presences.unsent[user] = nil
@@ -94,16 +112,16 @@ extension SocketLoop {
 
     /// When a proxy restarts, everybody's presence changes at once.
     func take(_ state: PresenceState) {
-        guard let count = self.presences.watchers[state.user]?.count else { return }
+        guard self.presences.watchers[state.user] != nil else { return }
         guard self.presences.unsent.updateValue(state, forKey: state.user) == nil else { return }
-        self.later(cost: count) { self.sendPresence(of: state.user) }
+        self.presences.queue.append(state.user)
+        self.wakePump()
     }
 
-    private func sendPresence(of user: UserID) {
-        guard let state = self.presences.unsent.removeValue(forKey: user), let watchers = self.presences.watchers[user]
-        else { return }
-        let frame = ServerFrame.presenceChanged(state)
-        for id in watchers {
+    /// Sends up to `limit` frames of the changes that wait.
+    func sendPresence(limit: Int) {
+        for _ in 0..<limit {
+            guard let (id, frame) = self.presences.popFrame() else { return }
             if let socket = self.sockets[id], !socket.hasInputEnded { socket.step(.news(frame)) }
         }
     }

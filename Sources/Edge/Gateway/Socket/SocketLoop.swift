@@ -161,15 +161,20 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         }
         self.catchUpLaggards()
         self.flushDirty()
-        if !self.chores.isEmpty { self.runChores() }
-        guard self.chores.isEmpty else { return self.loop.executeAfterInput(delay: Self.chorePause) { self.pump() } }
+        if self.hasChores { self.runChores() }
+        if self.hasChores { return self.loop.executeAfterInput(delay: Self.chorePause) { self.pump() } }
         self.isPumpScheduled = false
         if !self.busyRooms.isEmpty || !self.laggards.isEmpty { self.wakePump() }
     }
 
+    private var hasChores: Bool { !self.chores.isEmpty || self.presences.hasUnsent }
+
     /// Also stops by the clock: a write that finds its socket broken closes it, at many times the expected cost.
     private func runChores() {
         let deadline = NIODeadline.now() + Self.choreTimeMax
+        // Presence has its own queue, so that a change of rights does not wait behind everybody's presence.
+        self.sendPresence(limit: self.chores.isEmpty ? Room.sliceMax : Room.sliceMax / 8)
+        self.flushDirty()
         var budget = Room.sliceMax
         while let chore = self.chores.popFirst() {
             budget -= chore.cost
@@ -201,7 +206,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         self.laggards.append(socket)
     }
 
-    private func wakePump() {
+    func wakePump() {
         guard !self.isPumpScheduled else { return }
         self.isPumpScheduled = true
         self.loop.executeAfterInput { self.pump() }

@@ -38,6 +38,27 @@ import Testing
         }
     }
 
+    @Test func `every watcher gets each of more presence changes than fit in a turn`() async throws {
+        try await SocketScene.run { scene in
+            let people = (0..<30).map { scene.service.addUser("p\($0)") }
+            let ids = people.map { #""\#($0)""# }.joined(separator: ",")
+            var watchers: [SocketTestClient] = []
+            for number in 0..<40 {
+                let watcher = try await scene.enter(scene.service.addUser("w\(number)")).client
+                try await watcher.say(#"{"type":"presence.watch","ref":1,"user_ids":[\#(ids)]}"#)
+                _ = try await watcher.read("ok")
+                watchers.append(watcher)
+            }
+            self.inOneBatch { for user in people { scene.service.people.devicesChanged(of: user, lane: 0, .online) } }
+            for watcher in watchers {
+                var heard: [String?] = []
+                for _ in people { heard.append(try await watcher.read("presence.changed").string("user_id")) }
+                #expect(heard == people.map { "\($0)" })
+                await watcher.close()
+            }
+        }
+    }
+
     @Test func `a thousand joins cost a reader who asks for summaries one frame`() async throws {
         try await SocketScene.run { scene in
             let anna = scene.service.addUser("anna")
