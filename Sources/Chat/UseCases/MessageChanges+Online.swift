@@ -9,6 +9,8 @@ extension MessageChanges {
 
     /// The members whom `@here` mentions: those who are online, up to `MessageContent.onlineMax`.
     func online(in channel: ChannelID, by actor: Actor) async throws(ServiceError) -> [UserID] {
+        // The shard drops a guest's `@here`.
+        guard actor.role > .guest else { return [] }
         let deadline = ContinuousClock.now + Self.onlineTimeout
         var found: [UserID] = []
         var last: UserID?
@@ -20,6 +22,9 @@ extension MessageChanges {
             } catch .refused {
                 // The post itself is refused for the same reason, and says so.
                 return []
+            } catch  where last != nil {
+                // As after the timeout, those who were found so far are mentioned.
+                break
             }
             found += await self.chat.presence.states(of: members).filter { $0.status == .online }.map(\.user)
             last = members.count == ShardMachine.pageMax ? members.last : nil

@@ -45,11 +45,12 @@ extension Interaction {
         guard self.app.settings.escapes(command: command.command), !command.text.isEmpty else { return command.text }
         let draft = MessageDraft(
             channel: command.channel, content: MessageContent(plain: command.text, clientID: nil, thread: nil))
-        var content = try await MessageChanges(self.actions.chat).addressed(draft, by: self.person).content
+        let changes = MessageChanges(self.actions.chat)
+        var content = try await changes.addressed(draft, by: self.person, findsOnline: false).content
         if self.person.role == .guest {
             // A response could tell a guest which names exist.
             let named = content.mentions.filter(\.isOfUser).map(\.user)
-            let known = await MessageChanges(self.actions.chat).known(named, to: self.person)
+            let known = await changes.known(named, to: self.person)
             content.mentions = content.mentions.filter { !$0.isOfUser || known.contains($0.user) }
         }
         let units = Array(command.text.utf16)

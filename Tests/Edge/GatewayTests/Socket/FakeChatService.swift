@@ -28,6 +28,8 @@ final class FakeChatService: ChatService, FeedSource {
         var eventsToLose = 0
         /// Queries fail while true.
         var isUnavailable = false
+        /// Queries fail after this many.
+        var answersLeft = Int.max
         var generator = SeededGenerator(seed: 7)
         var time: Int64 = 1_700_000_000_000
 
@@ -124,8 +126,9 @@ final class FakeChatService: ChatService, FeedSource {
     }
 
     func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer {
-        if self.state.withLock({ $0.isUnavailable }) { throw .unavailable(retryAfterSeconds: 1) }
+        if self.state.withLock({ $0.isUnavailable || $0.answersLeft == 0 }) { throw .unavailable(retryAfterSeconds: 1) }
         return self.state.withLock { state in
+            state.answersLeft -= 1
             switch query {
             case let query as GetUser: return state.users[query.user].map { .user($0) } ?? .refused(.notFound)
             case let query as GetProfile:
