@@ -342,6 +342,7 @@ export default {
   pastedAsText: "Als reiner Text eingefügt.",
   sharedName: (name) => `Noch nicht gesendet. Mehrere Personen heißen ${name}: Bitte eine auswählen.`,
   lastMessageUnsent: "Die letzte Nachricht lässt sich bearbeiten, sobald sie gesendet ist.",
+  keptAsDraft: "Nachricht nicht gesendet. Sie ist als Entwurf gespeichert.",
   messageTooLong: "Diese Nachricht ist zu lang.",
   sendAsFile: "Als Datei senden",
   broadcast: {

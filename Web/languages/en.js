@@ -180,6 +180,7 @@ export default {
   pastedAsText: "Pasted as plain text.",
   sharedName: (name) => `Not sent yet. Several people are named ${name}: choose one.`,
   lastMessageUnsent: "You can edit your last message once it is sent.",
+  keptAsDraft: "Message not sent. It is saved as a draft.",
   messageTooLong: "This message is too long.",
   sendAsFile: "Send as a file",
   notifiesChannel: "Notify all members",

@@ -335,6 +335,7 @@ export default {
   pastedAsText: "プレーンテキストとして貼り付けました。",
   sharedName: (name) => `まだ送信されていません。${name} という名前の人が複数います。1 人選んでください。`,
   lastMessageUnsent: "最後のメッセージは送信後に編集できます。",
+  keptAsDraft: "メッセージは送信されていません。下書きとして保存されています。",
   messageTooLong: "メッセージが長すぎます。",
   sendAsFile: "ファイルとして送信",
   broadcast: {

@@ -35,5 +35,6 @@ export function confirmBroadcast({ member_count }, kind) {
     content: isHere && member_count > hereMax && element("p", {}, texts.hereLimit(hereMax)),
     verb: phrases.send,
     isGrave: false,
+    autofocus: false,
   })
 }

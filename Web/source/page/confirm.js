@@ -18,8 +18,10 @@ export function askOnEscape(dialog, questionNow) {
 /**
  * Resolves with true if the user confirmed, and with false if they cancelled. `verb` labels the button, and `content` follows
  * `text`, for example a preview. If `act` is given, it runs first: when it throws, the dialog stays open and shows the error.
+ * Set `autofocus` to false if the user may still be typing: a space or Enter would press the button.
  */
-export function confirm({ title, text, content, verb, cancel = phrases.cancel, isGrave = true, act }) {
+export function confirm(options) {
+  const { title, text, content, verb, cancel = phrases.cancel, isGrave = true, autofocus = true, act } = options
   return new Promise((resolve) => {
     let isConfirmed = false
     const fill = (close) => {
@@ -29,7 +31,7 @@ export function confirm({ title, text, content, verb, cancel = phrases.cancel, i
         close()
       }
       const refuse = element("button.secondary", { type: "button", onclick: close }, cancel)
-      const proceed = element(isGrave ? "button.primary.grave" : "button.primary", { autofocus: true }, verb)
+      const proceed = element(isGrave ? "button.primary.grave" : "button.primary", { autofocus }, verb)
       return form([text && element("p", {}, text), content], element("div.buttons.together", {}, refuse, proceed), send)
     }
     openDialog(title, fill, { onclose: () => resolve(isConfirmed) })

@@ -18,6 +18,16 @@ export function replaceRange(field, from, to, text) {
 
 export const typeInto = (field, text) => replaceRange(field, field.selectionStart, field.selectionEnd, text)
 
+/** The part of `after` between the start and the end that it shares with `before`. */
+export function insertedText(before, after) {
+  const [old, now] = [[...before], [...after]]
+  const sharedMax = Math.min(old.length, now.length)
+  let [start, end] = [0, 0]
+  while (start < sharedMax && old[start] === now[start]) start += 1
+  while (start + end < sharedMax && old.at(-1 - end) === now.at(-1 - end)) end += 1
+  return now.slice(start, now.length - end).join("")
+}
+
 export const lineStart = (text, at) => text.slice(0, at).lastIndexOf("\n") + 1
 export const lineEnd = (text, at) => `${text}\n`.indexOf("\n", at)
 
