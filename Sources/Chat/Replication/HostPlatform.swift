@@ -6,7 +6,6 @@ import ClusterModel
 import Dispatch
 import Foundation
 import Logging
-import NIOPosix
 import Projections
 import WriteAheadLog
 
@@ -49,7 +48,7 @@ package protocol WorkPool: Sendable {
     func start()
     /// Any thread; returns at once.
     func submit(_ work: @escaping @Sendable () -> Void)
-    /// Returns when what was submitted is done.
+    /// Returns when no work is running or queued.
     func shutdown() async
 }
 
@@ -104,7 +103,8 @@ package struct DiskPlatform: HostPlatform {
     package let writerPool: any WorkPool = ThreadWorkPool(threads: 1)
     package let readerPool: any WorkPool = ThreadWorkPool(threads: 2)
     package let searchPool: any WorkPool = ThreadWorkPool(threads: 2)
-    package let bulkPool: any WorkPool = ThreadWorkPool(threads: 1)
+    // Copies of large shards would delay the exit, and a stopped host has no use for them.
+    package let bulkPool: any WorkPool = ThreadWorkPool(threads: 1, atShutdown: .drop)
     private let folder: ShardFolder
 
     package init(directory: String) {
@@ -140,18 +140,4 @@ package struct DiskPlatform: HostPlatform {
     }
 
     package func chance() -> UInt64 { UInt64.random(in: .min ... .max) }
-}
-
-/// A work pool of real threads.
-private struct ThreadWorkPool: WorkPool {
-    private let pool: NIOThreadPool
-
-    init(threads: Int) { self.pool = NIOThreadPool(numberOfThreads: threads) }
-
-    func start() { self.pool.start() }
-    func submit(_ work: @escaping @Sendable () -> Void) { self.pool.submit { _ in work() } }
-    func shutdown() async {
-        // It fails only where it was never started, and then there is nothing to wait for.
-        try? await self.pool.shutdownGracefully()
-    }
 }

@@ -101,9 +101,10 @@ extension ReplicationHost {
             return self.log
         }.get()
         log?.close()
+        // First, so that it begins no long copy while the other pools drain.
+        await self.bulkPool.shutdown()
         await self.writerPool.shutdown()
         await self.readerPool.shutdown()
         await self.searchPool.shutdown()
-        await self.bulkPool.shutdown()
     }
 }

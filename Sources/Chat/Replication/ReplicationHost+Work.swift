@@ -70,6 +70,8 @@ extension ReplicationHost {
         on pool: (any WorkPool)? = nil, _ work: @escaping @Sendable () throws -> ReadOutcome,
         _ complete: ReadCompletion
     ) {
+        // Peers stay connected during a shutdown, which waits until the pools are idle.
+        guard !self.isStopped else { return complete(.unavailable) }
         let done = LoopBox(complete)
         (pool ?? self.readerPool).submit {
             let outcome: ReadOutcome
