@@ -37,7 +37,7 @@ final class ThreadWorkPool: WorkPool {
             return !state.isClosed
         }
         guard isOpen else {
-            // A late read still has a caller that waits for its response.
+            // Late work may still have a caller that waits for it.
             if !self.dropsWork { work() }
             return
         }
