@@ -27,7 +27,9 @@ final class ThreadWorkPool: WorkPool {
         self.atShutdown = atShutdown
     }
 
-    var dropsWork: Bool { self.atShutdown == .drop && self.state.withLock { $0.isClosed || !$0.waiters.isEmpty } }
+    private var dropsWork: Bool {
+        self.atShutdown == .drop && self.state.withLock { $0.isClosed || !$0.waiters.isEmpty }
+    }
 
     func start() { self.pool.start() }
 

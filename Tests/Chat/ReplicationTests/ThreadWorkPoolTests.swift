@@ -1,40 +1,37 @@
-import Foundation
+import Dispatch
 import Synchronization
 import Testing
 
 @testable import Replication
 
 @Suite struct ThreadWorkPoolTests {
-    @Test func `a shutdown waits for queued work, which keeps its order`() async {
-        let pool = ThreadWorkPool(threads: 1)
+    /// Shuts a pool down while piece 0 runs and pieces 1 to 19 are queued. Returns the pieces that ran.
+    private func finished(atShutdown: ThreadWorkPool.QueuedWork) async -> [Int] {
+        let pool = ThreadWorkPool(threads: 1, atShutdown: atShutdown)
         let finished = Mutex<[Int]>([])
-        pool.start()
-        for number in 0..<20 {
-            pool.submit {
-                // Keeps the others queued until the shutdown has begun.
-                if number == 0 { Thread.sleep(forTimeInterval: 0.2) }
-                finished.withLock { $0.append(number) }
-            }
-        }
-        await pool.shutdown()
-        #expect(finished.withLock { $0 } == Array(0..<20))
-    }
-
-    @Test func `a pool that drops queued work still waits for running work`() async {
-        let pool = ThreadWorkPool(threads: 1, atShutdown: .drop)
-        let finished = Mutex<[String]>([])
+        let gate = DispatchSemaphore(value: 0)
         pool.start()
         await withCheckedContinuation { (began: CheckedContinuation<Void, Never>) in
             pool.submit {
-                pool.submit { finished.withLock { $0.append("queued") } }
                 began.resume()
-                for _ in 0..<10_000 where !pool.dropsWork { Thread.sleep(forTimeInterval: 0.001) }
-                finished.withLock { $0.append("running") }
+                gate.wait()
+                finished.withLock { $0.append(0) }
             }
         }
-        await pool.shutdown()
-        pool.submit { finished.withLock { $0.append("late") } }
-        #expect(finished.withLock { $0 } == ["running"])
+        for number in 1..<20 { pool.submit { finished.withLock { $0.append(number) } } }
+        // An immediate task runs until it suspends, so the shutdown begins before the gate opens.
+        let shutdown = Task.immediate { await pool.shutdown() }
+        gate.signal()
+        await shutdown.value
+        return finished.withLock { $0 }
+    }
+
+    @Test func `a shutdown waits for queued work, which keeps its order`() async {
+        #expect(await self.finished(atShutdown: .finish) == Array(0..<20))
+    }
+
+    @Test func `a pool that drops queued work still waits for running work`() async {
+        #expect(await self.finished(atShutdown: .drop) == [0])
     }
 
     @Test func `work that arrives after a shutdown still runs`() async {
