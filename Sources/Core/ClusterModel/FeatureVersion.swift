@@ -16,6 +16,8 @@ package struct FeatureVersion: Hashable, Sendable, Comparable {
     package static let third = FeatureVersion(3)
     /// Webhooks and bots follow their owner's rights, and reactions use the full emoji table.
     package static let fourth = FeatureVersion(4)
+    /// Shard files have checksums, and replicas compare their contents.
+    package static let fifth = FeatureVersion(5)
     package static func < (left: FeatureVersion, right: FeatureVersion) -> Bool { left.rawValue < right.rawValue }
 }
 
@@ -37,7 +39,7 @@ package struct FeatureRange: Hashable, Sendable {
     }
 
     /// What this build supports.
-    package static let current = FeatureRange(from: .first, through: .fourth)
+    package static let current = FeatureRange(from: .first, through: .fifth)
 
     package func contains(_ version: FeatureVersion) -> Bool { self.lowest <= version && version <= self.highest }
 }
