@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
+sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "System")]
 
 from compare import spread  # noqa: E402
 from roostkit.archives import Archive, metric, take_point  # noqa: E402

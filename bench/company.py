@@ -20,7 +20,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "ThirdParty"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "System"))
 
 from company_crowd import Bystanders, Crowd
 from company_data import CHANNELS_A_PERSON, Company, company_of, in_parallel, person, say

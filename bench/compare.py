@@ -28,7 +28,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
+sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "System")]
 
 from hooks import Deliveries, Messages, Receiver  # noqa: E402
 from peerlib import Procs, certificate, fsync_us, log, need_deb, need_pip, need_tool, tool, wait_port  # noqa: E402

@@ -18,7 +18,7 @@ import threading
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "ThirdParty"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "System"))
 
 from roostkit.load import until  # noqa: E402
 from roostkit.nodes import Cluster, free_ports  # noqa: E402

@@ -20,7 +20,7 @@ from pathlib import Path
 
 import httpx
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "ThirdParty"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "System"))
 
 from roostkit.exports import MattermostExport, SlackExport
 from roostkit.nodes import Cluster, Node, binary

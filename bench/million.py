@@ -21,7 +21,7 @@ import urllib.parse
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
+sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "System")]
 
 from roostkit.nodes import Cluster, binary  # noqa: E402
 from roostkit.rest import register  # noqa: E402

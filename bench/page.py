@@ -18,7 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
+sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "System")]
 
 from roostkit.browser import Browser  # noqa: E402
 from roostkit.nodes import Cluster, binary  # noqa: E402

@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "ThirdParty")]
+sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "System")]
 
 from peerlib import Procs, certificate, need_deb, need_pip, need_tool, tool, wait_port  # noqa: E402
 from rawsocket import dial, frame  # noqa: E402

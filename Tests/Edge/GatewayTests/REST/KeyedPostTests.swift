@@ -219,7 +219,7 @@ import Testing
     ]
 
     @Test func `the table names every route that takes a key`() {
-        // Commands need a bot that is connected: Tests/ThirdParty/test_slash_commands.py repeats them.
+        // Commands need a bot that is connected: Tests/System/integrations/test_slash_commands.py repeats them.
         // Clicks and shortcuts need an app: test_slack_interactions.py repeats those.
         let keyed = RestNode().routes.filter {
             $0.method == .post && $0.keying != .ignored && !$0.path.hasPrefix("/auth/")

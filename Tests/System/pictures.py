@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Makes pictures of the page: a cluster of three nodes, a conversation, a browser.
 
-    .venv/bin/python Tests/ThirdParty/pictures.py [FOLDER]           the one in README.md (docs)
-    .venv/bin/python Tests/ThirdParty/pictures.py --views FOLDER     every view: wide and narrow, light and dark, each
+    .venv/bin/python Tests/System/pictures.py [FOLDER]           the one in README.md (docs)
+    .venv/bin/python Tests/System/pictures.py --views FOLDER     every view: wide and narrow, light and dark, each
                                                                      language, and from right to left
 
 Japanese and emoji need fonts, such as Debian's fonts-noto-cjk and fonts-noto-color-emoji.

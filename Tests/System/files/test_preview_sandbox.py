@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-SOURCES = Path(__file__).parents[2] / "Sources" / "Files" / "CPictures"
+SOURCES = Path(__file__).parents[3] / "Sources" / "Files" / "CPictures"
 COMPILER = shutil.which("clang") or shutil.which("cc")
 NOBODY = 65_534
 # Prints the calls that the sandbox allows. Signal 0 to the process itself only checks the permission.

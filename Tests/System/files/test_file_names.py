@@ -11,7 +11,7 @@ from test_rest import check_problem
 from test_socket import connect, frame, run, signed_in
 
 pytestmark = pytest.mark.neighbours
-TOOLS = Path(__file__).parents[2] / ".build" / "tools"
+TOOLS = Path(__file__).parents[3] / ".build" / "tools"
 
 
 @pytest.fixture

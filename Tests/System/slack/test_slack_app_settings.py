@@ -15,7 +15,7 @@ from roostkit.rest import Person, register, unique
 from roostkit.rights import create_bot, ok
 from test_rest import check_problem
 
-ROOT = Path(__file__).parents[2]
+ROOT = Path(__file__).parents[3]
 URL = "https://app.example/slack"
 SECRETS = {"bot_token", "app_token", "signing_secret"}
 

@@ -18,7 +18,7 @@ from roostkit.mail import Folder, mail_options
 from roostkit.nodes import Cluster
 from roostkit.transcripts import Mismatch, Names, read
 
-PAGES = sorted((Path(__file__).parents[2] / "docs" / "api" / "transcripts").glob("[0-9]*.md"))
+PAGES = sorted((Path(__file__).parents[3] / "docs" / "api" / "transcripts").glob("[0-9]*.md"))
 # As a workspace is founded; few shards, so that a report on all of them can be shown.
 # Nothing listens at the port that the webhook of the pages leads to.
 OPTIONS = ("--shards", "16", "--webhook-allow", "127.0.0.1:9")

@@ -91,7 +91,7 @@ def test_every_route_of_the_rest_pages_is_in_the_contract(contract):
     known = {(method.upper(), re.sub(r"\{[^}]*\}", "{}", path))
              for path, methods in contract["paths"].items() for method in methods}
     named = set()
-    for page in sorted((Path(__file__).parents[2] / "docs" / "api").glob("*.md")):
+    for page in sorted((Path(__file__).parents[3] / "docs" / "api").glob("*.md")):
         for methods, path in re.findall(r"\b((?:GET|POST|PUT|PATCH|DELETE)(?:, (?:GET|POST|PUT|PATCH|DELETE))*) "
                                         r"(/(?:v1|auth)[A-Za-z0-9_/{}.-]*)", page.read_text()):
             for method in methods.split(", "):
@@ -235,7 +235,7 @@ def test_a_node_does_what_the_contract_says(node, contract, things, tmp_path, ph
     for operation in LEFT_OUT:
         argv += ["--exclude-operation-id", operation]
     environment = {**os.environ, "SCHEMATHESIS_HOOKS": "roostkit.contract_hooks",
-                   "PYTHONPATH": str(Path(__file__).parent), "CONTRACT_THINGS": json.dumps(known)}
+                   "PYTHONPATH": str(Path(__file__).parents[1]), "CONTRACT_THINGS": json.dumps(known)}
     ran = subprocess.run(argv, cwd=tmp_path, env=environment, timeout=1_500, text=True, stdout=subprocess.PIPE,
                          stderr=subprocess.STDOUT)
     assert ran.returncode == 0, ran.stdout[-20_000:]

@@ -16,7 +16,7 @@ from roostkit.rest import register, unique
 from roostkit.rights import ok
 from roostkit.slack_app import eventually
 
-PAGE = Path(__file__).parents[2] / "docs" / "api" / "slack.md"
+PAGE = Path(__file__).parents[3] / "docs" / "api" / "slack.md"
 
 
 def slack_id(roost_id):

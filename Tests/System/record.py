@@ -1,8 +1,8 @@
 """Records what later versions must keep (test_promises.py checks it), with the program under test:
 
-    .venv/bin/python Tests/ThirdParty/record.py format-2     stores the sample stored/format-2.tar.xz and a backup archive
+    .venv/bin/python Tests/System/record.py format-2     stores the sample stored/format-2.tar.xz and a backup archive
                                                              in stored/archives, then as without a name
-    .venv/bin/python Tests/ThirdParty/record.py              adds today's routes, fields, events and options to stored/promises.txt
+    .venv/bin/python Tests/System/record.py              adds today's routes, fields, events and options to stored/promises.txt
 
 Run it before a release, and with a name where a release stores what none did before.
 """

@@ -1,20 +1,18 @@
 """Clusters for the checks. One three-node cluster serves all checks that break nothing (one for each worker, where several
 run side by side); the others start their own. Marks of checks: pytest.ini."""
 import asyncio
-import sys
 import time
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).parent))
-
-from roostkit.nodes import Cluster  # noqa: E402
-from roostkit.rest import Person, login, register, unique  # noqa: E402
+from roostkit.nodes import Cluster
+from roostkit.rest import Person, login, register, unique
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items):
+    # Workers take files in this order. By name, the last files are short, so that the workers end together.
+    items.sort(key=lambda item: item.path.name)
     for item in items:
         if item.path.name == "test_chaos.py":
             item.add_marker(pytest.mark.heavy)

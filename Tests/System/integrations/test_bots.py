@@ -20,7 +20,7 @@ from test_presence import ask
 from test_rest import check_problem
 from test_socket import closed_code, connect, signed_in
 
-PAGE = Path(__file__).parents[2] / "docs" / "api" / "bots.md"
+PAGE = Path(__file__).parents[3] / "docs" / "api" / "bots.md"
 
 
 @pytest.fixture

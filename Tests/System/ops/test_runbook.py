@@ -32,16 +32,16 @@ FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.M | re.S)
 ELSEWHERE = {
     "scripts/setup": ("scripts/test", "scripts/setup\n"),
     "scripts/build release": ("scripts/simulate", "scripts/build release roost-simulate"),
-    "scripts/chaos --mix crash": ("Tests/ThirdParty/test_chaos.py", '"--faults", "F1,F4,F5"'),
-    "roost ctl backup status": ("Tests/ThirdParty/test_backup_manual.py", "shell.run(status, admin=ada)"),
-    "roost ctl backup now": ("Tests/ThirdParty/test_upgrade.py", 'ctl_backup(ada, "now"'),
-    "scripts/package deb dist": ("Tests/ThirdParty/test_package.py", '"scripts/package", "deb"'),
+    "scripts/chaos --mix crash": ("Tests/System/cluster/test_chaos.py", '"--faults", "F1,F4,F5"'),
+    "roost ctl backup status": ("Tests/System/backup/test_backup_manual.py", "shell.run(status, admin=ada)"),
+    "roost ctl backup now": ("Tests/System/cluster/test_upgrade.py", 'ctl_backup(ada, "now"'),
+    "scripts/package deb dist": ("Tests/System/ops/test_package.py", '"scripts/package", "deb"'),
     "scripts/test --long": ("scripts/test", "--long)"),
-    "roost doctor": ("Tests/ThirdParty/test_doctor.py", 'roost("doctor", *options_of(node))'),
-    "roost login": ("Tests/ThirdParty/test_page_sign_on.py", "def test_the_terminal_gets_a_session_from_the_browser"),
+    "roost doctor": ("Tests/System/ops/test_doctor.py", 'roost("doctor", *options_of(node))'),
+    "roost login": ("Tests/System/web/test_page_sign_on.py", "def test_the_terminal_gets_a_session_from_the_browser"),
     "scripts/upgrade-test OLD_BINARY": ("scripts/upgrade-test", "test_upgrade.py"),
     "roost node init --data ./roost-data --confirm 0123456789abcdef":
-        ("Tests/ThirdParty/test_founding.py", '"node", "init", "--data"'),
+        ("Tests/System/cluster/test_founding.py", '"node", "init", "--data"'),
 }
 # `scripts/dev` installs, builds and does `scripts/cluster start`, as scripts/test and this file do. The other is a name.
 UNCHECKED = {"scripts/dev", "scripts/cluster"}

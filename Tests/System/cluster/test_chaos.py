@@ -24,7 +24,7 @@ from chaoskit.plan import Mix, make
 from chaoskit.verdict import gap_lines, spans
 from roostkit.model import ChannelModel, Model
 
-HERE = Path(__file__).parent
+HERE = Path(__file__).parents[1]
 NAMES = ["n1", "n2", "n3"]
 
 

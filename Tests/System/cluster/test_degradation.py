@@ -26,7 +26,7 @@ from roostkit.scanner import Scanner
 
 pytestmark = pytest.mark.heavy
 
-PAGE = Path(__file__).parents[2] / "docs" / "admin" / "degradation.md"
+PAGE = Path(__file__).parents[3] / "docs" / "admin" / "degradation.md"
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 # The page's bounds, in seconds, and what a machine that does other things beside may add to them.
 WRITE, READ, PAUSE, SLACK = 2.0, 3.0, 5.0, 2.0
@@ -36,8 +36,8 @@ CLONE_NEWNS = 0x00020000
 ROWS = {}
 # Sections whose tests are in other files, next to the helpers that they need.
 ELSEWHERE = {
-    "A disk stalls": ("test_host_conditions.py", "test_the_only_node_waits_for_a_stalled_disk"),
-    "A sign-on provider is down": ("test_oidc.py", "test_a_provider_that_is_down_blocks_only_new_sign_ins"),
+    "A disk stalls": ("ops/test_host_conditions.py", "test_the_only_node_waits_for_a_stalled_disk"),
+    "A sign-on provider is down": ("sign_on/test_oidc.py", "test_a_provider_that_is_down_blocks_only_new_sign_ins"),
 }
 
 
@@ -525,4 +525,4 @@ def test_every_row_of_the_page_has_its_check():
     assert rows and len(set(rows)) == len(rows)
     assert set(rows) == set(ROWS) | set(ELSEWHERE)
     for file, test in ELSEWHERE.values():
-        assert f"def {test}(" in Path(__file__).with_name(file).read_text()
+        assert f"def {test}(" in (Path(__file__).parents[1] / file).read_text()

@@ -2,13 +2,13 @@
 import re
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 PAGE = (ROOT / "docs" / "internals" / "security-tests.md").read_text()
 
 
 def test_every_check_that_the_page_names_is_there():
     defined = set()
-    for file in (ROOT / "Tests" / "ThirdParty").glob("test_*.py"):
+    for file in (ROOT / "Tests" / "System").rglob("test_*.py"):
         defined |= set(re.findall(r"^def (test_\w+)", file.read_text(), re.M))
     named = set(re.findall(r"`(test_\w+)`", PAGE))
     assert len(named) > 50
@@ -28,7 +28,7 @@ def test_every_unit_test_that_the_page_names_is_there():
 
 def test_every_security_test_is_on_the_page():
     defined = set()
-    for file in set((ROOT / "Tests" / "ThirdParty").glob("test_security_*.py")) - {Path(__file__).resolve()}:
+    for file in set((ROOT / "Tests" / "System").rglob("test_security_*.py")) - {Path(__file__).resolve()}:
         defined |= set(re.findall(r"^def (test_\w+)", file.read_text(), re.M))
     assert len(defined) > 40
     assert defined - set(re.findall(r"`(test_\w+)`", PAGE)) == set()
