@@ -1,11 +1,19 @@
 """Clusters for the checks. One three-node cluster serves all checks that break nothing (one for each worker, where several
 run side by side); the others start their own. Marks of checks: pytest.ini."""
-import asyncio
+import json
+import subprocess
 import time
 
 import pytest
 
+# Before the kit is imported, so that its failed assertions show their values.
+pytest.register_assert_rewrite("roostkit")
+
+from roostkit.browser import DRIVER
+from roostkit.firefox import FIREFOX
+from roostkit.mail import Server
 from roostkit.nodes import Cluster
+from roostkit.outgoing_hooks import Receiver
 from roostkit.rest import Person, login, register, unique
 
 
@@ -16,7 +24,7 @@ def pytest_collection_modifyitems(items):
     for item in items:
         if item.path.name == "test_chaos.py":
             item.add_marker(pytest.mark.heavy)
-        if item.path.name.startswith("test_page"):
+        if {"chromium", "firefox"} & set(item.fixturenames):
             item.add_marker(pytest.mark.browser)
 
 
@@ -28,6 +36,20 @@ def pytest_runtest_makereport(item):
     if report.failed and isinstance(shared, Cluster):
         report.sections += [(f"log of {node.name}", node.tail(5)) for node in shared.nodes if node.starts]
     return report
+
+
+@pytest.fixture(scope="session")
+def chromium():
+    """Every test that opens a `Browser` uses this fixture, which also gives it the mark `browser`."""
+    if not DRIVER:
+        pytest.skip("needs Debian's chromium and chromium-driver")
+
+
+@pytest.fixture(scope="session")
+def firefox():
+    """As `chromium`, for the tests that open Firefox."""
+    if not FIREFOX:
+        pytest.skip("needs Debian's firefox-esr")
 
 
 @pytest.fixture(scope="session")
@@ -129,6 +151,73 @@ def alone():
         yield running.nodes[0]
 
 
-def run(coroutine, seconds=60):
-    """Runs one asynchronous check within a bound."""
-    return asyncio.run(asyncio.wait_for(coroutine, seconds))
+@pytest.fixture
+def room(ada, ben):
+    """A channel of Ada's that Ben is in."""
+    channel = ada.channel()
+    assert ben.post(f"/v1/channels/{channel['id']}/join").status_code == 204
+    return channel["id"]
+
+
+@pytest.fixture(scope="module")
+def boss():
+    """The administrator of a one-node workspace for this file. A file that needs other options overrides it."""
+    with Cluster(1) as cluster:
+        yield register(cluster.start().nodes[0], "boss")
+
+
+@pytest.fixture
+def owner(cluster):
+    return register(cluster.nodes[0], unique("owner"))
+
+
+@pytest.fixture
+def hook(owner):
+    answer = owner.post("/v1/webhooks/incoming", {"channel_id": owner.channel()["id"], "name": "builds"})
+    assert answer.status_code == 201, answer.text
+    return answer.json()
+
+
+@pytest.fixture(scope="module")
+def receiver():
+    """Takes webhooks, answers each in a thread, and serves a page for link previews."""
+    with Receiver() as running:
+
+        class WithPage(running.RequestHandlerClass):
+            def do_GET(self):
+                page = b"<title>Intranet</title>"
+                self.send_response(200)
+                self.send_header("content-type", "text/html")
+                self.send_header("content-length", str(len(page)))
+                self.end_headers()
+                self.wfile.write(page)
+
+        running.RequestHandlerClass = WithPage
+        running.words = json.dumps({"text": "Seen.", "response_type": "comment"}).encode()
+        yield running
+        running.shutdown()
+
+
+@pytest.fixture(scope="module")
+def secure(tmp_path_factory):
+    """One node that serves TLS."""
+    folder = tmp_path_factory.mktemp("tls")
+    made = subprocess.run(
+        ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=localhost", "-keyout",
+         str(folder / "key.pem"), "-out", str(folder / "cert.pem")], capture_output=True)
+    assert made.returncode == 0, made.stderr
+    (folder / "key.pem").chmod(0o600)
+    with Cluster(1, ("--registration", "open", "--shards", "16", "--tls-cert", str(folder / "cert.pem"), "--tls-key",
+                     str(folder / "key.pem"))) as running:
+        node = running.nodes[0].start()
+        end = time.monotonic() + 60
+        while not node.ready_line():
+            assert node.is_running() and time.monotonic() < end, node.tail()
+            time.sleep(0.05)
+        yield node
+
+
+@pytest.fixture(scope="module")
+def smtp():
+    with Server() as server:
+        yield server

@@ -4,7 +4,6 @@ Where a node may lag behind the directory for a moment (what a token may still d
 measures it.
 """
 import concurrent.futures
-import json
 import os
 import shutil
 import time
@@ -16,13 +15,8 @@ import websockets.sync.client as sync_ws
 from roostkit import cleartext
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, login, register, unique
-
-
-def within(seconds, ask, what):
-    """Asks until the answer is true; the bound is the promise that is checked."""
-    end = time.monotonic() + seconds
-    while not ask():
-        assert time.monotonic() < end, f"not within {seconds} s: {what}"
+from roostkit.sync_sockets import close_code, open_socket
+from roostkit.timing import assert_within
 
 
 def sign_up(node, name, invite=None):
@@ -42,24 +36,6 @@ def give_role(admin, person, role):
     answer = admin.put(f"/v1/admin/users/{person.id}/role", {"role": role})
     assert answer.status_code == 200, answer.text
     return answer.json()
-
-
-def open_socket(node, token):
-    socket = sync_ws.connect(node.ws, open_timeout=10)
-    socket.send(json.dumps({"type": "auth", "token": token}))
-    ready = json.loads(socket.recv(timeout=10))
-    assert ready["type"] == "ready", ready
-    return socket
-
-
-def close_code(socket, seconds):
-    """Reads until the node closes; the code it gave."""
-    end = time.monotonic() + seconds
-    try:
-        while True:
-            socket.recv(timeout=max(end - time.monotonic(), 0.01))
-    except websockets.exceptions.ConnectionClosed as closed:
-        return closed.rcvd.code if closed.rcvd else None
 
 
 # Roles
@@ -95,7 +71,7 @@ def test_a_guest_creates_nothing_on_any_node_and_sees_only_people_of_its_channel
     give_role(admin, ben, "guest")
     for node in cluster.nodes:
         guest = ben.on(node)
-        within(1, lambda: guest.post("/v1/channels", {"name": unique("r"), "type": "public"}).status_code == 403,
+        assert_within(1, lambda: guest.post("/v1/channels", {"name": unique("r"), "type": "public"}).status_code == 403,
                "a guest creates a channel")
         found = guest.get("/v1/users", params={"query": ada.name}).json()["items"]
         assert found == [], found
@@ -157,7 +133,7 @@ def test_who_is_deactivated_is_gone_from_every_node_and_comes_back_with_everythi
         assert close_code(socket, 2) == 4403
     assert time.monotonic() - began < 1.5
     for node in cluster.nodes:
-        within(1, lambda: eve.on(node).get("/v1/users/me").status_code == 401, f"401 at {node.name}")
+        assert_within(1, lambda: eve.on(node).get("/v1/users/me").status_code == 401, f"401 at {node.name}")
         answer = cleartext.post(node.http + "/auth/login", timeout=20,
                                 json={"username": eve.name, "password": PASSWORD})
         assert (answer.status_code, answer.json()["code"]) == (403, "user_deactivated"), answer.text
@@ -294,7 +270,7 @@ def test_settings_change_field_by_field_and_say_what_is_wrong(walled):
     for node in (n2, n3):
         now = walled.admin.on(node).get("/v1/admin/settings").json()
         assert now == before | {k: v for k, v in change.items() if k != "unknown"}
-        within(1, lambda: invite(walled.admin.on(node))["url"].startswith("https://chat.example/app/#/join/inv_"),
+        assert_within(1, lambda: invite(walled.admin.on(node))["url"].startswith("https://chat.example/app/#/join/inv_"),
                "the public address in invites")
     back = {"retention_days": None, "edit_window_seconds": None, "public_url": None, "allowed_origins": [],
             "mention_right": "everyone", "content_policy": "keep"}
@@ -320,7 +296,7 @@ def test_an_allowed_origin_opens_sockets_on_every_node(walled):
     assert not any(enters(node) for node in walled.nodes)
     assert walled.admin.put("/v1/admin/settings", {"allowed_origins": [page]}).status_code == 200
     for node in walled.nodes:
-        within(1, lambda: enters(node), f"the origin at {node.name}")
+        assert_within(1, lambda: enters(node), f"the origin at {node.name}")
     assert walled.admin.put("/v1/admin/settings", {"allowed_origins": []}).status_code == 200
 
 

@@ -7,8 +7,7 @@ import time
 
 import pytest
 
-from test_security_limits import secure  # noqa: F401
-from test_socket_bytes import CLOSE, TEXT, RawSocket
+from roostkit.raw_socket import CLOSE, TEXT, RawSocket
 
 pytestmark = pytest.mark.neighbours
 
@@ -183,7 +182,7 @@ def test_who_sends_rubbish_is_not_waited_for(cluster, ada, frame, code):
             time.sleep(0.05)
 
 
-def test_a_refused_body_ends_only_its_own_request(secure, tmp_path):  # noqa: F811
+def test_a_refused_body_ends_only_its_own_request(secure, tmp_path):
     """Over HTTP/2 an answer names no connection (RFC 9113, 8.2.2): 413 leaves the others' requests alone."""
     (tmp_path / "large").write_bytes(b"x" * (2 << 20))
     base = f"https://localhost:{secure.http_port}"

@@ -9,12 +9,6 @@ from roostkit.rest import PASSWORD, Person, login, register, unique
 SETTINGS = "/v1/admin/settings"
 
 
-@pytest.fixture(scope="module")
-def boss():
-    with Cluster(1) as cluster:
-        yield register(cluster.start().nodes[0], "boss")
-
-
 def own(person):
     return {channel["id"] for channel in person.get("/v1/users/me/channels").json()["items"]}
 

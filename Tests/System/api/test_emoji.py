@@ -4,8 +4,7 @@ from urllib.parse import quote
 
 from roostkit import cleartext, load
 from roostkit.nodes import Cluster
-from roostkit.rest import login, register, unique
-from test_rest import check_problem
+from roostkit.rest import check_problem, login, register, unique
 
 OPTIONS = ["--registration", "open", "--rate-limits", "off"]
 

@@ -10,11 +10,10 @@ import time
 
 import pytest
 
-from conftest import run
 from roostkit.model import DURABLE, Model, difference, fresh
 from roostkit.rest import login, register, unique
-from test_presence import ahead
-from test_socket import connect, frame, signed_in
+from roostkit.sockets import connect, frame, run, signed_in
+from roostkit.timing import ahead_rounded
 
 pytestmark = pytest.mark.heavy
 
@@ -217,11 +216,11 @@ class Team:
         return answer
 
     async def do_schedule(self, model):
-        later = {"channel_id": self._room(model), "text": self.text(), "send_at": ahead(2)}
+        later = {"channel_id": self._room(model), "text": self.text(), "send_at": ahead_rounded(2)}
         return await self._rest(model, "POST", "/v1/scheduled", later)
 
     async def do_remind(self, model):
-        return await self._rest(model, "POST", "/v1/reminders", {"text": self.text(), "at": ahead(2)})
+        return await self._rest(model, "POST", "/v1/reminders", {"text": self.text(), "at": ahead_rounded(2)})
 
     async def do_type(self, model):
         answer = await model.ask(type="typing.start", channel_id=self._room(model))

@@ -2,8 +2,8 @@
 import time
 
 import pytest
+from roostkit.raw_socket import PING, RawSocket
 from roostkit.rest import register
-from test_socket_bytes import PING, RawSocket
 
 PONG = 0xA
 

@@ -3,7 +3,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from test_rest import check_problem
+from roostkit.rest import check_problem
 
 TEXT_MAX = 16384
 # Words of their own, so that a search for one is no search for thousands of places in each text.

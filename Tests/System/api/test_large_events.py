@@ -6,12 +6,12 @@ import re
 
 import pytest
 import websockets
-from conftest import run
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register, unique
 from roostkit.sample_import import START, send
+from roostkit.sockets import run
 
 
 @pytest.fixture(scope="module")
@@ -181,7 +181,7 @@ def test_paced_notifications_all_arrive_once_and_in_order(admin):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_the_page_asks_for_summaries_and_counts_the_members(admin, host, people):
     channel = import_channel(admin, [host.id, *import_people(admin, 209)])
     record = """

@@ -9,11 +9,11 @@ import pytest
 
 from roostkit import cleartext
 from roostkit.bringing import png
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
+from roostkit.files import upload
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
-from test_files import upload
 
 
 class Site(ThreadingHTTPServer):
@@ -125,8 +125,7 @@ def test_the_address_of_a_private_picture_ends_with_the_right(site, boss, change
     until(lambda: cleartext.get(address).status_code in (403, 404), 30)
 
 
-@pytest.mark.browser
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_the_page_shows_pictures_of_links_and_forgets_a_deleted_file(site, boss):
     channel = boss.channel()["id"]
     picture = site.add(png(1200, 630), "image/png")

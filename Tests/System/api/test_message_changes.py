@@ -5,17 +5,9 @@ from urllib.parse import quote
 
 import pytest
 
-from test_rest import check_problem
+from roostkit.rest import check_problem
 
 pytestmark = pytest.mark.neighbours
-
-
-@pytest.fixture
-def room(ada, ben):
-    """A public channel of Ada's that Ben has joined: seqs 1 and 2."""
-    channel = ada.channel()
-    assert ben.post(f"/v1/channels/{channel['id']}/join").status_code == 204
-    return channel["id"]
 
 
 def everywhere(cluster, person, path):

@@ -3,8 +3,7 @@ import concurrent.futures
 
 import pytest
 
-from roostkit.rest import unique
-from test_rest import check_problem
+from roostkit.rest import check_problem, unique
 
 pytestmark = pytest.mark.neighbours
 

@@ -6,62 +6,12 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 
 import pytest
-import websockets.sync.client as sync_ws
 from websockets.exceptions import ConnectionClosed
 
-from roostkit.rest import login, unique
-from test_rest import check_problem
-
-
-def ahead(seconds):
-    moment = datetime.now(timezone.utc) + timedelta(seconds=seconds)
-    return moment.strftime("%Y-%m-%dT%H:%M:%S.") + f"{moment.microsecond // 1000:03d}Z"
-
-
-def socket_of(person, node, hello=None):
-    socket = sync_ws.connect(node.ws, open_timeout=5, proxy=None)
-    socket.send(json.dumps({"type": "auth", "token": person.token}))
-    ready = json.loads(socket.recv(timeout=5))
-    assert ready["type"] == "ready", ready
-    if hello is not None:
-        hello.update(ready)
-    return socket
-
-
-def frame(socket, kind, seconds=3):
-    """The next frame of this type."""
-    end = time.monotonic() + seconds
-    while (left := end - time.monotonic()) > 0:
-        try:
-            got = json.loads(socket.recv(timeout=left))
-        except TimeoutError:
-            break
-        if got["type"] == kind:
-            return got
-    raise AssertionError(f"no {kind} within {seconds} s")
-
-
-def notifications(person, node, **query):
-    answer = person.on(node).get("/v1/notifications", params=query)
-    assert answer.status_code == 200, answer.text
-    return answer.json()
-
-
-def within(seconds, look):
-    """What `look` gives once it is true, asked again for so long at most."""
-    end = time.monotonic() + seconds
-    while True:
-        found = look()
-        if found or time.monotonic() > end:
-            return found
-        time.sleep(0.05)
-
-
-@pytest.fixture
-def room(cluster, ada, ben):
-    channel = ada.channel()
-    assert ben.post(f"/v1/channels/{channel['id']}/join").status_code == 204
-    return channel["id"]
+from roostkit.inbox import notifications
+from roostkit.rest import check_problem, login, unique
+from roostkit.sync_sockets import frame, socket_of
+from roostkit.timing import ahead, within
 
 
 # Profiles

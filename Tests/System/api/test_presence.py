@@ -1,37 +1,21 @@
 """Who is here and who types: written on one node, seen on the others. Frames that change messages do as REST does."""
 import asyncio
-import datetime
 import json
 import time
 
 import pytest
 import websockets
 
-from conftest import run
 from roostkit.nodes import Cluster
-from roostkit.rest import register, unique
-from test_socket import connect, frame, signed_in
+from roostkit.rest import register
+from roostkit.sockets import ask, connect, frame, run, signed_in
+from roostkit.timing import ahead_rounded
 
 
 def presence(person, node, *people):
     answer = person.on(node).get("/v1/presence", params={"user_ids": ",".join(p.id for p in people)})
     assert answer.status_code == 200, answer.text
     return {item["user_id"]: item for item in answer.json()["items"]}
-
-
-def ahead(seconds):
-    then = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=seconds)
-    return then.strftime("%Y-%m-%dT%H:%M:%S.000Z")
-
-
-async def ask(socket, **request):
-    """One request and its answer; what comes in between is dropped."""
-    request["ref"] = unique("r")
-    await socket.send(json.dumps(request))
-    while True:
-        answer = await frame(socket)
-        if answer.get("ref") == request["ref"]:
-            return answer
 
 
 async def silent(socket, kind, seconds=0.7):
@@ -60,14 +44,14 @@ def test_what_one_says_on_a_node_is_seen_at_once_on_the_others(cluster, ada, ben
 
 
 def test_do_not_disturb_has_an_end_and_nothing_else_has(cluster, ada, ben):
-    until = ahead(2)
+    until = ahead_rounded(2)
     answer = ada.put("/v1/presence", {"status": "dnd", "until": until})
     assert answer.status_code == 200 and answer.json()["until"] == until
     for node in cluster.nodes[1:]:
         assert presence(ben, node, ada)[ada.id] == {"user_id": ada.id, "status": "dnd", "until": until}
     for status in ("online", "away", "offline"):
-        assert ada.put("/v1/presence", {"status": status, "until": ahead(60)}).status_code == 422
-    assert ada.put("/v1/presence", {"status": "dnd", "until": ahead(-60)}).status_code == 422
+        assert ada.put("/v1/presence", {"status": status, "until": ahead_rounded(60)}).status_code == 422
+    assert ada.put("/v1/presence", {"status": "dnd", "until": ahead_rounded(-60)}).status_code == 422
     for body in ({}, {"status": "busy"}, {"status": 1}, {"status": "dnd", "until": "tomorrow"}):
         assert ada.put("/v1/presence", body).status_code == 422, body
     time.sleep(2.2)

@@ -8,27 +8,9 @@ import httpx
 import pytest
 
 from roostkit import cleartext
-from roostkit.rest import unique
+from roostkit.rest import check_problem, raw, unique
 
 pytestmark = pytest.mark.neighbours
-
-PROBLEM_FIELDS = {"type", "title", "status", "code", "detail", "request_id"}
-
-
-def check_problem(answer, status, code=None):
-    assert answer.status_code == status, f"{answer.status_code}: {answer.text}"
-    assert answer.headers["content-type"].split(";")[0] == "application/problem+json"
-    body = answer.json()
-    assert PROBLEM_FIELDS <= set(body), body
-    assert body["status"] == status
-    assert body["request_id"] == answer.headers["Request-Id"]
-    if code:
-        assert body["code"] == code
-    if status in (429, 503):
-        assert "Retry-After" in answer.headers
-    if status == 422:
-        assert body.get("errors") or body["code"] == "idempotency_key_reused"
-    return body
 
 
 def test_a_channel_made_on_one_node_is_the_same_on_all(cluster, ada):
@@ -208,20 +190,6 @@ def test_a_body_over_a_mebibyte_is_refused_declared_or_chunked(cluster, ada):
         check_problem(answer, 413)
     except httpx.TransportError:
         pass  # Answered and closed while the rest was still on its way.
-
-
-def raw(node, text, seconds=10):
-    with socket.create_connection(("127.0.0.1", node.http_port), seconds) as connection:
-        connection.sendall(text)
-        received = b""
-        try:
-            while chunk := connection.recv(65536):
-                received += chunk
-                if b"\r\n\r\n" in received:
-                    break
-        except (TimeoutError, ConnectionResetError):
-            pass
-        return received
 
 
 @pytest.mark.parametrize("head", [

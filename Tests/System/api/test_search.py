@@ -5,8 +5,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from roostkit.rest import unique
-from test_rest import check_problem
+from roostkit.rest import check_problem, unique
 
 pytestmark = pytest.mark.neighbours
 

@@ -5,37 +5,11 @@ import json
 import pytest
 import websockets
 
-from conftest import run
 from roostkit.listener import Listener
 from roostkit.rest import unique
+from roostkit.sockets import closed_code, connect, frame, run, signed_in
 
 pytestmark = pytest.mark.neighbours
-
-
-def connect(node):
-    return websockets.connect(node.ws, proxy=None, close_timeout=2, open_timeout=5)
-
-
-async def closed_code(socket, seconds=15):
-    try:
-        while True:
-            await asyncio.wait_for(socket.recv(), seconds)
-    except websockets.ConnectionClosed as closed:
-        return closed.rcvd.code if closed.rcvd else None
-
-
-async def frame(socket, kind=None, seconds=10):
-    while True:
-        received = json.loads(await asyncio.wait_for(socket.recv(), seconds))
-        if kind is None or received["type"] == kind:
-            return received
-
-
-async def signed_in(socket, token, **more):
-    await socket.send(json.dumps({"type": "auth", "token": token, **more}))
-    ready = await frame(socket)
-    assert ready["type"] == "ready", ready
-    return ready
 
 
 def test_ready_names_session_node_user_and_channels(cluster, ada):

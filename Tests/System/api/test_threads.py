@@ -4,9 +4,9 @@ import json
 import pytest
 from websockets.sync import client as sync_ws
 
-from roostkit.browser import DRIVER, Browser
-from test_people import notifications
-from test_rest import check_problem
+from roostkit.browser import Browser
+from roostkit.inbox import notifications
+from roostkit.rest import check_problem
 
 pytestmark = pytest.mark.neighbours
 
@@ -133,7 +133,7 @@ def test_a_notification_has_its_message_for_who_may_see_it(cluster, ada, ben, ro
 
 
 @pytest.mark.strangers
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_the_page_lists_threads_and_marks_them_as_read(ada, ben, rooms):
     root = ada.say(rooms[0], "Who has the key?")
     badge = "[href='#/threads'] .badge"

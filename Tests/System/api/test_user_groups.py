@@ -5,7 +5,8 @@ import pytest
 from roostkit import cleartext
 from roostkit.load import until
 from roostkit.rest import PASSWORD, register, unique
-from test_people import ahead, frame, socket_of
+from roostkit.sync_sockets import frame, socket_of
+from roostkit.timing import ahead
 
 SIDEBAR = "/v1/users/me/sidebar"
 

@@ -4,20 +4,11 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 
-from conftest import run
-from roostkit.rest import register
-from test_administration import within
-from test_rest import check_problem
-from test_socket import connect, frame, signed_in
+from roostkit.rest import check_problem, register
+from roostkit.sockets import connect, frame, run, signed_in
+from roostkit.timing import assert_within
 
 pytestmark = pytest.mark.neighbours
-
-
-@pytest.fixture
-def room(ada, ben):
-    channel = ada.channel()["id"]
-    assert ben.post(f"/v1/channels/{channel}/join").status_code == 204
-    return channel
 
 
 @pytest.mark.parametrize("text", ["({})", "done...{}, look", "thanks -{}", "{}-san", "{}.please look", "谢谢{}看看", "{}님"])
@@ -121,5 +112,5 @@ def test_a_scheduled_message_reaches_whom_it_names(ada, ben, room):
     def sent():
         return [m for m in ada.history(room) if m["text"] == text]
 
-    within(20, sent, "the scheduled message is posted")
+    assert_within(20, sent, "the scheduled message is posted")
     assert sent()[0]["parsed"]["mentions"] == [ben.id]

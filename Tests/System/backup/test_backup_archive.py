@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
 from roostkit.archives import Archive, BucketArchive, archive_in, roost, take_point
+from roostkit.files import upload
 from roostkit.rest import register
-from test_files import upload
 
 CLUSTER, OTHER = "a" * 32, "b" * 32
 START = 1_800_000_000_000   # 2027-01-15T08:00:00Z

@@ -10,11 +10,11 @@ import pytest
 
 from roostkit import folders
 from roostkit.browser import Browser
+from roostkit.files import chunks, upload
 from roostkit.load import until
+from roostkit.metrics import metric
 from roostkit.nodes import Cluster, binary
 from roostkit.rest import register
-from test_file_copies import chunks, metric
-from test_files import upload
 
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 
@@ -178,6 +178,7 @@ def test_the_lag_grows_between_points(archive):
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("chromium")
 def test_a_broken_archive_is_reported_and_the_backup_recovers(archive):
     with Cluster(1, archive.options()) as cluster:
         node, = cluster.start().nodes

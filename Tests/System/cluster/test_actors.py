@@ -2,13 +2,13 @@
 import re
 
 import pytest
-from conftest import run
 from roostkit import cleartext
+from roostkit.files import upload
 from roostkit.listener import Listener
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
-from test_files import upload
+from roostkit.sockets import run
 
 
 @pytest.fixture(scope="module")

@@ -10,22 +10,12 @@ import pytest
 from roostkit import cleartext
 from roostkit.load import Writers, until
 from roostkit.nodes import Cluster, binary
-from roostkit.rest import PASSWORD, register
+from roostkit.operating import ctl
+from roostkit.rest import register
 
 pytestmark = pytest.mark.heavy
 
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "32")
-
-
-def ctl(cluster, person, *words, node=None):
-    """`roost ctl` as the admin; returns the finished process."""
-    secret = cluster.folder / "password"
-    if not secret.exists():
-        secret.write_text(PASSWORD)
-        secret.chmod(0o600)
-    return subprocess.run(
-        [binary(), "ctl", *words, "--server", (node or cluster.nodes[0]).http, "--user", person.name,
-         "--password-file", str(secret)], capture_output=True, text=True, timeout=60)
 
 
 def record(cluster, person, node, asked=None):

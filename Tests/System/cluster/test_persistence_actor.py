@@ -6,11 +6,11 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from roostkit import cleartext
+from roostkit.files import chunks, download, upload
 from roostkit.load import until
+from roostkit.metrics import metric
 from roostkit.nodes import Cluster
 from roostkit.rest import register
-from test_file_copies import chunks, metric
-from test_files import download, upload
 
 pytestmark = pytest.mark.heavy
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")

@@ -435,7 +435,7 @@ def test_a_rolling_upgrade_from_the_previous_release():
         check_old_release_is_refused(workspace, last)
 
 
-@pytest.mark.skipif(not DRIVER, reason="chromedriver is not installed")
+@pytest.mark.usefixtures("chromium")
 def test_the_new_web_client_works_with_an_old_node():
     """A proxy or a failover brings the two together."""
     with Cluster(1, [*OPTIONS, "--web", str(ROOT / "Web")]) as cluster:

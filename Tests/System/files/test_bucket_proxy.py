@@ -7,10 +7,10 @@ import pytest
 
 from roostkit import cleartext
 from roostkit.bucket import Bucket, BucketProxy
+from roostkit.files import announce, download, upload
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
-from test_files import announce, download, upload
 
 CHUNK = 512 << 10
 

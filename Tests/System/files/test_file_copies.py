@@ -1,28 +1,21 @@
 """Where the bytes of files are: three copies on disk, and three again after whatever happens to one."""
 import hashlib
 import os
-import re
 import shutil
 
 import pytest
 
-from roostkit import cleartext, folders
+from roostkit import cleartext
+from roostkit.files import chunks
 from roostkit.load import until
+from roostkit.metrics import metric
 from roostkit.nodes import Cluster
+from roostkit.operating import ctl
 from roostkit.rest import register
-from test_operations import OPTIONS, ctl
+
+OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "32")
 
 pytestmark = pytest.mark.heavy
-
-
-def chunks(node):
-    """Name -> path of what the node keeps."""
-    return {path.name: path for path in folders.matches(node.data / "files", "[0-9]*/??/*")}
-
-
-def metric(node, name):
-    text = cleartext.get(node.http + "/metrics", timeout=5).text
-    return int(float(re.search(rf"^{name} (\S+)", text, re.M).group(1)))
 
 
 def sent(person, channel, size):

@@ -7,8 +7,8 @@ from email.utils import formatdate, parsedate_to_datetime
 import pytest
 
 from roostkit import cleartext
-from roostkit.browser import DRIVER, Browser
-from test_files import download, upload
+from roostkit.browser import Browser
+from roostkit.files import download, upload
 
 pytestmark = pytest.mark.neighbours
 DATA = b"0123456789"
@@ -56,8 +56,7 @@ def test_an_unsatisfiable_range_names_the_size(ada, file):
     assert (response.status_code, response.headers.get("content-range")) == (416, "bytes */10")
 
 
-@pytest.mark.browser
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_a_sound_file_plays_in_a_tab(ada):
     sound = io.BytesIO()
     with wave.open(sound, "wb") as writer:

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from test_files import announce, complete, download, settled, upload
-from test_rest import check_problem
-from test_socket import connect, frame, run, signed_in
+from roostkit.files import announce, complete, download, settled, upload
+from roostkit.rest import check_problem
+from roostkit.sockets import connect, frame, run, signed_in
 
 pytestmark = pytest.mark.neighbours
 TOOLS = Path(__file__).parents[3] / ".build" / "tools"

@@ -8,18 +8,16 @@ import socket
 import time
 from urllib.parse import quote, unquote, urlsplit
 
-import boto3
 import httpx
 import pytest
 from boto3.s3.transfer import TransferConfig
-from botocore.config import Config
 from botocore.exceptions import ClientError
 
 from roostkit import cleartext
+from roostkit.files import announce, client, complete, download, place, settled, upload
 from roostkit.load import until
 from roostkit.nodes import Cluster
-from roostkit.rest import register, unique
-from test_rest import check_problem
+from roostkit.rest import check_problem, register, unique
 
 pytestmark = pytest.mark.neighbours
 PIECE = 8 << 20
@@ -28,50 +26,6 @@ PIECE = 8 << 20
 @pytest.fixture
 def channel(ada):
     return ada.channel()["id"]
-
-
-def announce(person, channel, name, size, **more):
-    answer = person.post("/v1/files", {"name": name, "size": size, "channel_id": channel, **more})
-    assert answer.status_code == 201, answer.text
-    return answer.json()
-
-
-def complete(person, file):
-    answer = person.post(f"/v1/files/{file['id']}/complete")
-    assert answer.status_code == 200, answer.text
-    return answer.json()
-
-
-def settled(person, file, state="clean"):
-    """The file once it was looked through."""
-    return until(lambda: (found := person.get(f"/v1/files/{file['id']}").json())["state"] == state and found, 30)
-
-
-def upload(person, channel, name, data, **more):
-    begun = announce(person, channel, name, len(data), **more)
-    answer = cleartext.request("PUT", begun["upload"]["url"], content=data, timeout=60)
-    assert answer.status_code == 200, answer.text
-    complete(person, begun["file"])
-    return settled(person, begun["file"])
-
-
-def download(person, file, **more):
-    answer = person.get(f"/v1/files/{file['id']}/download", params={"redirect": "false"})
-    assert answer.status_code == 200, answer.text
-    return cleartext.get(answer.json()["url"], timeout=60, **more)
-
-
-def client(begun):
-    """boto3 as its users set it up, for one file."""
-    s3 = begun["upload"]["s3"]
-    return boto3.client(
-        "s3", endpoint_url=s3["endpoint"], region_name=s3["region"], aws_access_key_id=s3["access_key_id"],
-        aws_secret_access_key=s3["secret_access_key"],
-        config=Config(s3={"addressing_style": "path"}, retries={"total_max_attempts": 2}))
-
-
-def place(begun):
-    return {"Bucket": begun["upload"]["s3"]["bucket"], "Key": begun["upload"]["s3"]["key"]}
 
 
 def test_what_was_sent_to_one_node_is_had_from_all(cluster, ada, channel):

@@ -12,11 +12,13 @@ import httpx
 import pytest
 
 from roostkit import cleartext
+from roostkit.files import chunks
 from roostkit.load import until
+from roostkit.metrics import metric
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register
-from test_file_copies import chunks, metric
-from test_operations import OPTIONS
+
+OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "32")
 
 pytestmark = [pytest.mark.serial, pytest.mark.long]
 

@@ -9,41 +9,15 @@ from pathlib import Path
 import pytest
 import websockets
 from slack_sdk import WebClient
-from slack_sdk.errors import SlackApiError
 from slack_sdk.models.attachments import Attachment
 
-from conftest import run
 from roostkit import cleartext
+from roostkit.bots import make, refused, slack
 from roostkit.load import until
-from roostkit.rest import Person, register, unique
-from test_presence import ask
-from test_rest import check_problem
-from test_socket import closed_code, connect, signed_in
+from roostkit.rest import Person, check_problem, unique
+from roostkit.sockets import ask, closed_code, connect, run, signed_in
 
 PAGE = Path(__file__).parents[3] / "docs" / "api" / "bots.md"
-
-
-@pytest.fixture
-def owner(cluster):
-    return register(cluster.nodes[0], unique("owner"))
-
-
-def make(owner, name="bot", **more):
-    answer = owner.post("/v1/bots", {"username": unique(name), **more})
-    assert answer.status_code == 201, answer.text
-    made = answer.json()
-    return Person(owner.node, {"user": made["user"], "access_token": made["token"]})
-
-
-def slack(bot, node=None):
-    return WebClient(token=bot.token, base_url=f"{(node or bot.node).http}/api/")
-
-
-def refused(call, **arguments):
-    with pytest.raises(SlackApiError) as error:
-        call(**arguments)
-    assert error.value.response.status_code == 200 and error.value.response["response_metadata"]["messages"]
-    return error.value.response["error"]
 
 
 def test_a_bot_is_marked_wherever_people_are_listed(cluster, owner):

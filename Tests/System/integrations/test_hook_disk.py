@@ -7,11 +7,11 @@ import pytest
 
 from chaoskit.disks import LoopDisk, loop_devices_missing
 from roostkit import cleartext
+from roostkit.hook_load import Arrivals, deliveries, make
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.receiver import Receiver
 from roostkit.rest import register
-from test_hook_load import Arrivals, deliveries, make
 
 pytestmark = [pytest.mark.long, pytest.mark.serial]
 

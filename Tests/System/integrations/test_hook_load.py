@@ -3,16 +3,14 @@ import itertools
 import json
 import threading
 import time
-from collections import defaultdict
-from datetime import datetime
 
 import pytest
-from standardwebhooks.webhooks import Webhook
 
+from roostkit.hook_load import Arrivals, deliveries, make
 from roostkit.load import Writers, until
 from roostkit.nodes import Cluster
 from roostkit.receiver import Receiver
-from roostkit.rest import register, unique
+from roostkit.rest import register
 
 CHANNELS, LIVE, DEAD, MESSAGES = 20, 70, 30, 5_000
 KILL_SECONDS = 10
@@ -33,13 +31,6 @@ def hooked(receiver):
         running.admin = register(running.nodes[0], "admin")
         running.wait_replicated(running.admin.token)
         yield running
-
-
-def make(person, receiver, kind, channel):
-    path = unique(kind)
-    answer = person.post("/v1/webhooks/outgoing", {"url": receiver.url(kind, path), "channel_ids": [channel]})
-    assert answer.status_code == 201, answer.text
-    return path, answer.json()
 
 
 class Restless:
@@ -74,35 +65,6 @@ class Restless:
                 self.kills += 1
         except AssertionError as error:
             self.error = error
-
-
-class Arrivals:
-    """What came to the live webhooks, and how long after the event."""
-
-    def __init__(self, receiver, hooks):
-        self.receiver, self.hooks = receiver, hooks
-        self.texts, self.ids, self.delays = defaultdict(list), defaultdict(dict), []
-        self.repeats = 0
-
-    def collect(self):
-        for post in self.receiver.take():
-            if post.path not in self.hooks:
-                continue
-            event = Webhook(self.hooks[post.path][1]["secret"]).verify(post.body, post.headers)
-            if event["type"] != "message.created":
-                continue
-            text, ids = event["data"]["message"]["text"], self.ids[post.path]
-            if text in ids:
-                self.repeats += 1
-                assert ids[text] == post.headers["webhook-id"]
-                continue
-            ids[text] = post.headers["webhook-id"]
-            self.texts[post.path].append(text)
-            self.delays.append(post.at - datetime.fromisoformat(event["timestamp"]).timestamp())
-
-    def has(self, told):
-        self.collect()
-        return all(len(self.texts[path]) >= len(told[channel]) for path, (channel, _) in self.hooks.items())
 
 
 def run(cluster, receiver, dead):
@@ -144,10 +106,6 @@ def run(cluster, receiver, dead):
 def test_dead_receivers_do_not_delay_the_others(hooked, receiver):
     usual = run(hooked, receiver, 0)
     assert run(hooked, receiver, DEAD) <= 2 * usual
-
-
-def deliveries(person, hook):
-    return person.get(f"/v1/webhooks/outgoing/{hook['id']}/deliveries", params={"limit": 200}).json()["items"]
 
 
 def test_silent_addresses_do_not_delay_another_on_their_host(hooked, receiver):

@@ -5,11 +5,11 @@ from collections import Counter
 
 import pytest
 
+from roostkit.hook_load import Arrivals, make
 from roostkit.load import Writers, until
 from roostkit.nodes import Cluster, binary
 from roostkit.receiver import Receiver
 from roostkit.rest import login, register
-from test_hook_load import Arrivals, make
 
 pytestmark = pytest.mark.serial
 

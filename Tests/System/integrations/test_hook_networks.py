@@ -5,9 +5,9 @@ import threading
 from http.server import ThreadingHTTPServer
 
 import pytest
+from roostkit.hook_endpoints import Endpoint, Handler
 from roostkit.nodes import Cluster
 from roostkit.rest import register
-from test_hook_queues import Endpoint, Handler
 
 
 @pytest.fixture

@@ -3,12 +3,11 @@ import os
 
 import pytest
 
-from conftest import run
 from roostkit import cleartext
+from roostkit.bots import make, refused, slack
 from roostkit.load import until
 from roostkit.rest import register, unique
-from test_bots import make, refused, slack
-from test_socket import connect, frame, signed_in
+from roostkit.sockets import connect, frame, run, signed_in
 
 
 @pytest.fixture(scope="module")

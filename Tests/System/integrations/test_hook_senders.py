@@ -14,9 +14,9 @@ import pytest
 import yaml
 
 from roostkit import cleartext
+from roostkit.incoming_hooks import OK, post, told
 from roostkit.load import until
 from roostkit.nodes import ROOT, free_ports
-from test_hooks import OK, hook, owner, post, told  # noqa: F401
 
 PAGE = (ROOT / "docs/api/hooks.md").read_text()
 

@@ -5,9 +5,8 @@ import pytest
 from slack_sdk.models.attachments import Attachment
 from slack_sdk.webhook import WebhookClient
 
-from roostkit import cleartext
-from roostkit.rest import register, unique
-from test_rest import check_problem
+from roostkit.incoming_hooks import OK, post, told
+from roostkit.rest import check_problem, register, unique
 
 ISSUE = {"action": "opened", "issue": {"number": 3, "title": "@everyone *look*", "html_url": "https://git.example/3"},
          "repository": {"name": "boat", "full_name": "sea/boat"}, "sender": {"login": "lin"}}
@@ -16,29 +15,6 @@ ALERT = {"version": "4", "status": "firing", "alerts": [
      "annotations": {"summary": "Disk of db1"}}]}
 # As Jenkins wrote until its plugin learned JSON.
 FORM = {"payload": json.dumps({"attachments": [{"color": "danger", "fields": [{"value": "boat #7 failed"}]}]})}
-
-
-@pytest.fixture
-def owner(cluster):
-    return register(cluster.nodes[0], unique("owner"))
-
-
-@pytest.fixture
-def hook(owner):
-    answer = owner.post("/v1/webhooks/incoming", {"channel_id": owner.channel()["id"], "name": "builds"})
-    assert answer.status_code == 201, answer.text
-    return answer.json()
-
-
-def post(node, hook, suffix="", **request):
-    return cleartext.post(f"{node.http}/api/v1/hooks.incoming/{hook['token']}{suffix}", timeout=20, **request)
-
-
-def told(answer):
-    return answer.status_code, answer.text, answer.headers["content-type"]
-
-
-OK = (200, "ok", "text/plain")
 
 
 def test_slacks_own_client_posts(cluster, owner, hook):

@@ -5,60 +5,14 @@ import signal
 import subprocess
 import threading
 import time
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 from standardwebhooks.webhooks import Webhook
 
 from roostkit import cleartext, clock
-from roostkit.nodes import Cluster, binary
+from roostkit.nodes import Cluster
+from roostkit.outgoing_hooks import Receiver, ctl, deliveries
 from roostkit.rest import login, register, unique
-
-
-class Receiver(ThreadingHTTPServer):
-    """Keeps what was posted; `answer` may be replaced by a function of the request's number that returns a status."""
-    daemon_threads = True
-    request_queue_size = 256
-
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.posts = []
-        self.lock = threading.Lock()
-        self.answer = lambda number: 200
-        self.words = b"seen"
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def url(self, path=""):
-        return f"http://127.0.0.1:{self.server_port}/{path}"
-
-    def of(self, path, count, seconds=30):
-        """The posts to `path`, once there are `count`."""
-        end = time.monotonic() + seconds
-        while True:
-            with self.lock:
-                found = [post for post in self.posts if post["path"] == f"/{path}"]
-            if len(found) >= count:
-                return found
-            assert time.monotonic() < end, f"{len(found)} of {count} posts to {path}"
-            time.sleep(0.02)
-
-
-class Handler(BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-
-    def do_POST(self):
-        body = self.rfile.read(int(self.headers["content-length"]))
-        with self.server.lock:
-            self.server.posts.append({"path": self.path, "headers": dict(self.headers.items()), "body": body})
-            number = sum(post["path"] == self.path for post in self.server.posts)
-        status = self.server.answer(number)
-        self.send_response(status)
-        self.send_header("content-length", str(len(self.server.words)))
-        self.end_headers()
-        self.wfile.write(self.server.words)
-
-    def log_message(self, *_):
-        pass
 
 
 @pytest.fixture(scope="module")
@@ -93,10 +47,6 @@ def make(person, receiver, path, channel, **fields):
     answer = person.post("/v1/webhooks/outgoing", {"url": receiver.url(path), "channel_ids": [channel["id"]], **fields})
     assert answer.status_code == 201, answer.text
     return answer.json()
-
-
-def deliveries(person, hook, **query):
-    return person.get(f"/v1/webhooks/outgoing/{hook['id']}/deliveries", params=query).json()["items"]
 
 
 def wait_for(condition, seconds=20):
@@ -311,13 +261,6 @@ def test_an_address_that_can_not_be_used_is_refused_with_the_reason(owner, url, 
     assert answer.status_code == 422
     [error] = answer.json()["errors"]
     assert error["field"] == "url" and word in error["detail"]
-
-
-def ctl(node, person, tmp_path, *words):
-    token = tmp_path / "token"
-    token.write_text(person.token)
-    token.chmod(0o600)
-    return [binary(), "ctl", "hooks", *words, "--server", node.http, "--token-file", str(token)]
 
 
 def test_ctl_lists_webhooks_and_follows_their_deliveries(hooked, receiver, owner, tmp_path):

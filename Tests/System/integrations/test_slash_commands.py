@@ -3,19 +3,12 @@ import asyncio
 
 import pytest
 
-from conftest import run
-from roostkit.browser import DRIVER, Browser
+from roostkit.bots import make
+from roostkit.browser import Browser
 from roostkit.load import until
-from roostkit.rest import register, unique
+from roostkit.rest import check_problem, register, unique
+from roostkit.sockets import connect, frame, run, signed_in
 from selenium.webdriver.common.keys import Keys
-from test_bots import make
-from test_rest import check_problem
-from test_socket import connect, frame, signed_in
-
-
-@pytest.fixture
-def owner(cluster):
-    return register(cluster.nodes[0], unique("owner"))
 
 
 def offer(bot, **more):
@@ -117,7 +110,7 @@ def test_commands_belong_to_one_bot_and_everybody_sees_them(cluster, owner):
     assert listed() == []
 
 
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_the_page_offers_commands_and_notes_what_is_for_the_asker(cluster, owner):
     room, bot, absent = owner.channel()["id"], make(owner, display_name="Builds"), make(owner)
     name, lost = offer(bot)["name"], offer(absent)["name"]

@@ -3,31 +3,8 @@ from urllib.parse import quote
 
 import pytest
 
-from test_people import notifications
-from test_rest import check_problem
-
-
-@pytest.fixture
-def room(ada, ben):
-    """A channel of Ada's that Ben is in."""
-    channel = ada.channel()
-    assert ben.post(f"/v1/channels/{channel['id']}/join").status_code == 204
-    return channel["id"]
-
-
-def reply(person, root, text):
-    answer = person.post(f"/v1/threads/{root['id']}/replies", {"text": text})
-    assert answer.status_code == 202, answer.text
-    return answer.json()
-
-
-def read(person, message):
-    assert person.put(f"/v1/channels/{message['channel_id']}/read", {"seq": message["seq"]}).status_code == 200
-
-
-def counts(person, room):
-    items = person.get("/v1/users/me/channels?limit=200").json()["items"]
-    return next((c["unread"], c["mentions"]) for c in items if c["id"] == room)
+from roostkit.inbox import counts, notifications, read, reply
+from roostkit.rest import check_problem
 
 
 @pytest.mark.parametrize("how", ["message", "reply", "reply to a call"])

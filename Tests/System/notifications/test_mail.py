@@ -22,19 +22,12 @@ from roostkit.mail import (
     verify,
     workspace,
 )
-from roostkit.rest import PASSWORD, login, register, unique
+from roostkit.rest import PASSWORD, check_problem, login, register, unique
 from roostkit.rights import ok
-from test_rest import check_problem
 
 NEW = "another long password"
 CONFIRM, FORGOT, RESET = "/auth/email/confirm", "/auth/password/forgot", "/auth/password/reset"
 CHECK = "/auth/links/check"
-
-
-@pytest.fixture(scope="module")
-def smtp():
-    with Server() as server:
-        yield server
 
 
 @pytest.fixture(scope="module")

@@ -12,19 +12,12 @@ import pytest
 from roostkit import cleartext
 from roostkit.load import until
 from roostkit.mail import PUBLIC_URL, Server, invited, metric, settle, workspace
-from roostkit.rest import register
+from roostkit.rest import check_problem, register
 from roostkit.rights import add, ok
-from test_rest import check_problem
 
 DELAY = 2
 SETTINGS = "/v1/users/me/settings"
 ONE_CLICK = {"List-Unsubscribe": "One-Click"}
-
-
-@pytest.fixture(scope="module")
-def smtp():
-    with Server() as server:
-        yield server
 
 
 @pytest.fixture(scope="module")

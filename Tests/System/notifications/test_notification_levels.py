@@ -1,35 +1,10 @@
 """Keyword alerts, the level `all` and mark as unread, across the shards and nodes of a cluster."""
 import pytest
-from conftest import run
 from roostkit import cleartext
-from test_badges import counts, read, reply
-from test_people import ahead, notifications, within
-from test_rest import check_problem
-from test_socket import connect, frame, signed_in
-
-SETTINGS = "/v1/users/me/settings"
-
-
-def choose(person, **settings):
-    answer = person.patch(SETTINGS, {"notifications": settings})
-    assert answer.status_code == 200, answer.text
-    return answer.json()["notifications"]
-
-
-def joined(owner, person):
-    channel = owner.channel()["id"]
-    assert person.post(f"/v1/channels/{channel}/join").status_code == 204
-    return channel
-
-
-def kinds(person, message):
-    items = notifications(person, person.node)["items"]
-    return [item["type"] for item in items if item["message_id"] == message["id"]]
-
-
-def watched(author, person, channel, text):
-    """The kinds for a message, once the settings have reached the channel's shard."""
-    return within(10, lambda: kinds(person, author.say(channel, text)))
+from roostkit.inbox import SETTINGS, choose, counts, joined, kinds, notifications, read, reply, watched
+from roostkit.rest import check_problem
+from roostkit.sockets import connect, frame, run, signed_in
+from roostkit.timing import ahead, within
 
 
 def test_keywords_and_the_level_all_follow_settings_and_membership(ada, ben):

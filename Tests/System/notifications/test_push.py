@@ -13,30 +13,27 @@ from py_vapid import Vapid02
 from roostkit import cleartext
 from roostkit.load import until
 from roostkit.nodes import ROOT, Cluster, free_ports
-from roostkit.push import DEVICES, Phone, PushService, Subscription, base64url, devices, register_device
-from roostkit.rest import login, register, unique
+from roostkit.push import (
+    DEVICES,
+    Phone,
+    PushService,
+    Subscription,
+    base64url,
+    devices,
+    metric,
+    readiness,
+    register_device,
+    waiting,
+)
+from roostkit.rest import check_problem, login, register, unique
 from roostkit.rights import add, create_bot, ok
 from roostkit.tls import Certificate
-from test_rest import check_problem
 from websockets.sync.client import connect
 
 NTFY = ROOT / ".build/tools/ntfy/bin/ntfy"
 SETTINGS = "/v1/users/me/settings"
 DELAY = 2
 CONTACT = "mailto:ops@roost.example"
-
-
-def metric(node, name):
-    lines = cleartext.get(node.http + "/metrics").text.splitlines()
-    return next(float(line.split()[-1]) for line in lines if line.startswith(name + " "))
-
-
-def waiting(node):
-    return metric(node, 'roost_deliveries_waiting{kind="push"}')
-
-
-def readiness(node):
-    return cleartext.get(node.http + "/ready").json()["push"]
 
 
 @pytest.fixture(scope="module")

@@ -9,11 +9,9 @@ import pytest
 from roostkit import samples
 from roostkit.load import until
 from roostkit.nodes import Cluster
-from roostkit.push import DEVICES, Phone, PushService, Subscription, devices
-from roostkit.rest import login, register
+from roostkit.push import DEVICES, Phone, PushService, Subscription, devices, readiness, waiting
+from roostkit.rest import check_problem, login, register
 from roostkit.rights import add, ok
-from test_push import readiness, waiting
-from test_rest import check_problem
 
 OPEN = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
 

@@ -14,10 +14,10 @@ import yaml
 
 from roostkit import cleartext
 from roostkit.load import until
+from roostkit.manual import anchors
 from roostkit.nodes import ROOT, Cluster, binary, free_ports
 from roostkit.rest import register
 from roostkit.tls import Certificate
-from test_docs import anchors
 
 needs_prometheus = pytest.mark.skipif(
     not all(map(shutil.which, ("prometheus", "promtool", "prometheus-alertmanager"))),

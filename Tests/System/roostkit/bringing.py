@@ -19,6 +19,17 @@ for (const event of events) {
 }
 """
 
+# A file that exists only in the page: what goes over the driver's own connection has to be small.
+CHOOSE = """
+const [size, name] = arguments
+const bytes = Uint8Array.from({ length: size }, (_, index) => (index * 7 + (index >> 10)) % 251)
+const data = new DataTransfer()
+data.items.add(new File([bytes], name, { type: "application/octet-stream" }))
+const field = document.querySelector(".channel .composer input[type=file]")
+field.files = data.files
+field.dispatchEvent(new Event("change"))
+"""
+
 
 def png(width, height):
     """A picture of one colour."""

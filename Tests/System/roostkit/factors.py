@@ -1,6 +1,7 @@
 """Second factors for tests: an authenticator app made of pyotp, and a software passkey that can misbehave."""
 
 import base64
+import contextlib
 import hashlib
 import json
 import os
@@ -8,8 +9,11 @@ import time
 
 import cbor2
 import pyotp
+import pytest
+import websockets
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, padding, rsa
+from websockets.sync.client import connect
 
 from roostkit import cleartext
 from roostkit.rest import PASSWORD, Person
@@ -18,6 +22,8 @@ from roostkit.rights import ok
 PRESENT, VERIFIED, BACKUP_ELIGIBLE, BACKED_UP, HAS_CREDENTIAL, HAS_EXTENSIONS = 1, 4, 8, 16, 64, 128
 ES256, EDDSA, RS256 = -7, -8, -257
 PUBLIC_URL = "https://chat.example.org"
+
+INVALID, REQUIRED = (401, "totp_invalid"), (403, "second_factor_required")
 
 
 def attempt(node, **body):
@@ -143,3 +149,23 @@ def request_options(node):
 
 def require(admin, policy):
     ok(admin.put("/v1/admin/settings", {"second_factor": policy}))
+
+
+def remove_app(person, code):
+    return person.http.request("DELETE", "/auth/totp", json={"code": code})
+
+
+@contextlib.contextmanager
+def socket_of(person):
+    with connect(person.node.ws, proxy=None, close_timeout=1) as socket:
+        socket.send(json.dumps({"type": "auth", "token": person.token}))
+        yield socket
+
+
+def last_words(socket):
+    """The code of the last frame, and the close code."""
+    frame = {}
+    with pytest.raises(websockets.ConnectionClosed) as closed:
+        for _ in range(100):
+            frame = json.loads(socket.recv(timeout=10))
+    return frame.get("code"), closed.value.rcvd.code

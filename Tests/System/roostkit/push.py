@@ -18,6 +18,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from hypercorn.asyncio import serve
 from hypercorn.config import Config
 
+from roostkit import cleartext
 from roostkit.load import until
 from roostkit.nodes import free_ports
 from roostkit.rest import unique
@@ -263,3 +264,16 @@ class Providers:
             return status, {"error": {"code": status, "details": details if reason else []}}
         self.accepted[device].append({**message, "size": len(body)})
         return 200, {"name": f"projects/{self.PROJECT}/messages/1"}
+
+
+def metric(node, name):
+    lines = cleartext.get(node.http + "/metrics").text.splitlines()
+    return next(float(line.split()[-1]) for line in lines if line.startswith(name + " "))
+
+
+def waiting(node):
+    return metric(node, 'roost_deliveries_waiting{kind="push"}')
+
+
+def readiness(node):
+    return cleartext.get(node.http + "/ready").json()["push"]

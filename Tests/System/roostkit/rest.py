@@ -1,5 +1,6 @@
 """A REST client of Roost made of httpx, for checks: nothing is hidden, and only `channel` retries."""
 import itertools
+import socket
 import uuid
 import warnings
 
@@ -7,6 +8,7 @@ from roostkit import cleartext
 
 PASSWORD = "correct horse battery staple"
 _numbers = itertools.count(1)
+PROBLEM_FIELDS = {"type", "title", "status", "code", "detail", "request_id"}
 
 
 def unique(stem):
@@ -95,3 +97,37 @@ def login(node, name, password=PASSWORD):
     answer = cleartext.post(node.http + "/auth/login", json={"username": name, "password": password}, timeout=30)
     assert answer.status_code == 200, f"{answer.status_code} {answer.text}"
     return Person(node, answer.json())
+
+
+def check_problem(answer, status, code=None):
+    assert answer.status_code == status, f"{answer.status_code}: {answer.text}"
+    assert answer.headers["content-type"].split(";")[0] == "application/problem+json"
+    body = answer.json()
+    assert PROBLEM_FIELDS <= set(body), body
+    assert body["status"] == status
+    assert body["request_id"] == answer.headers["Request-Id"]
+    if code:
+        assert body["code"] == code
+    if status in (429, 503):
+        assert "Retry-After" in answer.headers
+    if status == 422:
+        assert body.get("errors") or body["code"] == "idempotency_key_reused"
+    return body
+
+
+def raw(node, text, seconds=10):
+    with socket.create_connection(("127.0.0.1", node.http_port), seconds) as connection:
+        connection.sendall(text)
+        received = b""
+        try:
+            while chunk := connection.recv(65536):
+                received += chunk
+                if b"\r\n\r\n" in received:
+                    break
+        except (TimeoutError, ConnectionResetError):
+            pass
+        return received
+
+
+def refresh(node, token):
+    return cleartext.post(node.http + "/auth/refresh", json={"refresh_token": token}, timeout=20)

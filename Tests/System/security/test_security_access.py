@@ -13,11 +13,11 @@ from dataclasses import dataclass
 
 import pytest
 
-from conftest import run
 from roostkit import cleartext
 from roostkit.rest import register, unique
-from test_presence import ahead, ask
-from test_socket import connect, signed_in
+from roostkit.routes import OPEN, fill
+from roostkit.sockets import ask, connect, run, signed_in
+from roostkit.timing import ahead_rounded
 
 SECRET = "zanzibarprivate"
 NOBODY = "usr_" + "0" * 26
@@ -146,16 +146,6 @@ UNNAMED |= {
     *(f"POST /v1/views/{{}}/{verb}" for verb in ("actions", "options", "submit", "close")),
     *(f"POST /v1/ephemeral/{{}}/{verb}" for verb in ("actions", "options")),
 }
-OPEN = {"/health", "/ready", "/metrics", "/openapi.json", "/.well-known/jwks.json", "/auth/register", "/auth/login",
-        "/auth/login/options", "/auth/refresh", "/auth/options", "/auth/invites/check", "/media/{}", "/hooks/{}"} | {
-            "/v1/links/image/content",
-            "/auth/email/confirm", "/auth/password/forgot", "/auth/password/reset", "/auth/unsubscribe/{}",
-            "/auth/links/check", "/auth/oidc/{}/start", "/auth/oidc/{}/callback", "/auth/oidc/{}/logout",
-            "/auth/saml/{}/start", "/auth/saml/{}/acs", "/auth/saml/{}/metadata"} | {
-            f"/api/v1/hooks.incoming/{{}}{tool}" for tool in ("", "/github", "/alertmanager", "/grafana")} | {
-                f"/api/{method}" for method in (
-                    "{}", "auth.test", "chat.postMessage", "chat.update", "chat.delete", "files.getUploadURLExternal",
-                    "files.completeUploadExternal", "apps.connections.open", "respond/{}")}
 
 
 def shape(path):
@@ -194,7 +184,7 @@ class Place:
 
     def names(self, me):
         return {"channel": self.channel, "message": self.message, "reply": self.reply, "member": self.member.id,
-                "username": self.member.name, "me": me.id, "later": ahead(3600), "hook": hook_in(self.channel),
+                "username": self.member.name, "me": me.id, "later": ahead_rounded(3600), "hook": hook_in(self.channel),
                 "delivery": "evt_" + "0" * 26 + "_1"}
 
     def seen(self, node):
@@ -240,7 +230,7 @@ def world(cluster):
         person = made.people[name]
         assert person.put(f"/v1/users/me/drafts/{private}", {"text": "half"}).status_code == 200
         assert person.put(f"/v1/threads/{place.message}/follow").status_code == 200
-        assert person.post("/v1/reminders", {"message_id": place.message, "at": ahead(3600)}).status_code == 201
+        assert person.post("/v1/reminders", {"message_id": place.message, "at": ahead_rounded(3600)}).status_code == 201
         assert person.put(f"/v1/saved/{place.message}").status_code == 204
         made.ada.say(private, f"{SECRET} for @{person.name}")
     for name in ("guest", "removed-guest"):
@@ -255,12 +245,6 @@ def world(cluster):
 
 OUTSIDE = [("private", name) for name in ("stranger", "removed", "left", "guest", "removed-guest")] + [
     ("direct", "stranger"), ("direct", "guest"), ("group", "stranger"), ("public", "guest"), ("public", "removed-guest")]
-
-
-def fill(value, names):
-    if isinstance(value, dict):
-        return {key: fill(inner, names) for key, inner in value.items()}
-    return re.sub(r"\{(\w+)\}", lambda m: names[m[1]], value) if isinstance(value, str) else value
 
 
 def request(person, method, path, load, names):
@@ -377,9 +361,9 @@ def test_what_is_one_persons_own_is_nobody_elses(cluster, world):
     """Drafts, scheduled messages, reminders, sessions, notifications and settings of others."""
     ada, ben = world.ada, world.ben
     place = world.places["private"]
-    message = {"channel_id": place.channel, "text": f"{SECRET} later", "send_at": ahead(3600)}
+    message = {"channel_id": place.channel, "text": f"{SECRET} later", "send_at": ahead_rounded(3600)}
     scheduled = ada.post("/v1/scheduled", message).json()["id"]
-    reminder = ada.post("/v1/reminders", {"text": f"{SECRET} soon", "at": ahead(3600)}).json()["id"]
+    reminder = ada.post("/v1/reminders", {"text": f"{SECRET} soon", "at": ahead_rounded(3600)}).json()["id"]
     assert ada.put(f"/v1/users/me/drafts/{place.channel}", {"text": f"{SECRET} half"}).status_code == 200
     ben.say(place.channel, f"@{ada.name} read this")
     session = next(s["id"] for s in ada.get("/auth/sessions").json()["items"] if s["current"])
@@ -549,7 +533,7 @@ def test_after_a_removal_nothing_more_is_told(cluster, ada, person):
     assert ada.put(f"/v1/channels/{room}/members/{fay.id}").status_code == 200
     said = ada.say(room, f"{SECRET} root of @{fay.name}")
     assert fay.post("/v1/messages", {"channel_id": room, "text": "I follow", "thread_id": said["id"]}).status_code == 202
-    soon = ahead(2)
+    soon = ahead_rounded(2)
     assert fay.post("/v1/reminders", {"message_id": said["id"], "at": soon}).status_code == 201
     assert fay.post("/v1/scheduled", {"channel_id": room, "text": "from outside", "send_at": soon}).status_code == 201
 

@@ -11,9 +11,8 @@ import httpx
 import pytest
 
 from roostkit import cleartext
-from roostkit.rest import PASSWORD, register, unique
-from test_rest import check_problem, raw
-from test_security_access import OPEN, fill
+from roostkit.rest import PASSWORD, check_problem, raw, register, unique
+from roostkit.routes import fill
 
 pytestmark = pytest.mark.neighbours
 

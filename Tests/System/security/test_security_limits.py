@@ -5,7 +5,6 @@ import json
 import socket
 import ssl
 import statistics
-import subprocess
 import time
 
 import httpx
@@ -15,7 +14,7 @@ import websockets.sync.client as sync_ws
 
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
-from test_administration import open_socket
+from roostkit.sync_sockets import open_socket
 
 
 @pytest.fixture(scope="module")
@@ -142,24 +141,6 @@ def test_connections_beyond_the_bound_are_refused_and_others_served(limited):
     finally:
         for s in held:
             s.close()
-
-
-@pytest.fixture(scope="module")
-def secure(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("tls")
-    made = subprocess.run(
-        ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=localhost", "-keyout",
-         str(folder / "key.pem"), "-out", str(folder / "cert.pem")], capture_output=True)
-    assert made.returncode == 0, made.stderr
-    (folder / "key.pem").chmod(0o600)
-    with Cluster(1, ("--registration", "open", "--shards", "16", "--tls-cert", str(folder / "cert.pem"), "--tls-key",
-                     str(folder / "key.pem"))) as running:
-        node = running.nodes[0].start()
-        end = time.monotonic() + 60
-        while not node.ready_line():
-            assert node.is_running() and time.monotonic() < end, node.tail()
-            time.sleep(0.05)
-        yield node
 
 
 def shake(node, low, high, ciphers=None):

@@ -13,9 +13,8 @@ import websockets.sync.client as sync_ws
 
 from roostkit import cleartext
 from roostkit.nodes import Cluster
-from roostkit.rest import PASSWORD, login, register, unique
-from test_administration import close_code, open_socket
-from test_sessions import refresh
+from roostkit.rest import PASSWORD, login, refresh, register, unique
+from roostkit.sync_sockets import close_code, open_socket
 
 
 def sign_in(node, name, password=PASSWORD, **kw):

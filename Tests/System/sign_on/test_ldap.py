@@ -13,10 +13,9 @@ from roostkit import cleartext, rights
 from roostkit.directories import SAMBA, SERVICE_PASSWORD, SLAPD, Samba, Slapd, providers_option
 from roostkit.load import until
 from roostkit.nodes import Cluster, binary
-from roostkit.rest import PASSWORD, login, register, unique
+from roostkit.rest import PASSWORD, check_problem, login, register, unique
 from roostkit.rights import ok
-from test_rest import check_problem
-from test_rights import one_node, receiver, violations  # noqa: F401
+from roostkit.rights_table import one_node, violations
 
 pytestmark = pytest.mark.skipif(not SLAPD, reason="slapd is missing; run scripts/setup --tests")
 
@@ -169,7 +168,7 @@ def test_a_directory_that_is_down_blocks_only_its_sign_ins(slapd, boss):
 
 @pytest.mark.long
 @pytest.mark.parametrize("loss", ["deactivated", "reactivated"])
-def test_the_table_of_rights_when_the_directory_disables_a_person(slapd, receiver, monkeypatch, loss):  # noqa: F811
+def test_the_table_of_rights_when_the_directory_disables_a_person(slapd, receiver, monkeypatch, loss):
     def is_deactivated(scene):
         return ok(scene.boss.get(f"/v1/users/{scene.person.id}"))["deactivated_at"]
 

@@ -25,7 +25,8 @@ from roostkit.factors import (
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register
 from roostkit.rights import create_bot, ok
-from test_reset_password import OPTIONS
+
+OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 
 NODE_URL = "https://one.chat.example.org:8443"
 REFUSED = (401, "invalid_credentials")

@@ -1,24 +1,14 @@
 """`roost node reset-password` lets an administrator who forgot the password back in."""
-import subprocess
 
 import pytest
 
 from roostkit import cleartext
 from roostkit.load import until
-from roostkit.nodes import Cluster, binary
+from roostkit.nodes import Cluster
+from roostkit.operating import new_password, reset
 from roostkit.rest import PASSWORD, login, register
 
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
-
-
-def reset(data, user, *options):
-    return subprocess.run([binary(), "node", "reset-password", "--data", str(data), "--user", user, *options],
-                          capture_output=True, text=True, timeout=60)
-
-
-def new_password(done):
-    assert done.returncode == 0, done.stderr
-    return done.stdout.splitlines()[-1]
 
 
 def test_the_new_password_replaces_the_old_one_and_all_sessions():

@@ -10,10 +10,10 @@ from roostkit import cleartext
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.oidc import Provider, Visitor, providers_option, sign_in
+from roostkit.outgoing_hooks import Receiver
 from roostkit.push import DEVICES, Subscription
 from roostkit.rest import Person, login, register, unique
 from roostkit.rights import LOSSES, create_bot, ok
-from test_outgoing_hooks import Receiver
 from websockets.sync.client import connect
 
 TOKEN = "/v1/admin/scim/token"

@@ -1,6 +1,5 @@
 """Authenticator apps, recovery codes and the setting that requires a second factor, on one node."""
 
-import contextlib
 import json
 import os
 import pty
@@ -11,17 +10,29 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-import websockets
 from roostkit import cleartext, clock, folders
-from roostkit.factors import PUBLIC_URL, App, Passkey, attempt, refusal, require, session, sign_in
+from roostkit.factors import (
+    INVALID,
+    PUBLIC_URL,
+    REQUIRED,
+    App,
+    Passkey,
+    attempt,
+    last_words,
+    refusal,
+    remove_app,
+    require,
+    session,
+    sign_in,
+    socket_of,
+)
 from roostkit.load import until
 from roostkit.nodes import Cluster, binary
+from roostkit.operating import new_password, reset
 from roostkit.rest import PASSWORD, login, register
 from roostkit.rights import create_bot, ok
-from test_reset_password import OPTIONS, new_password, reset
-from websockets.sync.client import connect
 
-INVALID, REQUIRED = (401, "totp_invalid"), (403, "second_factor_required")
+OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 
 
 @pytest.fixture(scope="module")
@@ -43,26 +54,6 @@ def ada(boss):
 def audited(boss, person):
     entries = ok(boss.get("/v1/admin/audit", params={"limit": 200}))["items"]
     return [(entry["action"], entry["actor_id"]) for entry in reversed(entries) if entry["target"] == person.id]
-
-
-def remove_app(person, code):
-    return person.http.request("DELETE", "/auth/totp", json={"code": code})
-
-
-@contextlib.contextmanager
-def socket_of(person):
-    with connect(person.node.ws, proxy=None, close_timeout=1) as socket:
-        socket.send(json.dumps({"type": "auth", "token": person.token}))
-        yield socket
-
-
-def last_words(socket):
-    """The code of the last frame, and the close code."""
-    frame = {}
-    with pytest.raises(websockets.ConnectionClosed) as closed:
-        for _ in range(100):
-            frame = json.loads(socket.recv(timeout=10))
-    return frame.get("code"), closed.value.rcvd.code
 
 
 def test_an_app_from_enrolment_to_removal(boss, ada):

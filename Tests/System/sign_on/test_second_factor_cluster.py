@@ -3,13 +3,28 @@
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from roostkit.factors import PUBLIC_URL, App, Passkey, attempt, refusal, request_options, require, session, sign_in
+from roostkit.factors import (
+    INVALID,
+    PUBLIC_URL,
+    REQUIRED,
+    App,
+    Passkey,
+    attempt,
+    last_words,
+    refusal,
+    remove_app,
+    request_options,
+    require,
+    session,
+    sign_in,
+    socket_of,
+)
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 from roostkit.rights import ok
-from test_reset_password import OPTIONS
-from test_second_factor import INVALID, REQUIRED, last_words, remove_app, socket_of
+
+OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 
 
 @pytest.fixture(scope="module")

@@ -7,14 +7,14 @@ from roostkit.factors import App, require
 from roostkit.load import until
 from roostkit.rest import register
 from roostkit.rights import Scene
-from test_rights import ROWS, one_node, receiver  # noqa: F401
+from roostkit.rights_table import ROWS, one_node
 
 # These stay valid for the enrolment.
 TOKENS = {"access_token", "refresh_token"}
 
 
 @pytest.mark.long
-def test_a_required_second_factor_stops_what_a_session_opened(receiver):  # noqa: F811
+def test_a_required_second_factor_stops_what_a_session_opened(receiver):
     with one_node(receiver) as node:
         boss = register(node.start().wait_ready(), "boss")
         App.enrol(boss)

@@ -3,7 +3,7 @@ import re
 
 import pytest
 from roostkit import cleartext
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, register, unique
 
@@ -73,7 +73,7 @@ END = "const s = JSON.parse(localStorage['roost.session']); s.until = 0; localSt
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 @pytest.mark.parametrize("public", [False, True], ids=["one address", "an address for each node"])
 def test_the_page_stays_signed_in(public):
     with Cluster(3) as running:

@@ -7,11 +7,7 @@ import websockets.sync.client as sync_ws
 
 from roostkit import cleartext
 from roostkit.load import until
-from roostkit.rest import PASSWORD, login, register, unique
-
-
-def refresh(node, token):
-    return cleartext.post(node.http + "/auth/refresh", json={"refresh_token": token}, timeout=20)
+from roostkit.rest import PASSWORD, login, refresh, register, unique
 
 
 def within_a_second(condition):

@@ -9,50 +9,15 @@ from pathlib import Path
 
 import pytest
 from roostkit import cleartext
+from roostkit.app_manifest import MANIFEST, works
 from roostkit.load import until
 from roostkit.nodes import Cluster
-from roostkit.rest import Person, register, unique
+from roostkit.rest import Person, check_problem, register, unique
 from roostkit.rights import create_bot, ok
-from test_rest import check_problem
 
 ROOT = Path(__file__).parents[3]
 URL = "https://app.example/slack"
 SECRETS = {"bot_token", "app_token", "signing_secret"}
-
-MANIFEST = """\
-_metadata: {major_version: 1}
-display_information:
-  name: Deploy Bot  # a comment
-  background_color: "#2c2d30"
-features:
-  bot_user: {display_name: Deploy (prod), always_online: false}
-  app_home: {home_tab_enabled: true, messages_tab_enabled: true}
-  slash_commands:
-    - &command
-      command: /Deploy
-      url: &url https://app.example/slack
-      description: >
-        Starts a
-        deployment
-      should_escape: true
-    - <<: *command
-      command: /undo
-      url: https://app.example/undo
-      usage_hint: 1984
-    - command: /größe
-  shortcuts:
-    - {name: File a ticket, type: message, callback_id: ticket, description: From this message}
-oauth_config:
-  scopes:
-    bot: [chat:write, channels:manage, users:read.email, calls:write]
-    user: [search:read]
-settings:
-  event_subscriptions:
-    request_url: *url
-    bot_events: [app_mention, message.im, link_shared]
-  interactivity: {is_enabled: true, request_url: https://app.example/clicks}
-  org_deploy_enabled: false
-"""
 
 
 @pytest.fixture(scope="module")
@@ -70,15 +35,6 @@ def create(owner, **fields):
     response = owner.post("/v1/apps", {"username": unique("app"), **fields})
     assert response.status_code == 201, response.text
     return response.json(), f"/v1/bots/{response.json()['bot_id']}/app"
-
-
-def call(node, method, token):
-    return cleartext.post(f"{node.http}/api/{method}", headers={"Authorization": f"Bearer {token}"}, timeout=30).json()
-
-
-def works(node, app):
-    tokens = {"auth.test": app["bot_token"], "apps.connections.open": app["app_token"]}
-    return [call(node, method, token)["ok"] for method, token in tokens.items()]
 
 
 def translate(person, manifest):

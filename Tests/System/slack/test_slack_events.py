@@ -5,21 +5,9 @@ import pytest
 from roostkit import clock, team
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register, unique
-from roostkit.slack_app import MODES, AppServer, SlackApp, eventually
+from roostkit.slack_app import MODES, SlackApp, eventually
 
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
-
-
-@pytest.fixture(scope="module")
-def server():
-    with AppServer() as running:
-        yield running
-
-
-@pytest.fixture(scope="module")
-def boss(server):
-    with Cluster(1, [*OPTIONS, "--webhook-allow", server.allowed]) as cluster:
-        yield register(cluster.start().nodes[0], "boss")
 
 
 @pytest.fixture(scope="module")

@@ -8,7 +8,7 @@ from roostkit import cleartext
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 from roostkit.rights import add, create_bot, ok
-from roostkit.slack_app import MODES, AppServer, NodeClient, SlackApp, eventually
+from roostkit.slack_app import MODES, NodeClient, SlackApp, eventually
 from slack_sdk.errors import SlackApiError
 from websockets.sync.client import connect
 
@@ -143,12 +143,6 @@ def running_app(owner, server, **more):
             return ack.response
 
         yield app
-
-
-@pytest.fixture(scope="module")
-def server():
-    with AppServer() as running:
-        yield running
 
 
 @pytest.fixture(scope="module")

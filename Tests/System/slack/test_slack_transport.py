@@ -9,23 +9,11 @@ from roostkit import cleartext
 from roostkit.nodes import Cluster
 from roostkit.proxies import Proxy, documented_options
 from roostkit.rest import register, unique
-from roostkit.slack_app import MODES, AppServer, SlackApp, eventually
+from roostkit.slack_app import MODES, SlackApp, eventually
 from websockets.exceptions import ConnectionClosed, InvalidStatus
 from websockets.sync.client import connect
 
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
-
-
-@pytest.fixture(scope="module")
-def server():
-    with AppServer() as running:
-        yield running
-
-
-@pytest.fixture(scope="module")
-def boss(server):
-    with Cluster(1, [*OPTIONS, "--webhook-allow", server.allowed]) as cluster:
-        yield register(cluster.start().nodes[0], "boss")
 
 
 @pytest.fixture(scope="module")

@@ -8,12 +8,10 @@ from types import SimpleNamespace
 import pytest
 from PIL import Image
 from roostkit import cleartext
-from roostkit.browser import DRIVER, Browser
+from roostkit.accessibility import AXE, violations
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register
-from test_page_accessibility import AXE, violations
-
-needs_browser = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
 
 
 @pytest.fixture(scope="module")
@@ -155,7 +153,7 @@ def test_plain_text_is_shown_as_it_was_sent(room, rounds):
 
 # The web client
 
-@needs_browser
+@pytest.mark.usefixtures("chromium")
 def test_pictures_come_from_the_node(page, room, site):
     room.open(page)
     room.post({"icon_url": f"{site.url}/face.png", "attachments": [
@@ -173,7 +171,7 @@ def test_pictures_come_from_the_node(page, room, site):
     assert not page.all(".channel .link-previews")
 
 
-@needs_browser
+@pytest.mark.usefixtures("chromium")
 def test_only_an_apps_bare_links_get_a_preview(page, room, site):
     room.open(page)
     room.post({"text": f"<{site.url}/titled.png|Report> and {site.url}/bare.png"})
@@ -181,7 +179,7 @@ def test_only_an_apps_bare_links_get_a_preview(page, room, site):
     assert len(page.all(".channel .link-place")) == 1
 
 
-@needs_browser
+@pytest.mark.usefixtures("chromium")
 def test_blocks_show_their_tables_and_buttons(page, room):
     room.open(page)
     room.post({"blocks": [
@@ -201,7 +199,7 @@ def test_blocks_show_their_tables_and_buttons(page, room):
     page.until(lambda: title.rect["height"] > folded, "the title is whole")
 
 
-@needs_browser
+@pytest.mark.usefixtures("chromium")
 @pytest.mark.long
 @pytest.mark.skipif(not AXE, reason="needs axe_playwright_python, which scripts/setup --tests installs")
 def test_axe_finds_nothing_in_cards(page, room, site):

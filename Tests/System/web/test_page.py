@@ -3,7 +3,7 @@ import gzip
 
 import pytest
 from roostkit import cleartext
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register, unique
 from selenium.webdriver.common.keys import Keys
@@ -72,7 +72,7 @@ def test_a_folder_is_served_as_it_is_at_the_moment(tmp_path):
             assert cleartext.get(f"{node.http}/page/folder/{path}").status_code == 404
 
 
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_two_people_talk_from_an_empty_cluster_on():
     with Cluster(3) as running:
         for node in running.nodes:
@@ -106,7 +106,7 @@ def test_two_people_talk_from_an_empty_cluster_on():
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_what_people_do_all_day(cluster):
     admin, guest = cluster.admin, register(cluster.nodes[1], unique("ben"))
     channel = admin.channel(unique("harbour"))
@@ -153,7 +153,7 @@ def test_what_people_do_all_day(cluster):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_text_of_people_never_becomes_markup(cluster):
     """Messages, names, statuses, topics, search results, notifications, the title."""
     reader, writer = register(cluster.nodes[0], unique("ada")), register(cluster.nodes[0], unique("eve"))

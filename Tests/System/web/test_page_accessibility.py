@@ -1,26 +1,14 @@
 """axe-core on every view: light and dark, desktop and phone, each language. `scripts/setup --tests` brings axe."""
-import importlib.util
-from pathlib import Path
 
 import pytest
+from roostkit.accessibility import AXE, violations
 from roostkit.bringing import drop, paste, png, uploaded
-from roostkit.browser import DRIVER
 from roostkit.team import furnished
 from roostkit.views import VIEWS, Tour
 
-SPEC = importlib.util.find_spec("axe_playwright_python")
-AXE = Path(SPEC.origin).with_name("axe.min.js") if SPEC and SPEC.origin else None
-pytestmark = [pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver"),
+pytestmark = [pytest.mark.usefixtures("chromium"),
               pytest.mark.skipif(not AXE, reason="needs axe_playwright_python, which scripts/setup --tests installs")]
 
-RUN = """
-axe.run(document, { resultTypes: ["violations"] }).then(({ violations }) => arguments[0](
-  violations.map(({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 160)} (${nodes.length})`)))
-"""
-TOO_WIDE = """
-return [...document.querySelectorAll(".column, .scroller, dialog[open]")]
-  .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => `scrolls sideways: ${each.className}`)
-"""
 LOOKS = [((1440, 900), "light", "en"), ((1440, 900), "dark", "de"), ((390, 844), "light", "ja"), ((390, 844), "dark", "en")]
 
 
@@ -29,11 +17,6 @@ def team():
     """A team that has talked: the address of its page, and what stands in the places of the views."""
     with furnished() as made:
         yield made
-
-
-def violations(page):
-    page.driver.execute_script(AXE.read_text())
-    return page.driver.execute_async_script(RUN) + page.execute_script(TOO_WIDE)
 
 
 def tour(team, look, views):

@@ -2,14 +2,14 @@
 
 import pytest
 from roostkit import block_kit as kit
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 from roostkit.rights import ok
 from roostkit.slack_app import AppServer, SlackApp, eventually
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")]
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
 
 TEXTS = "return [...document.querySelectorAll(`${arguments[0]} .message .text`)].map((each) => each.textContent)"
 

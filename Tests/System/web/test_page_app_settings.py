@@ -1,13 +1,13 @@
 """Creating a Slack app in the web client, and its page."""
 
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.app_manifest import MANIFEST, works
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 from roostkit.rights import ok
-from test_slack_app_settings import MANIFEST, works
 
-pytestmark = [pytest.mark.browser, pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")]
+pytestmark = pytest.mark.usefixtures("chromium")
 PASTE = """
 const field = document.querySelector("[name=manifest]")
 field.value = arguments[0]

@@ -4,11 +4,11 @@ from zoneinfo import ZoneInfo
 
 import pytest
 from roostkit.bringing import drop
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.rest import register, unique
 from roostkit.views import FIELD, MENU
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")]
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
 ZONE = "Asia/Kolkata"
 MARKUP = "<img src=x>"
 

@@ -5,14 +5,14 @@ import threading
 
 import pytest
 from roostkit import block_kit as kit
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 from roostkit.slack_app import SlackApp, eventually
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 MODAL = ".app-modal"
 LABELLED = """

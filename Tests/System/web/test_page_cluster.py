@@ -1,10 +1,10 @@
 """The web client while a node is drained or fails."""
 import pytest
-from roostkit.browser import DRIVER, OTHER_NAME, Browser
+from roostkit.browser import OTHER_NAME, Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 ALL_FETCHED = """
 const fetched = new Set(window.fetched)

@@ -1,12 +1,11 @@
 """The web client stays current and uncovered: badges, open lists, the sidebar's edges and the bar with a question."""
 # ruff: noqa: F811
 import pytest
-from roostkit.browser import DRIVER
+from roostkit.desk import IS_ON_TOP, PHONE
+from roostkit.inbox import reply
 from roostkit.rest import register, unique
-from test_badges import reply
-from test_page_daily_use import IS_ON_TOP, PHONE, scene, world  # noqa: F401
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 # The page reloads as soon as it has scheduled a read marker, before it sends it.
 RELOAD_BEFORE_SENDING = """

@@ -2,53 +2,12 @@
 import time
 
 import pytest
-from roostkit.browser import DRIVER
-from roostkit.nodes import Cluster
+from roostkit.desk import IS_ON_TOP, PHONE, SETTLE, reload
+from roostkit.inbox import choose, counts, reply, watched
 from roostkit.rest import register, unique
 from selenium.webdriver.common.keys import Keys
-from test_badges import counts, reply
-from test_notification_levels import choose, joined, watched
-from test_page_notifications import SETTLE, Desk
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
-
-PHONE = (390, 844)
-IS_ON_TOP = """
-const { left, top, width, height } = arguments[0].getBoundingClientRect()
-return arguments[0].contains(document.elementFromPoint(left + width / 2, top + height / 2))
-"""
-
-
-@pytest.fixture(scope="module")
-def world():
-    with Cluster(1) as cluster:
-        node = cluster.start().nodes[0]
-        ben, ada, kim = (register(node, name) for name in ("ben", "ada", "kim"))
-        ben.patch("/v1/users/me", {"display_name": "Ben Carter", "title": "Product designer"})
-        with Desk("about:blank") as page:
-            page.open(node.http + "/#/browse")
-            page.sign_in(ada.name)
-            yield page, ada, ben, kim
-
-
-@pytest.fixture
-def scene(world):
-    """Ada's browser, Ada and Ben, and a channel of both."""
-    page, ada, ben, _ = world
-    for channel in ada.get("/v1/users/me/channels?limit=200").json()["items"]:
-        if channel["type"] == "public":
-            ada.post(f"/v1/channels/{channel['id']}/leave")
-    room = joined(ben, ada)
-    page.resize(1440, 900)
-    page.go("#/browse")
-    reload(page)
-    yield page, ada, ben, room
-    assert page.complaints() == []
-
-
-def reload(page):
-    page.driver.refresh()
-    page.find(".perch[data-state=live]")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 
 def search(page, query):

@@ -2,12 +2,12 @@
 import pytest
 from roostkit import cleartext
 from roostkit.bringing import drop, png
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.rest import register, unique
 from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.support.select import Select
 
-pytestmark = [pytest.mark.browser, pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")]
+pytestmark = pytest.mark.usefixtures("chromium")
 
 WIDTHS = "return [...document.querySelectorAll(arguments[0] + ' .custom-emoji img')].map((image) => image.naturalWidth)"
 TABLE_REQUESTS = "return performance.getEntriesByType('resource').filter(({ name }) => name.includes('emoji-table')).length"

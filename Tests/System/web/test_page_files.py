@@ -3,24 +3,14 @@ import hashlib
 
 import pytest
 from roostkit import cleartext
-from roostkit.bringing import bring, drop, paste, png, uploaded
-from roostkit.browser import DRIVER, Browser
+from roostkit.bringing import CHOOSE, bring, drop, paste, png, uploaded
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, login, register, unique
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = [pytest.mark.browser, pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")]
+pytestmark = pytest.mark.usefixtures("chromium")
 
-# A file that exists only in the page: what goes over the driver's own connection has to be small.
-CHOOSE = """
-const [size, name] = arguments
-const bytes = Uint8Array.from({ length: size }, (_, index) => (index * 7 + (index >> 10)) % 251)
-const data = new DataTransfer()
-data.items.add(new File([bytes], name, { type: "application/octet-stream" }))
-const field = document.querySelector(".channel .composer input[type=file]")
-field.files = data.files
-field.dispatchEvent(new Event("change"))
-"""
 PLACES = "return [...document.querySelectorAll('.channel .message')].map((row) => Math.round(row.getBoundingClientRect().top))"
 LOADED = "return [...document.querySelectorAll('.channel .picture img')].filter((image) => image.naturalWidth > 0).length"
 # For three seconds the node's answer while a file waits to be looked through, then that it is infected.

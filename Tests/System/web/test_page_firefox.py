@@ -1,11 +1,11 @@
 """The page in Firefox: from the door to a message that somebody else reads, and files in both directions."""
 import pytest
 from roostkit.bringing import drop, paste, png
-from roostkit.firefox import FIREFOX, Firefox
+from roostkit.firefox import Firefox
 from roostkit.load import until
 from roostkit.rest import PASSWORD, register, unique
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(not FIREFOX, reason="needs Debian's firefox-esr")]
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("firefox")]
 
 KEPT = """new Promise((done) => {
   const request = indexedDB.open("roost.%s")

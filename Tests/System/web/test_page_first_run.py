@@ -1,10 +1,10 @@
 """Two people, from an empty cluster to a conversation, by clicking and typing only."""
 import pytest
-from roostkit.browser import DRIVER, OTHER_NAME, Browser
+from roostkit.browser import OTHER_NAME, Browser
 from roostkit.nodes import Cluster
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 
 @pytest.mark.parametrize("host", ["localhost", OTHER_NAME])

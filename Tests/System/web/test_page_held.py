@@ -1,10 +1,10 @@
 """What the page keeps in the browser: the first view without a request, for the same person only."""
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 KEPT = """
 const [person, channel, done] = arguments

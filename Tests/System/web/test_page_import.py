@@ -5,6 +5,8 @@ from roostkit.exports import SlackExport, run_import
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, register
 
+pytestmark = pytest.mark.usefixtures("chromium")
+
 
 @pytest.mark.long
 def test_old_messages_are_shown_and_found_with_their_year(tmp_path):

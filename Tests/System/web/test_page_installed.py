@@ -6,7 +6,7 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.load import until
 from roostkit.nodes import ROOT, free_ports
 
@@ -99,7 +99,7 @@ def versions(page):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_one_whole_version_opens_without_a_network():
     with Nodes() as nodes, Browser(nodes.address) as page:
         keep = page.driver.execute_async_script
@@ -130,7 +130,7 @@ def test_one_whole_version_opens_without_a_network():
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_an_old_worker_gets_no_notifications_and_goes_with_its_last_window():
     with Nodes() as nodes:
         nodes.version = nodes.files = "old"

@@ -3,15 +3,13 @@
 import time
 
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 
 JOINS = 3_200
 REQUESTS = "return performance.getEntriesByType('resource').filter(({name}) => name.includes('/v1/messages?')).length"
 TEXTS = "return [...document.querySelectorAll('.channel .message')].map((row) => row.message.text)"
-
-needs_browser = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +60,7 @@ def test_pages_of_history_cross_the_joins(crowded):
 
 
 @pytest.mark.long
-@needs_browser
+@pytest.mark.usefixtures("chromium")
 def test_the_page_skips_the_joins(crowded):
     ada, channel = crowded
     with Browser(f"{ada.node.http}/#/c/{channel}") as page:
@@ -85,7 +83,7 @@ def test_the_page_skips_the_joins(crowded):
 
 
 @pytest.mark.long
-@needs_browser
+@pytest.mark.usefixtures("chromium")
 def test_a_search_finds_members_beyond_the_listed_ones(crowded):
     ada, _ = crowded
 

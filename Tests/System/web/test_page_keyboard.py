@@ -1,6 +1,6 @@
 """The whole page by keyboard alone: what one does all day, and what an administrator does. The focus is never nowhere."""
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.rest import PASSWORD, register
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
@@ -43,7 +43,7 @@ class Keyboard(Browser):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_everything_can_be_reached(alone):
     with Keyboard(alone.http) as page:
         page.sees("The first account becomes the administrator")

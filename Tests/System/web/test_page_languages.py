@@ -2,7 +2,7 @@
 import re
 
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import ROOT
 from roostkit.rest import register, unique
 
@@ -98,7 +98,7 @@ def test_the_later_phrases_are_cached_for_offline_use():
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_the_browser_decides_until_the_person_does(cluster):
     person = register(cluster.nodes[0], unique("ada"))
     with Browser(cluster.nodes[0].http) as page:

@@ -2,7 +2,7 @@
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.rest import register, unique
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
@@ -13,7 +13,7 @@ NAMES = "return [...document.querySelectorAll('.sidebar a[href^=\"#/c/\"] .title
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_many_channels_and_a_long_history(cluster):
     ada, ben = register(cluster.nodes[0], unique("ada")), register(cluster.nodes[0], unique("ben"))
     with ThreadPoolExecutor(8) as pool:
@@ -53,7 +53,7 @@ def test_many_channels_and_a_long_history(cluster):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_views_that_were_left_are_freed(ada):
     rooms = [ada.channel() for _ in range(2)]
     with Browser(ada.node.http) as page:

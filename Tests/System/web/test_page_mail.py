@@ -5,22 +5,16 @@ import time
 from pathlib import Path
 
 import pytest
-from roostkit.browser import DRIVER, Browser
-from roostkit.mail import Server, ask_to_verify, invited, reset_token, workspace
+from roostkit.accessibility import AXE, violations
+from roostkit.browser import Browser
+from roostkit.mail import ask_to_verify, invited, reset_token, workspace
 from roostkit.rest import PASSWORD, register, unique
 from roostkit.rights import add, ok
-from test_page_accessibility import AXE, violations
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 NEW = "another long password"
 # A folder for screenshots of the pages and the mails.
 PICTURES = os.environ.get("MAIL_PICTURES")
-
-
-@pytest.fixture(scope="module")
-def smtp():
-    with Server() as server:
-        yield server
 
 
 @pytest.fixture(scope="module")

@@ -1,13 +1,13 @@
 """Photos, videos and PDFs in the web client."""
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.media import encoded, held_upright, portrait, quarters, video
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 from roostkit.sandbox import upload
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 
 @pytest.fixture(scope="module")

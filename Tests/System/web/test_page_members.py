@@ -1,12 +1,12 @@
 """The member list of small and large channels, and the question before a message notifies many members."""
 
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 LISTED = "return [...document.querySelectorAll('dialog .person-link')].map((link) => link.hash.split('/').at(-1))"
 FIELD = ".channel .composer textarea"

@@ -2,108 +2,14 @@
 import time
 
 import pytest
-from roostkit.browser import DRIVER, Browser
-from roostkit.nodes import Cluster
-from roostkit.rest import register, unique
-from test_badges import counts, read, reply
-from test_notification_levels import SETTINGS, choose, joined, watched
+from roostkit.desk import SETTLE
+from roostkit.inbox import choose, counts, joined, read, reply, watched
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
-
-# A headless browser has no other windows, no speaker and no desktop. This replaces the focus and records the rest.
-DESKTOP = """
-globalThis.desk = { isFocused: true, shown: [], closed: [], notes: 0, badge: null, permission: "granted" }
-document.hasFocus = () => desk.isFocused
-globalThis.Notification = class {
-  static get permission() { return desk.permission }
-  static async requestPermission() { return (desk.permission = "granted") }
-  constructor(title, options) { desk.shown.push(Object.assign(this, { title }, options)) }
-  close() { desk.closed = [...new Set([...desk.closed, this.body])] }
-}
-ServiceWorkerRegistration.prototype.showNotification = async (...values) => void new Notification(...values)
-ServiceWorkerRegistration.prototype.getNotifications = async () =>
-  desk.shown.filter(({ body }) => !desk.closed.includes(body))
-const start = OscillatorNode.prototype.start
-OscillatorNode.prototype.start = function (at) { desk.notes += 1; start.call(this, at) }
-navigator.setAppBadge = async (number) => void (desk.badge = number)
-"""
-IN_WINDOW = """
-const { top, bottom } = document.querySelector(".channel .scroller").getBoundingClientRect()
-return [...document.querySelectorAll(arguments[0])]
-  .filter((each) => each.getBoundingClientRect().top >= top && each.getBoundingClientRect().bottom <= bottom)
-  .map((each) => each.textContent)
-"""
-# Longer than the client waits before it sends a read marker or shows a notification.
-SETTLE = 1.2
+pytestmark = pytest.mark.usefixtures("chromium")
 
 
-class Desk(Browser):
-    def open(self, address):
-        self.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": DESKTOP})
-        self.driver.get(address)
-
-    def focus(self, is_focused):
-        self.execute_script("desk.isFocused = arguments[0]; dispatchEvent(new Event(arguments[0] ? 'focus' : 'blur'))",
-                            is_focused)
-
-    def desk(self, name):
-        return self.execute_script("return desk[arguments[0]]", name)
-
-    def shown(self):
-        return self.execute_script("return desk.shown.map(({ body }) => body)")
-
-    def icon(self):
-        return self.execute_script("return document.querySelector('link[rel=icon]').href.split('/').at(-1)")
-
-    def inbox_badge(self):
-        return self.execute_script("return parseInt(document.querySelector('[href=\"#/inbox\"] .badge').textContent)")
-
-    def in_window(self, selector=".channel .message .text"):
-        return self.execute_script(IN_WINDOW, selector)
-
-    def enter(self, channel):
-        row = self.find(f".sidebar a[href='#/c/{channel}']")
-        self.execute_script("arguments[0].scrollIntoView({ block: 'nearest' })", row)  # From under the direct messages.
-        row.click()
-        self.find(".channel .beginning")
-
-    def mark_unread(self, text, within=".channel"):
-        self.point_at(f"{within} .message", text)
-        self.click("More", f"{within} .tools button")
-        self.click("Mark as unread", ".menu button")
-
-
-@pytest.fixture(scope="module")
-def world():
-    with Cluster(1) as cluster:
-        cluster.start()
-        node = cluster.nodes[0]
-        ben, ada = register(node, unique("ben")), register(node, unique("ada"))
-        with Desk("about:blank") as page:
-            page.open(node.http + "/#/browse")
-            page.sign_in(ada.name)
-            yield page, ada, ben
-
-
-@pytest.fixture
-def scene(world):
-    """Ada's browser with nothing unread, Ada and Ben, and a channel of both."""
-    page, ada, ben = world
-    ada.put(SETTINGS, {})
-    for channel in ada.get("/v1/users/me/channels?limit=200").json()["items"]:
-        ada.post(f"/v1/channels/{channel['id']}/leave")
-    ada.put("/v1/notifications/read", {"through": "ntf_9999"})
-    room = joined(ben, ada)
-    page.resize(1440, 900)
-    page.go("#/browse")
-    page.driver.refresh()
-    page.find(".perch[data-state=live]")
-    yield page, ada, ben, room
-    assert page.complaints() == []
-
-
-def test_a_window_without_focus_notifies_and_reads_nothing(scene):
-    page, ada, ben, room = scene
+def test_a_window_without_focus_notifies_and_reads_nothing(quiet_scene):
+    page, ada, ben, room = quiet_scene
     page.enter(room)
     root = ben.say(room, f"seen, @{ada.name}")
     page.until(lambda: counts(ada, room) == (0, 0))
@@ -136,8 +42,8 @@ def test_a_window_without_focus_notifies_and_reads_nothing(scene):
 
 
 @pytest.mark.long
-def test_several_tabs_make_one_notification_and_one_sound(scene):
-    page, ada, ben, room = scene
+def test_several_tabs_make_one_notification_and_one_sound(quiet_scene):
+    page, ada, ben, room = quiet_scene
     first = page.driver.current_window_handle
     page.find(".sidebar a[href='#/inbox']").click()
     page.focus(False)
@@ -169,8 +75,8 @@ def test_several_tabs_make_one_notification_and_one_sound(scene):
         page.driver.switch_to.window(first)
 
 
-def test_the_inbox_follows_the_server_and_pages(scene):
-    page, ada, ben, room = scene
+def test_the_inbox_follows_the_server_and_pages(quiet_scene):
+    page, ada, ben, room = quiet_scene
     page.go("#/inbox")
     page.find("[name=filter]").send_keys("Unread")
     page.sees("You are all caught up.")
@@ -192,8 +98,8 @@ def test_the_inbox_follows_the_server_and_pages(scene):
     page.until(lambda: page.inbox_badge() == 0)
 
 
-def test_a_long_unread_channel_is_read_as_far_as_it_was_seen(scene):
-    page, ada, ben, room = scene
+def test_a_long_unread_channel_is_read_as_far_as_it_was_seen(quiet_scene):
+    page, ada, ben, room = quiet_scene
     for number in range(40):
         last = ben.say(room, f"old {number}")
     read(ada, last)
@@ -223,8 +129,8 @@ def test_a_long_unread_channel_is_read_as_far_as_it_was_seen(scene):
     page.until(lambda: page.all(".channel .message") and page.in_window()[1:-1] == before[1:-1])
 
 
-def test_mark_as_unread_holds_until_the_channel_is_opened_again(scene):
-    page, ada, ben, room = scene
+def test_mark_as_unread_holds_until_the_channel_is_opened_again(quiet_scene):
+    page, ada, ben, room = quiet_scene
     said = [ben.say(room, text) for text in ("one", f"two @{ada.name}", "three")]
     page.enter(room)
     page.until(lambda: counts(ada, room) == (0, 0))
@@ -261,8 +167,8 @@ def test_mark_as_unread_holds_until_the_channel_is_opened_again(scene):
     assert unread_replies() == 2
 
 
-def test_levels_keywords_and_pauses_are_set_in_the_client(scene):
-    page, ada, ben, room = scene
+def test_levels_keywords_and_pauses_are_set_in_the_client(quiet_scene):
+    page, ada, ben, room = quiet_scene
     page.go("#/settings")
     page.fill("keywords", "Café, ?!")
     page.click("Save", ".settings:has([name=keywords]) button")
@@ -291,8 +197,8 @@ def test_levels_keywords_and_pauses_are_set_in_the_client(scene):
     page.find("button", "Pause notifications")
 
 
-def test_notifications_can_be_turned_on_after_a_no(scene):
-    page, ada, ben, room = scene
+def test_notifications_can_be_turned_on_after_a_no(quiet_scene):
+    page, ada, ben, room = quiet_scene
     page.execute_script("desk.permission = 'default'")
     ben.say(room, f"@{ada.name}")
     page.click("No", ".notice.offer button")
@@ -310,8 +216,8 @@ def test_notifications_can_be_turned_on_after_a_no(scene):
     page.sees("need an https address")
 
 
-def test_links_lead_into_a_channel_that_was_not_joined(scene):
-    page, _, ben, _ = scene
+def test_links_lead_into_a_channel_that_was_not_joined(quiet_scene):
+    page, _, ben, _ = quiet_scene
     other = ben.channel()["id"]
     said = [ben.say(other, f"line {number}.") for number in range(70)]
     answer = reply(ben, said[3], "a reply")
@@ -327,8 +233,8 @@ def test_links_lead_into_a_channel_that_was_not_joined(scene):
 
 
 @pytest.mark.long
-def test_a_visitor_sees_new_messages(scene):
-    page, _, ben, _ = scene
+def test_a_visitor_sees_new_messages(quiet_scene):
+    page, _, ben, _ = quiet_scene
     other = ben.channel()["id"]
     ben.say(other, "before")
     page.go(f"#/c/{other}")

@@ -2,16 +2,16 @@
 import json
 
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.accessibility import AXE
+from roostkit.browser import Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
+from roostkit.sync_sockets import socket_of
 from roostkit.views import MENU
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
-from test_page_accessibility import AXE
-from test_people import socket_of
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 SIDEBAR = "/v1/users/me/sidebar"
 ROWS = """

@@ -1,6 +1,6 @@
 """The page in a narrow window."""
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.load import until
 from roostkit.rest import PASSWORD, register, unique
 
@@ -11,7 +11,7 @@ return [...document.querySelectorAll('main *')].filter((each) => each.getBoundin
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_nothing_is_too_wide_or_covered(cluster):
     ada, ben = register(cluster.nodes[0], unique("ada")), register(cluster.nodes[0], unique("ben"))
     channel = ada.channel(unique("harbour"))["id"]
@@ -40,7 +40,7 @@ def test_nothing_is_too_wide_or_covered(cluster):
         assert question["y"] + question["height"] < jump["y"]
 
 
-@pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+@pytest.mark.usefixtures("chromium")
 def test_a_search_result_names_its_channel_and_only_a_reply_opens_the_keyboard(cluster):
     ada, ben = register(cluster.nodes[0], unique("ada")), register(cluster.nodes[0], unique("ben"))
     name, word = unique("harbour"), unique("tide")

@@ -4,14 +4,13 @@ import re
 from urllib.parse import urlsplit
 
 import pytest
-from roostkit.bringing import uploaded
-from roostkit.browser import DRIVER, Browser
+from roostkit.bringing import CHOOSE, uploaded
+from roostkit.browser import Browser
 from roostkit.faulty_proxy import LOSE_RESPONSE, FaultyProxy, response
 from roostkit.load import until
 from roostkit.rest import register, unique
-from test_page_files import CHOOSE
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 REFRESH = "POST /auth/refresh"
 SESSION = "return JSON.parse(localStorage.getItem('roost.session'))"

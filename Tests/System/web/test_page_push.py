@@ -9,8 +9,8 @@ import uuid
 
 import pytest
 from roostkit import cleartext
-from roostkit.browser import DRIVER, Browser
-from roostkit.firefox import FIREFOX, Firefox
+from roostkit.browser import Browser
+from roostkit.firefox import Firefox
 from roostkit.load import until
 from roostkit.nodes import Cluster, free_ports
 from roostkit.push import Phone, PushService, base64url, devices
@@ -20,7 +20,6 @@ from websockets import ConnectionClosed
 from websockets.sync.client import connect
 from websockets.sync.server import serve
 
-needs_chromium = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
 SHOWN = """navigator.serviceWorker.getRegistration().then((each) => each.getNotifications())
   .then((all) => JSON.stringify(all.map(({ tag, title, body }) => ({ tag, title, body }))))"""
 # Chromium forgets a notification if the list is read while it is being shown, so the test waits for this count first.
@@ -109,7 +108,7 @@ def tap(tag):
     }})()"""
 
 
-@needs_chromium
+@pytest.mark.usefixtures("chromium")
 def test_a_browser_subscribes_shows_opens_and_unsubscribes(ada, service):
     ben, origin = register(ada.node, "ben"), ada.node.http
     room = ada.channel("harbour")["id"]
@@ -209,7 +208,7 @@ def test_a_browser_subscribes_shows_opens_and_unsubscribes(ada, service):
         worker.stack.close()
 
 
-@needs_chromium
+@pytest.mark.usefixtures("chromium")
 @pytest.mark.long
 def test_safari_on_an_iphone_is_told_to_install_the_app(ada):
     with Browser(ada.node.http, size=(390, 844)) as page:
@@ -260,7 +259,7 @@ class MozillaPush:
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not FIREFOX, reason="needs Debian's firefox-esr")
+@pytest.mark.usefixtures("firefox")
 def test_firefox_subscribes_decrypts_and_shows_with_the_client_closed(ada, service):
     fay, mozilla = register(ada.node, "fay"), MozillaPush(service)
     preferences = {

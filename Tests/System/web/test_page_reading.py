@@ -9,14 +9,14 @@ from markdown_it import MarkdownIt
 from PIL import Image
 from roostkit import cleartext
 from roostkit.bringing import png
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.nodes import ROOT, Cluster
 from roostkit.rest import register
 from roostkit.team import upload
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 
 @pytest.fixture(scope="module")

@@ -3,13 +3,13 @@ import shutil
 
 import pytest
 from roostkit.archives import Archive, take_point
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.load import until
 from roostkit.rest import login, register
 from roostkit.rights import ok
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")]
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
 
 CACHED = """
 const [user, part, done] = arguments

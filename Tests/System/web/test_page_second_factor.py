@@ -6,13 +6,16 @@ import subprocess
 
 import pytest
 from roostkit import clock
+from roostkit.accessibility import violations
 from roostkit.browser import Browser
 from roostkit.factors import App, require
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, register
 from roostkit.rights import ok
-from test_page_accessibility import violations
-from test_reset_password import OPTIONS
+
+pytestmark = pytest.mark.usefixtures("chromium")
+
+OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 
 SIGN_OUT = "localStorage.clear(); sessionStorage.clear(); location.hash = ''; location.reload()"
 IS_STILL = "return document.getAnimations().every((each) => each.effect.getTiming().iterations === Infinity)"

@@ -1,12 +1,12 @@
 """The web client's forms, questions and administration, on one node that is reached over plain HTTP."""
 import pytest
-from roostkit.browser import DRIVER, OTHER_NAME, Browser
+from roostkit.browser import OTHER_NAME, Browser
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register, unique
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 SETTINGS = "/v1/admin/settings"
 MENU = "About this channel"
 

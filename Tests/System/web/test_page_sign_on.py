@@ -7,7 +7,8 @@ from contextlib import ExitStack
 
 import pytest
 from roostkit import cleartext, glewlwyd
-from roostkit.browser import DRIVER, Browser
+from roostkit.accessibility import violations
+from roostkit.browser import Browser
 from roostkit.directories import SLAPD, Slapd
 from roostkit.glewlwyd import Glewlwyd
 from roostkit.mail import Folder, workspace
@@ -15,9 +16,8 @@ from roostkit.nodes import Cluster, binary
 from roostkit.oidc import Provider, providers_option
 from roostkit.rest import PASSWORD, register, unique
 from roostkit.rights import ok
-from test_page_accessibility import violations
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 IS_STILL = "return document.getAnimations().every((each) => each.effect.getTiming().iterations === Infinity)"
 

@@ -1,9 +1,9 @@
 """Several tabs of one browser: one socket, the same log in each, one outbox."""
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.rest import login, register, unique
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 # How many sockets a tab has open.
 COUNT = """

@@ -1,12 +1,12 @@
 """The web client drops nothing silently: mentions of non-members, unsaved settings, drafts, emoji and strikethrough."""
 import pytest
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 
 @pytest.fixture(scope="module")

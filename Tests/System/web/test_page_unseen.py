@@ -2,12 +2,10 @@
 import time
 
 import pytest
-from roostkit.browser import DRIVER
-from test_badges import counts, reply
-from test_notification_levels import choose
-from test_page_notifications import SETTLE, scene, world  # noqa: F401
+from roostkit.desk import SETTLE
+from roostkit.inbox import choose, counts, reply
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 
 
 def unread(person, kind):
@@ -20,8 +18,8 @@ def thread_with(ada, ben, room, call, after):
     return root, [reply(ben, root, f"reply {number}.") for number in range(after)][-1]
 
 
-def test_a_link_to_the_end_of_a_thread_leaves_its_mention_unread(scene):  # noqa: F811
-    page, ada, ben, room = scene
+def test_a_link_to_the_end_of_a_thread_leaves_its_mention_unread(quiet_scene):
+    page, ada, ben, room = quiet_scene
     root, last = thread_with(ada, ben, room, f"sign it, @{ada.name}", 45)
     page.find("[href='#/threads'] .badge.calls")
     page.find("[href='#/inbox'] .badge.calls")
@@ -38,8 +36,8 @@ def test_a_link_to_the_end_of_a_thread_leaves_its_mention_unread(scene):  # noqa
 
 @pytest.mark.long
 @pytest.mark.parametrize("after", [45, 120])
-def test_replying_and_reloading_leave_a_keyword_in_a_thread_unread(scene, after):  # noqa: F811
-    page, ada, ben, room = scene
+def test_replying_and_reloading_leave_a_keyword_in_a_thread_unread(quiet_scene, after):
+    page, ada, ben, room = quiet_scene
     choose(ada, keywords=["invoice"])
     root, last = thread_with(ada, ben, room, "the invoice", after)
     page.go(f"#/c/{room}/t/{root['seq']}/{last['seq']}")
@@ -54,8 +52,8 @@ def test_replying_and_reloading_leave_a_keyword_in_a_thread_unread(scene, after)
 
 @pytest.mark.long
 @pytest.mark.parametrize("kind", ["keyword", "direct"])
-def test_jumping_to_the_end_leaves_keywords_and_direct_messages_unread(scene, kind):  # noqa: F811
-    page, ada, ben, room = scene
+def test_jumping_to_the_end_leaves_keywords_and_direct_messages_unread(quiet_scene, kind):
+    page, ada, ben, room = quiet_scene
     choose(ada, keywords=["invoice"])
     if kind == "direct":
         room = ben.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"]
@@ -72,8 +70,8 @@ def test_jumping_to_the_end_leaves_keywords_and_direct_messages_unread(scene, ki
 
 
 @pytest.mark.long
-def test_on_a_phone_a_thread_closes_to_the_inbox(scene):  # noqa: F811
-    page, ada, ben, room = scene
+def test_on_a_phone_a_thread_closes_to_the_inbox(quiet_scene):
+    page, ada, ben, room = quiet_scene
     thread_with(ada, ben, room, "first", 2)
     ben.say(room, "in the channel")
     page.resize(390, 844)

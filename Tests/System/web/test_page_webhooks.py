@@ -3,11 +3,11 @@ from pathlib import Path
 
 import pytest
 from roostkit import cleartext
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.rest import register, unique
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = [pytest.mark.browser, pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")]
+pytestmark = pytest.mark.usefixtures("chromium")
 FAKE = Path(__file__).with_name("fake_webhooks.js").read_text()
 LACKING = """
 const real = fetch, lacked = []

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 from roostkit import samples
-from roostkit.browser import DRIVER, Browser
+from roostkit.browser import Browser
 from roostkit.composing import compose, paste
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register, unique
@@ -13,7 +13,7 @@ from roostkit.views import FIELD
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.skipif(not DRIVER, reason="needs Debian's chromium and chromium-driver")
+pytestmark = pytest.mark.usefixtures("chromium")
 long = pytest.mark.long
 REPLY = ".thread .composer textarea"
 ENTER = Keys.ENTER

@@ -1,0 +1,380 @@
+"""The table of rights.
+
+It crosses everything that acts or reads for a person (the functions marked `@row`) with every way to lose a right
+(`LOSSES` in rights.py). A feature that acts for a person adds a row here and in docs/admin/security.md.
+"""
+
+import contextlib
+import time
+from urllib.parse import parse_qsl
+
+from botocore.exceptions import ClientError
+
+from roostkit import cleartext
+from roostkit.files import client, place
+from roostkit.load import until
+from roostkit.nodes import Cluster
+from roostkit.push import DEVICES, Subscription
+from roostkit.rest import PASSWORD, Person, unique
+from roostkit.rights import LOSSES, Scene, ok
+
+ROLES = ["member", "moderator", "admin"]
+OUTGOING = "/v1/webhooks/outgoing"
+INCOMING = "/v1/webhooks/incoming"
+
+SESSION = {"deactivated", "reactivated", "signed out", "password changed"}
+ACCOUNT = {"deactivated", "reactivated", "made a guest"}
+ROLE = ACCOUNT | {"administrator demoted", "moderator demoted"}
+MEMBERSHIP = {"removed", "left"}
+OWNERSHIP = MEMBERSHIP | {"ownership lost"}
+BOT = ACCOUNT | {"bot ended", "bot token replaced"}
+
+ROWS = []
+
+
+def row(ends_with, role="member"):
+    """Adds a row. The function creates the thing and returns a probe that tells whether it still works.
+
+    It must stop working with the losses in `ends_with` and keep working with all others. Creating it takes `role`.
+    It returns None if the cluster's data version does not have the feature.
+    """
+    assert ends_with <= LOSSES.keys()
+    return lambda create: ROWS.append((create, ends_with, role))
+
+
+@row(SESSION)
+def access_token(scene):
+    return lambda: scene.person.get("/v1/users/me").is_success
+
+
+@row(SESSION)
+def refresh_token(scene):
+    body = {"refresh_token": scene.person.grant["refresh_token"]}
+    return lambda: scene.person.post("/auth/refresh", body).is_success
+
+
+@row(SESSION | MEMBERSHIP)
+def socket(scene):
+    return scene.listen(scene.person)
+
+
+@row(SESSION | MEMBERSHIP)
+def message_in_a_notification(scene):
+    return lambda: "the plan" in scene.person.get("/v1/notifications").text
+
+
+@row(SESSION | MEMBERSHIP)
+def push_device(scene):
+    path = unique("push")
+    subscription = Subscription(scene.receiver.url(path))
+    response = scene.person.post(DEVICES, subscription.body)
+    if response.json().get("code") == "unsupported_version":
+        return None
+    ok(response)
+    ok(scene.person.patch("/v1/users/me/settings", {"notifications": {"channels": {scene.private: {"level": "all"}}}}))
+    return lambda: any(scene.news.encode() in subscription.decrypt(post["body"]) for post in scene.receiver.of(path, 0))
+
+
+@row(SESSION | MEMBERSHIP)
+def download_url(scene):
+    url = ok(scene.person.get(f"{scene.file}/download", params={"redirect": "false"}))["url"]
+    return lambda: cleartext.get(url).is_success
+
+
+@row(SESSION | MEMBERSHIP)
+def upload_url(scene):
+    url = scene.begin_upload()["upload"]["url"]
+    return lambda: cleartext.request("PUT", url, content=b"plan").is_success
+
+
+@row(SESSION | MEMBERSHIP)
+def s3_credentials(scene):
+    begun = scene.begin_upload()
+
+    def works():
+        try:
+            return bool(client(begun).put_object(Body=b"plan", **place(begun)))
+        except ClientError as error:
+            assert error.response["ResponseMetadata"]["HTTPStatusCode"] in (403, 404)
+            return False
+
+    return works
+
+
+@row(SESSION | {"made a guest"})
+def preview_of_a_private_address(scene):
+    return lambda: scene.person.get("/v1/links/preview", params={"url": scene.receiver.url()}).status_code == 200
+
+
+@row(ROLE, role="admin")
+def invite(scene):
+    body = {
+        "username": scene.boss.name,
+        "password": PASSWORD,
+        "invite": ok(scene.person.post("/v1/admin/invites"))["invite"],
+    }
+    # The invite is checked before the name.
+    return lambda: (
+        cleartext.post(scene.boss.node.http + "/auth/register", json=body, timeout=30).json()["code"] == "name_taken"
+    )
+
+
+@row(ACCOUNT | OWNERSHIP)
+def outgoing_webhook(scene):
+    return scene.outgoing_webhook(scene.person, scene.private)[1]
+
+
+@row(ROLE | {"channel made private"}, role="moderator")
+def outgoing_webhook_of_a_moderator(scene):
+    return scene.outgoing_webhook(scene.person, scene.public)[1]
+
+
+@row(ROLE, role="admin")
+def outgoing_webhook_for_all_channels(scene):
+    return scene.outgoing_webhook(scene.person, None)[1]
+
+
+@row(ACCOUNT | OWNERSHIP)
+def webhook_response(scene):
+    scene.outgoing_webhook(scene.person, scene.private, post_answers=True, events=["message.created"])
+
+    def works():
+        history = scene.boss.history(scene.private)
+        news = next(message["id"] for message in history if message["text"] == scene.news)
+        return any(message["thread_id"] == news for message in history)
+
+    return works
+
+
+@row(SESSION | ACCOUNT | OWNERSHIP)
+def delivery_log(scene):
+    path, _ = scene.outgoing_webhook(scene.person, scene.private, events=["channel.archived"])
+    return lambda: scene.person.get(f"{path}/deliveries").is_success
+
+
+@row(SESSION | ACCOUNT | OWNERSHIP)
+def redelivery(scene):
+    path, _ = scene.outgoing_webhook(scene.person, scene.private, events=["channel.archived"])
+    return lambda: scene.person.post(f"{path}/deliveries/{event_id(scene.secret)}/redeliver").is_success
+
+
+def incoming(creator, channel):
+    url = ok(creator.post(INCOMING, {"channel_id": channel, "name": "alerts"}))["url"]
+    return lambda: cleartext.post(url, json={"text": "alert"}, timeout=20).is_success
+
+
+# An incoming webhook works again when its creator has the right again.
+@row((ACCOUNT | OWNERSHIP) - {"reactivated"})
+def incoming_webhook(scene):
+    return incoming(scene.person, scene.private)
+
+
+@row(BOT)
+def bot_token(scene):
+    return lambda: scene.bot.get("/v1/users/me").is_success
+
+
+@row(BOT | MEMBERSHIP)
+def bot_in_a_private_channel(scene):
+    return lambda: scene.bot.get("/v1/messages", params={"channel_id": scene.private}).is_success
+
+
+@row(BOT | {"channel made private"})
+def bot_in_a_public_channel(scene):
+    return lambda: scene.bot.get("/v1/messages", params={"channel_id": scene.public}).is_success
+
+
+@row(BOT | OWNERSHIP)
+def bot_as_channel_owner(scene):
+    return lambda: scene.bot.get(INCOMING, params={"channel_id": scene.private}).is_success
+
+
+@row(BOT | MEMBERSHIP)
+def mcp_tool(scene):
+    params = {"name": "read_messages", "arguments": {"channel": scene.private}}
+    body = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": params}
+    return lambda: "the plan" in scene.bot.post("/mcp", body).text
+
+
+@row(BOT | MEMBERSHIP)
+def bot_socket(scene):
+    return scene.listen(scene.bot)
+
+
+@row(BOT | MEMBERSHIP)
+def bot_download_url(scene):
+    url = ok(scene.bot.get(f"{scene.file}/download", params={"redirect": "false"}))["url"]
+    return lambda: cleartext.get(url).is_success
+
+
+@row(BOT | OWNERSHIP)
+def bot_outgoing_webhook(scene):
+    return scene.outgoing_webhook(scene.bot, scene.private)[1]
+
+
+@row((BOT | OWNERSHIP) - {"reactivated", "bot token replaced"})
+def bot_incoming_webhook(scene):
+    return incoming(scene.bot, scene.private)
+
+
+@row({"deactivated", "made a guest", "bot ended"})
+def slash_command(scene):
+    name = scene.command
+    return lambda: name in scene.boss.get("/v1/commands").text
+
+
+@row(BOT | MEMBERSHIP)
+def slash_command_response(scene):
+    body = {"channel_id": scene.private, "text": f"/{scene.command}"}
+    # The bot counts as connected a moment after its socket, from the row above, is ready.
+    invoked = until(lambda: (response := scene.boss.post("/v1/commands", body)).is_success and response.json())
+    return lambda: scene.bot.post(f"/v1/commands/{invoked['id']}/answer", {"text": "Done."}).is_success
+
+
+@row(BOT | MEMBERSHIP)
+def app_bot_token(scene):
+    app = scene.app
+    body = {"channel": scene.private}
+    return app and (lambda: "the plan" in app["bot"].post("/api/conversations.history", body).text)
+
+
+@row(BOT)
+def app_level_token(scene):
+    app = scene.slack_app()
+    return app and (lambda: slack_call(scene, "apps.connections.open", app["app_token"])["ok"])
+
+
+@row(BOT | MEMBERSHIP)
+def app_events(scene):
+    return scene.app and (lambda: has_news(scene, scene.news))
+
+
+@row(ROLE, role="admin")
+def app_secrets_for_another_person(scene):
+    app = scene.slack_app(scene.colleague)
+    token = app and ok(scene.person.post(f"{app['path']}/rotate"))["bot_token"]
+    return app and (lambda: slack_call(scene, "auth.test", token)["ok"])
+
+
+@row(ROLE, role="admin")
+def app_url_for_another_person(scene):
+    app, path = scene.slack_app(scene.colleague, events=["message"]), unique("app")
+    if not app:
+        return None
+    ok(scene.person.patch(app["path"], {"request_url": scene.receiver.url(path)}))
+    return lambda: has_news(scene, path)
+
+
+@row(ROLE, role="admin")
+def app_reading_email(scene):
+    app = scene.slack_app(scene.colleague)
+    if not app:
+        return None
+    ok(scene.person.patch(app["path"], {"read_email": True}))
+    body = {"email": "nobody@example.org"}
+    return lambda: ok(app["bot"].post("/api/users.lookupByEmail", body))["error"] == "users_not_found"
+
+
+def command_payload(scene, owner, asker):
+    """Has `asker` run a command of a new app of `owner`. Returns the app and the form that it got, or None."""
+    name = unique("run")
+    app = scene.slack_app(owner, request_url=scene.receiver.url(name), commands=[{"name": name}])
+    if not app:
+        return None
+    until(lambda: asker.post("/v1/commands", {"channel_id": scene.private, "text": f"/{name}"}).is_success)
+    return app, dict(parse_qsl(scene.receiver.of(name, 1)[-1]["body"].decode()))
+
+
+def response_url(scene, owner, asker):
+    found = command_payload(scene, owner, asker)
+    return found and (lambda: cleartext.post(found[1]["response_url"], json={"text": "Done."}, timeout=20).is_success)
+
+
+@row(BOT | MEMBERSHIP)
+def app_response_url(scene):
+    return response_url(scene, None, scene.colleague)
+
+
+# It shows nothing that a reactivated person may not see.
+@row({"deactivated"} | MEMBERSHIP)
+def app_response_url_for_the_person(scene):
+    return response_url(scene, scene.colleague, scene.person)
+
+
+def slack_call(scene, method, token):
+    return ok(Person(scene.boss.node, {"user": {}, "access_token": token}).post(f"/api/{method}"))
+
+
+def has_news(scene, path):
+    return any(scene.news.encode() in post["body"] for post in scene.receiver.of(path, 0))
+
+
+@row(SESSION | MEMBERSHIP)
+def message_in_a_reminder(scene):
+    message = scene.boss.say(scene.private, "remember the password")
+    due = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 10))
+    ok(scene.person.post("/v1/reminders", {"message_id": message["id"], "text": "Reminder", "at": due}))
+    return lambda: "remember the password" in scene.person.get("/v1/notifications").text
+
+
+# Keep these last: their time runs from here.
+@row({"deactivated", "reactivated"} | MEMBERSHIP)
+def scheduled_message(scene):
+    return scene.schedule(scene.person)
+
+
+@row(ACCOUNT | MEMBERSHIP | {"bot ended"})
+def bot_scheduled_message(scene):
+    return scene.schedule(scene.bot)
+
+
+def event_id(message):
+    return f"evt_{message['channel_id'].removeprefix('chn_')}_{message['seq']}"
+
+
+def violations(boss, receiver, losses):
+    """Plays each loss with a person of its own, and lists the cells that differ from the table."""
+    cells, scenes = [], []
+    with contextlib.ExitStack() as stack:
+        for loss in losses:
+            role, lose = LOSSES[loss]
+            scene = Scene(boss, receiver, role)
+            stack.enter_context(scene.sockets)
+            scenes.append(scene)
+            cells += [
+                (create.__name__, loss, loss not in ends_with, probe)
+                for create, ends_with, needed in ROWS
+                if ROLES.index(role) >= ROLES.index(needed) and (probe := create(scene))
+            ]
+            lose(scene)
+        # Sockets follow a changed account within a second.
+        time.sleep(1)
+        for scene in scenes:
+            scene.announce()
+        found, deadline = [], time.monotonic() + 60
+        # What must work is awaited first, so that what must not has had the time to show.
+        for name, loss, must_work, works in sorted(cells, key=lambda cell: not cell[2]):
+            while not (is_working := works()) and must_work and time.monotonic() < deadline:
+                time.sleep(0.2)
+            if is_working != must_work:
+                found.append(f"{name} {'still works' if is_working else 'has stopped'} after: {loss}")
+        return found
+
+
+@contextlib.contextmanager
+def one_node(receiver):
+    options = [
+        "--registration",
+        "open",
+        "--rate-limits",
+        "off",
+        "--shards",
+        "16",
+        "--push-delay",
+        "0",
+        "--webhook-allow",
+        f"127.0.0.1:{receiver.server_port}",
+    ]
+    with Cluster(1, options) as cluster:
+        cluster.nodes[0].environment["ROOST_LINK_PREVIEWS"] = "on"
+        yield cluster.nodes[0]
