@@ -134,6 +134,7 @@ def test_the_metrics_port_has_probes_that_tell_waiting_from_ready(watched):
     assert cleartext.get(first.probes + "/v1/users/me").status_code == 404
 
 
+@pytest.mark.long
 @needs_prometheus
 def test_promtool_accepts_the_metrics(watched):
     promtool("check", "metrics", text=cleartext.get(watched.nodes[2].probes + "/metrics", timeout=10).text)
