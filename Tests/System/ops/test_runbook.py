@@ -83,7 +83,6 @@ class Desk:
             HOST=127.0.0.1
             HTTP_PORTS=({' '.join(map(str, http))})
             PEER_PORTS=({' '.join(map(str, peers))})
-            SEEDS={','.join(n.peer for n in self.nodes)}
             OPTIONS=(--registration open --log-level info --shards 16)
             RUN={self.folder}/run
             """))
