@@ -19,38 +19,44 @@ class Network:
 
     shapes = False      # whether links can delay, double and reorder
 
-    def __init__(self):
+    def __init__(self, holder=None):
+        """`holder` is a process in whose namespaces the network is built. The default is this process's own."""
+        self._root = f"/proc/{holder}/root" if holder else ""
+        self._enter = ["nsenter", "--target", str(holder), "--net", "--mount", "--pid"] if holder else []
         self.addresses = {}     # node -> where clients reach it
         self.peers = {}         # node -> where other nodes reach it
         self._rules = {}        # node -> {token: rule}
         self._tokens = itertools.count(1)
         # Faults are on threads of their own: rules must reach the kernel in the order in which they were made.
         self._lock = threading.Lock()
-        run("ip", "netns", "add", "switch")
-        run("ip", "-n", "switch", "link", "add", "bridge", "type", "bridge")
-        run("ip", "-n", "switch", "link", "set", "bridge", "up")
+        self._run("ip", "netns", "add", "switch")
+        self._run("ip", "-n", "switch", "link", "add", "bridge", "type", "bridge")
+        self._run("ip", "-n", "switch", "link", "set", "bridge", "up")
         self._plug("clients", CLIENTS, inside=False)
+
+    def _run(self, *argv, text=None):
+        run(*self._enter, *argv, text=text)
 
     def add(self, name, number):
         """A namespace for a node, wired to the bridge."""
         self.addresses[name] = self.peers[name] = f"10.77.0.{number}"
         self._rules[name] = {}
-        run("ip", "netns", "add", name)
-        run("ip", "-n", name, "link", "set", "lo", "up")
+        self._run("ip", "netns", "add", name)
+        self._run("ip", "-n", name, "link", "set", "lo", "up")
         self._plug(name, self.addresses[name], inside=True)
 
     def _plug(self, name, address, inside):
         where = ["netns", name] if inside else []
-        run("ip", "link", "add", f"to-{name}", "type", "veth", "peer", "name", "eth0", *where)
-        run("ip", "link", "set", f"to-{name}", "netns", "switch")
-        run("ip", "-n", "switch", "link", "set", f"to-{name}", "master", "bridge", "up")
+        self._run("ip", "link", "add", f"to-{name}", "type", "veth", "peer", "name", "eth0", *where)
+        self._run("ip", "link", "set", f"to-{name}", "netns", "switch")
+        self._run("ip", "-n", "switch", "link", "set", f"to-{name}", "master", "bridge", "up")
         ip = ["ip", "-n", name] if inside else ["ip"]
-        run(*ip, "address", "add", f"{address}/24", "dev", "eth0")
-        run(*ip, "link", "set", "eth0", "up")
+        self._run(*ip, "address", "add", f"{address}/24", "dev", "eth0")
+        self._run(*ip, "link", "set", "eth0", "up")
 
     def prefix(self, name):
         """What makes a command run in the node's namespace, under the same process id."""
-        return ["nsenter", f"--net=/run/netns/{name}"]
+        return ["nsenter", f"--net={self._root}/run/netns/{name}"]
 
     def close(self):
         """The namespaces go with the run."""
@@ -73,16 +79,16 @@ class Network:
 
     def slow(self, name, megabits):
         """Everything the node sends goes out at this rate, through a queue of 400 ms."""
-        run("tc", "-n", name, "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", f"{megabits}mbit",
+        self._run("tc", "-n", name, "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", f"{megabits}mbit",
             "burst", "64k", "latency", "400ms")
 
     def unslow(self, name):
-        run("tc", "-n", name, "qdisc", "delete", "dev", "eth0", "root")
+        self._run("tc", "-n", name, "qdisc", "delete", "dev", "eth0", "root")
 
     def _apply(self, name):
         rules = "\n".join(self._rules[name].values())
         # One transaction: there is no moment without the rules that stay.
-        run(*self.prefix(name), "nft", "-f", "-", text=(
+        self._run("nsenter", f"--net=/run/netns/{name}", "nft", "-f", "-", text=(
             "table inet chaos\ndelete table inet chaos\n"
             "table inet chaos {\nchain input {\ntype filter hook input priority 0;\n" + rules + "\n}\n}\n"))
 

@@ -22,7 +22,7 @@ class ChaosNode(Node):
 
     def __init__(self, name, network, disk, log, options, key_file, clock=None):
         super().__init__(disk.folder, name, HTTP_PORT, PEER_PORT, options, key_file=key_file)
-        self.address = network.addresses[name]
+        self.host = self.address = network.addresses[name]
         self.peer_address = network.peers[name]
         self.prefix = network.prefix(name)
         self.disk = disk
@@ -34,8 +34,6 @@ class ChaosNode(Node):
         self.known_id = None
         self.lock = threading.RLock()
 
-    http = property(lambda self: f"http://{self.address}:{self.http_port}")
-    ws = property(lambda self: f"ws://{self.address}:{self.http_port}/ws")
     peer = property(lambda self: f"{self.peer_address}:{self.peer_port}")
     # A Unix socket's path is short; the run's folder need not be.
     socket = property(lambda self: self.folder / "control.sock")

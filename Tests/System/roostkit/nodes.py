@@ -74,6 +74,8 @@ def free_ports(count):
 class Node:
     """One node: its folder and ports stay the same over any number of kills and starts."""
 
+    host = "127.0.0.1"
+
     def __init__(self, folder, name, http_port, peer_port, options=(), seeds=None, key_file=None):
         self.folder = Path(folder)
         self.name = name
@@ -89,22 +91,22 @@ class Node:
 
     @property
     def http(self):
-        return f"http://127.0.0.1:{self.http_port}"
+        return f"http://{self.host}:{self.http_port}"
 
     @property
     def ws(self):
-        return f"ws://127.0.0.1:{self.http_port}/ws"
+        return f"ws://{self.host}:{self.http_port}/ws"
 
     @property
     def peer(self):
-        return f"127.0.0.1:{self.peer_port}"
+        return f"{self.host}:{self.peer_port}"
 
     @property
     def data(self):
         return self.folder / "data"
 
     def command(self):
-        argv = [self.program or binary(), "serve", "--data", str(self.data), "--listen", f"127.0.0.1:{self.http_port}",
+        argv = [self.program or binary(), "serve", "--data", str(self.data), "--listen", f"{self.host}:{self.http_port}",
                 "--peer-listen", self.peer]
         if self.seeds:
             argv += ["--seeds", ",".join(self.seeds)]
@@ -188,13 +190,11 @@ class Cluster:
         self.options = list(options)
         self.key_file = self.folder / "cluster.key"
         subprocess.run([binary(), "key", "new", "--out", str(self.key_file)], check=True, stdout=subprocess.DEVNULL)
-        ports = free_ports(2 * size)
         self.nodes = []
-        peers = [f"127.0.0.1:{p}" for p in ports[size:]]
-        for i in range(size):
-            listed = peers if seeds == "all" else [peers[0]]
-            self.nodes.append(Node(self.folder / f"n{i + 1}", f"n{i + 1}", ports[i], ports[size + i], self.options,
-                                   listed if size > 1 else None, self.key_file))
+        peers = [self.add(None).peer for _ in range(size)]
+        if size > 1:
+            for node in self.nodes:
+                node.seeds = peers if seeds == "all" else [peers[0]]
 
     def __enter__(self):
         return self
@@ -222,11 +222,11 @@ class Cluster:
 
     def add(self, seeds):
         """A new node, not started, that knows the given seeds."""
-        http, peer = free_ports(2)
-        name = f"n{len(self.nodes) + 1}"
-        node = Node(self.folder / name, name, http, peer, self.options, seeds, self.key_file)
-        self.nodes.append(node)
-        return node
+        self.nodes.append(self._new_node(f"n{len(self.nodes) + 1}", seeds))
+        return self.nodes[-1]
+
+    def _new_node(self, name, seeds):
+        return Node(self.folder / name, name, *free_ports(2), self.options, seeds, self.key_file)
 
     def report(self, token, node=None):
         """GET /v1/cluster of one node."""
