@@ -1,5 +1,5 @@
-"""Clusters for the checks. One cluster serves all checks that break nothing (one for each worker, where several run side
-by side); the others start their own. Marks of checks: pytest.ini."""
+"""Clusters for the checks. One three-node cluster serves all checks that break nothing (one for each worker, where several
+run side by side); the others start their own. Marks of checks: pytest.ini."""
 import json
 import subprocess
 import time
@@ -17,15 +17,6 @@ from roostkit.outgoing_hooks import Receiver
 from roostkit.rest import Person, login, register, unique
 
 pytest_plugins = ["roostkit.skips"]
-
-
-def pytest_addoption(parser):
-    parser.addoption("--nodes", type=int, default=3, help="the number of nodes in the shared cluster, at least 3")
-
-
-def pytest_configure(config):
-    if config.getoption("nodes") < 3:
-        raise pytest.UsageError("--nodes must be at least 3: the tests of the shared cluster use three nodes")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -64,8 +55,8 @@ def firefox():
 
 
 @pytest.fixture(scope="session")
-def cluster(pytestconfig):
-    with Cluster(pytestconfig.getoption("nodes")) as running:
+def cluster():
+    with Cluster(3) as running:
         running.start()
         running.admin = register(running.nodes[0], "admin")
         running.admin_since = time.monotonic()
