@@ -19,7 +19,7 @@ def imported_names(file):
 
 def test_nothing_imports_a_test_file_or_a_conftest():
     forbidden = {file.stem for file in TEST_FILES} | {"conftest"}
-    files = [*SYSTEM.rglob("*.py"), *(ROOT / "bench").glob("*.py")]
+    files = [*SYSTEM.rglob("*.py"), *ROOT.glob("bench/*.py"), *ROOT.glob("sample/*.py")]
     found = [(file.name, name) for file in files for name in imported_names(file) if name in forbidden]
     assert not found, "move shared helpers to roostkit, and shared fixtures to a conftest.py"
 
