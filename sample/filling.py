@@ -23,7 +23,7 @@ Item = TypeVar("Item")
 def fill(urls: Sequence[str], plan: Plan, passwords: int = PASSWORDS, patience: float = 120) -> Workspace:
     """The first `passwords` people can sign in with PASSWORD at once. `Workspace.token` serves all others."""
     workspace = Workspace(Api(urls, patience), plan)
-    _found(workspace)
+    _register_admin(workspace)
     _import_people(workspace)
     roots: list[tuple[Channel, Entry]] = []
     by_size = sorted(plan.all_channels, key=lambda channel: -channel.messages)
@@ -64,12 +64,12 @@ def _send(workspace: Workspace, path: str, body: object) -> Any:
     return workspace.call(ADMIN, "POST", f"/v1/admin/import{path}", body)
 
 
-def _found(workspace: Workspace) -> None:
+def _register_admin(workspace: Workspace) -> None:
     if not workspace.api.call("GET", "/auth/options")["first_account"]:
         raise SampleError("the cluster already has people, and the sample needs an empty one")
     admin = workspace.plan.roster[ADMIN]
-    account = {"username": ADMIN, "password": PASSWORD, "display_name": admin.display_name, "email": admin.email}
-    workspace.user_ids[ADMIN] = workspace.api.call("POST", "/auth/register", account)["user"]["id"]
+    fields = {"username": ADMIN, "password": PASSWORD, "display_name": admin.display_name, "email": admin.email}
+    workspace.user_ids[ADMIN] = workspace.api.call("POST", "/auth/register", fields)["user"]["id"]
     workspace.call(ADMIN, "PATCH", "/v1/users/me", {"title": admin.title, "time_zone": admin.time_zone})
     bot = workspace.call(ADMIN, "POST", "/v1/bots", {"username": BOT, "display_name": "Deploy bot"})
     workspace.user_ids[BOT], workspace.bot_token = bot["user"]["id"], bot["token"]

@@ -108,9 +108,11 @@ def _everyday(plan: Plan, channel: Channel) -> Iterator[tuple[float, list[Messag
     random = plan.random(f"history/{channel.name}")
     writer, read = Writer(plan, channel, random), unread_from(plan)
     early = [*channel.members, DEACTIVATED] if channel.type == "public" else channel.members
-    late = channel.members if channel.is_direct else [each for each in channel.members if each != ADMIN]
-    # The last scenes stay the newest messages. Direct channels have no monologues while the administrator is away.
-    end = DEPARTURE if channel.is_archived else read if channel.is_direct else read + 0.9 * (1 - read)
+    late = [each for each in channel.members if each != ADMIN]
+    end = DEPARTURE if channel.is_archived else 1
+    # Where scenes make up the unread messages, nothing comes between them. A direct channel needs both its people.
+    if channel.is_direct or any(moment > read for moment, _ in _scenes(plan, channel)):
+        end = read
     written = 0
     while written < channel.messages:
         moment = end * (written + random.random()) / channel.messages
@@ -118,3 +120,10 @@ def _everyday(plan: Plan, channel: Channel) -> Iterator[tuple[float, list[Messag
         messages = writer.conversation(people, channel.messages - written)
         written += len(messages)
         yield moment, messages
+
+
+def texts(plan: Plan, channel: Channel) -> Iterator[str]:
+    """More of what that channel talks about, without end."""
+    writer = Writer(plan, channel, plan.random(f"texts/{channel.name}"))
+    while True:
+        yield from (message.text for message in writer.conversation(channel.members))

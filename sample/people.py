@@ -51,7 +51,7 @@ def person(number: int) -> Person:
     if number < len(CAST):
         return CAST[number]
     index = number - len(CAST)
-    first, last = FIRST_NAMES[index % len(FIRST_NAMES)], LAST_NAMES[index % len(LAST_NAMES)]
+    first, last = FIRST_NAMES[index % len(FIRST_NAMES)], LAST_NAMES[(7 * index + 11) % len(LAST_NAMES)]
     repeat = index // (len(FIRST_NAMES) * len(LAST_NAMES))
     username = first if index < len(FIRST_NAMES) else f"{first}.{last}{f'.{repeat + 1}' if repeat else ''}"
     return Person(username.lower(), f"{first} {last}", TITLES[index % len(TITLES)], TIME_ZONES[index % len(TIME_ZONES)])

@@ -127,6 +127,13 @@ class Plan:
         channels[0].messages = left
         return channels
 
+    def channel(self, name: str) -> Channel:
+        return self._by_name[name]
+
+    @cached_property
+    def _by_name(self) -> dict[str, Channel]:
+        return {each.name: each for each in self.all_channels}
+
     @cached_property
     def reply_share(self) -> float:
         """The share of replies in channels that have threads, which makes up for the direct channels."""

@@ -11,7 +11,6 @@ from typing import Any, Protocol
 
 from sample import scripts
 from sample.api import SampleError
-from sample.people import BOT, WEBHOOK
 from sample.plan import Channel
 from sample.workspace import Workspace
 from sample.writing import Message, Writer, with_typo
@@ -45,7 +44,7 @@ class Traffic:
 
     `counts` has the acknowledged `messages`, `replies`, `reactions`, `edits`, `deletions` and `files`."""
 
-    def __init__(self, workspace: Workspace, clients: Clients, rate: float) -> None:
+    def __init__(self, workspace: Workspace, clients: Clients, rate: float, channels: Sequence[Channel]) -> None:
         if rate <= 0:
             raise SampleError(f"the rate must be above 0, not {rate}")
         self.workspace, self.clients, self.rate = workspace, clients, rate
@@ -54,7 +53,7 @@ class Traffic:
         # By channel and seq: the author, and the text that the message must have now.
         self._acknowledged: dict[str, dict[int, tuple[str, str]]] = {}
         self._random = workspace.plan.random("live")
-        self._places = self._find_places()
+        self._places = self._find_places(channels)
         self._weights = list(itertools.accumulate(writer.channel.weight for writer, _ in self._places))
         self._lock, self._stopped = threading.Lock(), threading.Event()
         self._failure: Exception | None = None
@@ -100,13 +99,13 @@ class Traffic:
             if missing:
                 raise SampleError(f"{name} has lost {len(missing)} acknowledged messages, from seq {min(missing)}")
 
-    def _find_places(self) -> list[tuple[Writer, list[str]]]:
+    def _find_places(self, channels: Sequence[Channel]) -> list[tuple[Writer, list[str]]]:
         """The channels in which connected people can talk, each with those people."""
         connected, places = set(self.clients.usernames), []
-        for channel in self.workspace.plan.all_channels:
+        for channel in channels:
             members = [each for each in channel.members if each in connected]
             named = {name for script in scripts.subject(channel.subject).scripts for name in script.usernames}
-            if len(members) > 1 and not channel.is_archived and named <= connected - {BOT, WEBHOOK}:
+            if len(members) > 1 and not channel.is_archived and named <= connected:
                 places.append((Writer(self.workspace.plan, channel, self._random), members))
         if not places:
             raise SampleError("live traffic needs at least two connected people who share a channel")

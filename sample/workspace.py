@@ -56,6 +56,10 @@ class Workspace:
                 self._sessions[username] = grant, time.monotonic() + grant["expires_in"] / 2
             return str(grant["access_token"])
 
+    def forget_sessions(self) -> None:
+        """A restore ends them. People sign in again at their next request."""
+        self._sessions.clear()
+
     def _sign_in(self, username: str) -> Any:
         self.give_password(username)
         return self.api.call("POST", "/auth/login", {"username": username, "password": PASSWORD})
@@ -80,7 +84,7 @@ class Workspace:
 
     def messages(self, channel: str, after: int = 0) -> Iterator[dict[str, Any]]:
         """What the cluster has in that channel, with replies and tombstones, oldest first."""
-        reader = next(each for each in self.plan.all_channels if each.name == channel).members[0]
+        reader = self.plan.channel(channel).members[0]
         path = f"/v1/messages?channel_id={self.channel_ids[channel]}&limit=200"
         while items := self.call(reader, "GET", f"{path}&after={after}")["items"]:
             yield from items
@@ -109,5 +113,5 @@ class Workspace:
         from sample.clients import WebClients
         from sample.traffic import Traffic
 
-        with WebClients(self, people) as clients, Traffic(self, clients, rate) as traffic:
+        with WebClients(self, people) as clients, Traffic(self, clients, rate, self.plan.all_channels) as traffic:
             yield traffic
