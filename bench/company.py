@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """What everyday work costs in a company of 1,000, 10,000 and 100,000 people, on three nodes.
 
-  company.py [--sizes 1000,10000,100000] [--rows join,history] [--connected 15000] [--keep DIR] [--json FILE]
+  company.py [--sizes 1000,10000,100000] [--rows join,history] [--connected 15000] [--messages 100000] [--keep DIR]
 
-Everybody is in #general. Up to --connected people have signed in, and each of them is in eight channels of 80. CPU is
-that of all three nodes, for one request at a time. With --keep, the data is made once in DIR/company-SIZE, and later
-runs start from a copy of it.
+The data is the sample workspace (sample/README.md). Everybody is in #general. Up to --connected people have signed in,
+and each of them is in about 30 channels of 80. CPU is that of all three nodes, for one request at a time. With --keep,
+the data is made once in DIR, and later runs start from a copy of it.
 """
 
 import argparse
@@ -20,25 +20,20 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "System"))
 
 from company_crowd import Bystanders, Crowd
-from company_data import CHANNELS_A_PERSON, Company, company_of, in_parallel, person, say
+from company_data import Company, company_of, in_parallel, person, say
 from company_storm import Storm
 
-MESSAGES_A_SECOND, TYPING_SECONDS, READ_SECONDS = 20, 2.0, 0.5
+from sample.filling import account
+from sample.history import texts
+from sample.traffic import Traffic
+from sample.web_client import FIRST_VIEW
+
+MESSAGES_A_SECOND = 20
 BULK_JOINS, IMPORTED_PEOPLE, IMPORTED_MESSAGES = 1000, 2000, 20_000
-# What the web client requests when it opens, beside its socket and the channel's messages.
-FIRST_VIEW = [
-    "/v1/users?limit=200",
-    "/v1/notifications?limit=1&unread=true",
-    "/v1/users/me/settings",
-    "/v1/users/me/sidebar",
-    "/v1/users/me/drafts",
-    "/v1/saved-ids",
-    "/v1/groups",
-    "/v1/emoji",
-]
 
 Figures = Iterator[tuple[str, float]]
 
@@ -52,7 +47,8 @@ class Run:
         self.seconds: float = options.seconds
         self.chat_seconds: float = options.chat_seconds
         self.connected: int = min(options.connected, self.records.active)
-        self.general = f"/v1/channels/{self.records.general}"
+        self.general_id = company.channel_ids["general"]
+        self.general = f"/v1/channels/{self.general_id}"
         self.crowd: Crowd | None = None
 
     def cost(self, request: Callable[[int], object]) -> tuple[float, float]:
@@ -60,7 +56,7 @@ class Run:
         numbers = range(1, self.requests + 1)
         # A node checks a token's signature once, which is not the request's cost.
         for number in numbers:
-            self.company.call(number, "GET", "/v1/users/me")
+            self.company.request(number, "GET", "/v1/users/me")
         self.company.settle()
         before, times = self.company.cpu(), []
         for number in numbers:
@@ -71,13 +67,13 @@ class Run:
         return 1000 * (self.company.cpu() - before) / self.requests, 1000 * statistics.median(times)
 
     def read(self, name: str, *paths: str) -> Figures:
-        cpu, median = self.cost(lambda number: [self.company.call(number, "GET", path) for path in paths])
+        cpu, median = self.cost(lambda number: [self.company.request(number, "GET", path) for path in paths])
         yield f"{name}: CPU, ms", cpu
         yield f"{name}: time, ms", median
 
     def history(self) -> Figures:
-        path = f"/v1/messages?channel_id={self.records.general}&limit=50"
-        if len(self.company.call(1, "GET", path)["items"]) != 50:
+        path = f"/v1/messages?channel_id={self.general_id}&limit=50"
+        if len(self.company.request(1, "GET", path)["items"]) != 50:
             raise SystemExit("the page of history is not full")
         yield from self.read("a page of #general's history", path)
 
@@ -89,7 +85,7 @@ class Run:
         def search(number: int) -> None:
             """As someone types a name."""
             for length in 1, 2, 4:
-                self.company.call(number, "GET", f"/v1/users?limit=50&query={person(number)['username'][:length]}")
+                self.company.request(number, "GET", f"/v1/users?limit=50&query={person(number).username[:length]}")
 
         yield "a search for people: CPU, ms", self.cost(search)[0] / 3
 
@@ -98,7 +94,7 @@ class Run:
             yield f"one {verb} of #general: CPU, ms", self.change_membership(verb)
 
     def change_membership(self, verb: str) -> float:
-        return self.cost(lambda number: self.company.call(number, "POST", f"{self.general}/{verb}", {}))[0]
+        return self.cost(lambda number: self.company.request(number, "POST", f"{self.general}/{verb}", {}))[0]
 
     def signup(self) -> Figures:
         yield "one sign-up: CPU, ms", self.cost(lambda number: self.company.sign_in(self.records.size + number))[0]
@@ -125,40 +121,32 @@ class Run:
         yield "sent to all clients when one person joins #general, MB", (crowd.counts["bytes"] - before) / 1e6
 
     def chat(self) -> Figures:
-        for name, is_whole in ("a message alone", False), ("a message with typing and read markers", True):
+        for name, talk in ("a message alone", self.send_alone), ("a message as the web client sends it", self.converse):
             crowd = self.people()
-            plan = self.conversation(is_whole)
             self.company.wait_stored()
             cpu, written, received = self.company.cpu(), self.company.written(), crowd.counts["messages"]
-            began = time.monotonic() - plan[0][0]
-            for at, number, kind, fields in plan:
-                time.sleep(max(0, began + at - time.monotonic()))
-                crowd.send(number, kind, **fields)
+            count = talk(int(self.chat_seconds * MESSAGES_A_SECOND))
             crowd.wait_quiet()
             self.company.wait_stored()
-            count = sum(kind == "send" for _, _, kind, _ in plan)
             yield f"20 a second, {name}: CPU, ms", 1000 * (self.company.cpu() - cpu) / count
             yield f"20 a second, {name}: written to disk, kB", (self.company.written() - written) / 1000 / count
             yield f"20 a second, {name}: readers", (crowd.counts["messages"] - received) / count
 
-    def conversation(self, is_whole: bool) -> list[tuple[float, int, str, dict[str, object]]]:
-        """Who sends which frame when. Each person has one of their channels open, and marks that one as read."""
-        chance = random.Random(is_whole)
-        teams = [(channel, [n for n in team if n < self.connected]) for channel, team in self.records.teams.items()]
-        teams = [team for team in teams if team[1]]
-        plan: list[tuple[float, int, str, dict[str, object]]] = []
-        for number in range(int(self.chat_seconds * MESSAGES_A_SECOND)):
-            at = number / MESSAGES_A_SECOND
+    def send_alone(self, count: int) -> int:
+        teams, chance, began = self.company.teams(self.connected), random.Random(0), time.monotonic()
+        for number in range(count):
             channel, members = chance.choice(teams)
-            author = chance.choice(members)
-            text = " ".join(person(chance.randrange(2000))["display_name"] for _ in range(8))
-            plan.append((at, author, "send", {"channel_id": channel, "text": text, "client_id": f"{is_whole}{number}"}))
-            if is_whole:
-                plan.append((at - TYPING_SECONDS, author, "typing.start", {"channel_id": channel}))
-                for reader in chance.sample(members, len(members) // (CHANNELS_A_PERSON + 1)):
-                    # The node stops a marker at the channel's last event.
-                    plan.append((at + READ_SECONDS, reader, "read", {"channel_id": channel, "seq": 1 << 31}))
-        return sorted(plan, key=lambda step: step[0])
+            fields = {"channel_id": self.company.channel_ids[channel.name], "text": next(self.company.texts)}
+            time.sleep(max(0, began + number / MESSAGES_A_SECOND - time.monotonic()))
+            self.people().send(chance.choice(members), "send", client_id=f"alone-{number}", **fields)
+        return count
+
+    def converse(self, count: int) -> int:
+        """The sample's mix, with typing, drafts and read markers. Returns how many messages were sent."""
+        channels = [channel for channel, _ in self.company.teams(self.connected)]
+        with Traffic(self.company, self.people(), MESSAGES_A_SECOND, channels) as traffic:
+            traffic.wait(count, 120 + 2 * self.chat_seconds)
+        return traffic.counts["messages"]
 
     def beside(self, name: str, event: Callable[[], object]) -> Figures:
         """What a large event does to other people's messages, and to the nodes' opinion of each other."""
@@ -176,8 +164,8 @@ class Run:
         yield f"during {name}: times that a node was suspected", self.company.suspicions() - suspicions
 
     def mention(self) -> Figures:
-        body = {"channel_id": self.records.general, "text": "@channel Hello"}
-        yield from self.beside("an @channel", lambda: self.company.call(0, "POST", "/v1/messages", body))
+        body = {"channel_id": self.general_id, "text": "@channel Hello"}
+        yield from self.beside("an @channel", lambda: self.company.request(0, "POST", "/v1/messages", body))
 
     def bulk(self) -> Figures:
         """New people sign up on 16 connections at once, and each joins the default channel."""
@@ -190,19 +178,20 @@ class Run:
 
     def imports(self) -> Figures:
         """New accounts, and a channel with a history that every connected person becomes a member of."""
-        members, start = self.records.user_ids[: self.connected], int(time.time() - 86_400) * 1000
+        members, start = self.company.active_ids[: self.connected], int(time.time() - 86_400) * 1000
+        said = texts(self.company.plan, self.company.plan.channel("product"))
 
         def send(path: str, body: object) -> Any:
-            return self.company.call(0, "POST", "/v1/admin/import" + path, body)
+            return self.company.request(0, "POST", "/v1/admin/import" + path, body)
 
         def work() -> None:
             for first in range(0, IMPORTED_PEOPLE, 500):
-                send("/users", {"users": [person(10_000_000 + number) for number in range(first, first + 500)]})
+                send("/users", {"users": [account(person(10_000_000 + n)) for n in range(first, first + 500)]})
             fields = {"key": "imported", "type": "public", "name": "imported", "created_at": start}
             path = "/channels/" + send("/channels", fields)["id"]
             for first in range(0, IMPORTED_MESSAGES, 1000):
                 numbers = range(first, first + 1000)
-                old = [{"at": start + n, "user_id": members[n % len(members)], "text": f"Old {n}"} for n in numbers]
+                old = [{"at": start + n, "user_id": members[n % len(members)], "text": next(said)} for n in numbers]
                 send(f"{path}/messages", {"messages": old})
             for first in range(0, len(members), 1000):
                 send(f"{path}/members", {"members": [{"user_id": user} for user in members[first : first + 1000]]})
@@ -253,7 +242,8 @@ ROWS += ["bulk", "imports", "storm", "restart"]
 
 def measure(size: int, folder: Path, options: argparse.Namespace) -> dict[str, float]:
     figures = {}
-    with company_of(size, options.connected, folder / f"company-{size}") as company:
+    kept = folder / f"company-{size}-{options.messages}"
+    with company_of(size, options.connected, options.messages, kept) as company:
         company.spread_leaders()
         run = Run(company, options)
         for row in (row for row in ROWS if row in options.rows):
@@ -269,6 +259,7 @@ def main() -> None:
     parser.add_argument("--sizes", type=lambda text: list(map(int, text.split(","))), default=[1000, 10_000, 100_000])
     parser.add_argument("--rows", type=lambda text: text.split(","), default=ROWS, help=",".join(ROWS))
     parser.add_argument("--connected", type=int, default=15_000)
+    parser.add_argument("--messages", type=int, default=100_000, help="in the history")
     parser.add_argument("--requests", type=int, default=300, help="for each row that measures one request")
     parser.add_argument("--seconds", type=float, default=10, help="of other people's messages after each large event")
     parser.add_argument("--chat-seconds", type=float, default=50, help="for each row that measures a stream")

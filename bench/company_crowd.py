@@ -1,20 +1,37 @@
 """The connected people of company.py. They send what the web client sends, and count what they receive."""
 
+import itertools
+import json
 import random
 import select
 import socket
 import threading
 import time
 from collections import Counter
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import dataclass, field
+from typing import Any
 
 from company_data import Company, in_parallel
 from rawsocket import dial, frame
 
-HEARTBEAT_SECONDS, NODE_HEARTBEAT_SECONDS, WATCHED = 25, 30, 30
-AUTH = {"summarize_members_above": 200}
+from sample import SampleError
+from sample.history import texts
+from sample.web_client import AFTER_READY, AUTH, WATCHED
+
+HEARTBEAT_SECONDS, NODE_HEARTBEAT_SECONDS = 25, 30
 PONG = b"\x8a\x80" + bytes(4)
-# Frames are not parsed. A mark that two reads split is missed, which is rare.
+# Events are not parsed. A mark that two reads split is missed, which is rare.
 MARKS = {"errors": b'"type":"error"', "messages": b'"type":"message.created"', "member frames": b'"type":"member'}
+
+
+@dataclass
+class Question:
+    """A frame whose response is awaited, and what its socket has received since it was sent."""
+
+    connection: socket.socket
+    seen: bytes = b""
+    response: Future[dict[str, Any]] = field(default_factory=Future)
 
 
 class Crowd(threading.Thread):
@@ -29,25 +46,67 @@ class Crowd(threading.Thread):
         self.counts: Counter[str] = Counter()
         self.last_error = b""
         self.stopped = threading.Event()
+        self.usernames: list[str] = []
+        self.call, self.upload = company.call, company.upload
+        self.refs = itertools.count(2)
+        self.questions: dict[int, Question] = {}
+        self.loaders = ThreadPoolExecutor(8)
+        self.loading: list[Future[None]] = []
         self.start()
 
     def connect(self, number: int) -> None:
-        self.adopt(number, dial(self.company.api(number).node.http_port, self.company.token(number), **AUTH))
+        self.adopt(number, dial(self.company.api_of(number).node.http_port, self.company.token_of(number), **AUTH))
 
     def adopt(self, number: int, connection: socket.socket) -> None:
         """Takes a socket that has got its `ready`."""
         connection.settimeout(None)
         self.sockets[number] = self.by_descriptor[connection.fileno()] = connection
         self.poll.register(connection, select.EPOLLIN)
-        users = self.company.records.user_ids
+        users = self.company.active_ids
         watched = [users[number], *random.Random(number).sample(users, min(WATCHED, len(users)))]
         self.send(number, "presence.watch", user_ids=list(dict.fromkeys(watched)), profiles=True)
+        self.usernames.append(self.company.usernames[number])
+        self.loading.append(self.loaders.submit(self.load_lists, number))
+
+    def load_lists(self, number: int) -> None:
+        for path in AFTER_READY:
+            self.company.request(number, "GET", path)
+
+    def wait_loaded(self) -> None:
+        """Until everybody has made the requests that follow `ready`."""
+        while self.loading:
+            self.loading.pop().result()
 
     def connect_all(self, count: int) -> None:
         in_parallel(self.connect, range(count))
+        self.wait_loaded()
 
     def send(self, number: int, kind: str, **fields: object) -> None:
         self.sockets[number].sendall(frame({"type": kind, "ref": 1, **fields}))
+
+    def tell(self, username: str, kind: str, **fields: object) -> None:
+        self.send(self.company.numbers[username], kind, **fields)
+
+    def ask(self, username: str, kind: str, **fields: object) -> dict[str, Any]:
+        ref = next(self.refs)
+        question = self.questions[ref] = Question(self.sockets[self.company.numbers[username]])
+        self.tell(username, kind, ref=ref, **fields)
+        try:
+            return question.response.result(60)
+        except TimeoutError:
+            raise SampleError(f"no `ok` for {kind}; the last error was {self.last_error!r}") from None
+
+    def find_responses(self, connection: socket.socket, data: bytes) -> None:
+        for ref, question in list(self.questions.items()):
+            if question.connection is not connection:
+                continue
+            question.seen += data
+            if (start := question.seen.find(b'{"type":"ok","ref":%d,' % ref)) >= 0:
+                try:
+                    response, _ = json.JSONDecoder().raw_decode(question.seen[start:].decode(errors="replace"))
+                except json.JSONDecodeError:
+                    continue  # The rest of the frame comes with the next read.
+                self.questions.pop(ref).response.set_result(response)
 
     def run(self) -> None:
         second = int(time.monotonic())
@@ -72,6 +131,7 @@ class Crowd(threading.Thread):
         if not data:
             return self.drop(descriptor)
         self.counts["bytes"] += len(data)
+        self.find_responses(self.by_descriptor[descriptor], data)
         for name, mark in MARKS.items():
             self.counts[name] += data.count(mark)
         if (place := data.find(MARKS["errors"])) >= 0:
@@ -98,6 +158,7 @@ class Crowd(threading.Thread):
     def close(self) -> None:
         self.stopped.set()
         self.join()
+        self.loaders.shutdown()
         for connection in self.sockets.values():
             connection.close()
         self.poll.close()
@@ -112,18 +173,21 @@ class Bystanders:
 
     def __init__(self, company: Company) -> None:
         self.company = company
+        self.teams = company.teams(company.records.active)
         self.slowest = 0.0
         self.stopped = threading.Event()
         self.threads = [threading.Thread(target=self.post, args=(number,)) for number in range(self.COUNT)]
 
     def post(self, number: int) -> None:
-        teams = list(self.company.records.teams.items())[number :: self.COUNT]
+        teams = self.teams[number :: self.COUNT]
+        said = texts(self.company.plan, teams[0][0])
         self.stopped.wait(number / 20)
         while not self.stopped.is_set():
             channel, members = random.choice(teams)
             author = next((member for member in members if member % 3 == number % 3), members[0])
+            body = {"channel_id": self.company.channel_ids[channel.name], "text": next(said)}
             began = time.monotonic()
-            self.company.call(author, "POST", "/v1/messages", {"channel_id": channel, "text": "Still here"})
+            self.company.request(author, "POST", "/v1/messages", body)
             took = time.monotonic() - began
             self.slowest = max(self.slowest, took)
             self.stopped.wait(self.COUNT / 20 - took)

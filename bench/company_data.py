@@ -3,7 +3,6 @@
 import contextlib
 import http.client
 import json
-import random
 import re
 import shutil
 import sys
@@ -12,6 +11,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass, field
+from functools import cached_property
 from http.server import ThreadingHTTPServer
 from pathlib import Path
 from typing import Any, TypeVar
@@ -19,14 +19,20 @@ from urllib.parse import urlsplit
 
 from roostkit.nodes import Cluster, Node, free_ports
 from roostkit.oidc import Provider, providers_option
-from roostkit.rest import register
+
+from sample import Plan, Workspace, people
+from sample.api import Api as ClusterApi
+from sample.filling import fill
+from sample.history import texts
+from sample.plan import CHANNEL_MEMBERS_MAX, Channel
 
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--log-level", "info"]
-CHANNELS_A_PERSON, READERS, OLD_MESSAGES, NEW_MESSAGES = 8, 80, 200, 10
+CHANNELS_A_PERSON, NEW_MESSAGES, DAYS = 30, 10, 365
+# The benchmark leaves out the people with special parts in the sample, such as the guest.
+FIRST = len(people.CAST)
 AUDIENCE = "roost-api"
 # A node indexes three seconds after a transaction, and looks once a second.
 INDEX_SECONDS = 4
-SYLLABLES = [consonant + vowel for consonant in "bdfghklmnprstvz" for vowel in "aeiou"]
 
 # With the default backlog of 5, parallel sign-ins would wait for retransmissions at the provider.
 ThreadingHTTPServer.request_queue_size = 128
@@ -44,16 +50,8 @@ def in_parallel(work: Callable[[Item], Result], items: Iterable[Item], threads: 
         return list(pool.map(work, items))
 
 
-def person(number: int) -> dict[str, str]:
-    """Names in no order, with first names that many share."""
-    chance = random.Random(number)
-    first, last = ("".join(chance.choices(SYLLABLES, k=length)) for length in (2, 3))
-    return {
-        "key": f"company/{number}",
-        "username": f"{first}.{last}.{number}",
-        "display_name": f"{first} {last}".title(),
-        "email": f"{number}@example.org",
-    }
+def person(number: int) -> people.Person:
+    return people.person(FIRST + number)
 
 
 class Api:
@@ -97,39 +95,64 @@ class Records:
 
     size: int
     active: int
+    messages: int
     ports: list[int]
-    general: str = ""
-    user_ids: list[str] = field(default_factory=list)
-    teams: dict[str, list[int]] = field(default_factory=dict)
+    user_ids: dict[str, str] = field(default_factory=dict)
+    channel_ids: dict[str, str] = field(default_factory=dict)
+
+    def plan(self) -> Plan:
+        channels = max(Plan.channels, self.active * CHANNELS_A_PERSON // CHANNEL_MEMBERS_MAX)
+        return Plan(FIRST + self.size, channels, self.messages, DAYS, active=FIRST + self.active)
 
 
-class Company:
+class Company(Workspace):
     """People sign in through an OpenID provider, so that no password is hashed. Person 0 is an administrator."""
 
     def __init__(self, cluster: Cluster, provider: Provider, records: Records) -> None:
+        super().__init__(ClusterApi([node.http for node in cluster.nodes]), records.plan())
         self.cluster, self.provider, self.records = cluster, provider, records
+        self.user_ids, self.channel_ids = records.user_ids, records.channel_ids
         self.apis = [Api(node) for node in cluster.nodes]
-        self.tokens: dict[int, str] = {}
+        self.tokens: dict[str, str] = {}
+        self.usernames = [person(number).username for number in range(records.active)]
+        self.numbers = {name: number for number, name in enumerate(self.usernames)}
+        self.texts = texts(self.plan, self.plan.channel("engineering"))
 
-    def api(self, number: int) -> Api:
+    @cached_property
+    def active_ids(self) -> list[str]:
+        return [self.user_ids[name] for name in self.usernames]
+
+    def teams(self, connected: int) -> list[tuple[Channel, list[int]]]:
+        """The open channels but #general, each with the numbers of its members among the first `connected` people."""
+        channels = (each for each in self.plan.all_channels[1:] if not each.is_direct and not each.is_archived)
+        teams = ((each, [self.numbers.get(name, connected) for name in each.members]) for each in channels)
+        return [(each, some) for each, numbers in teams if (some := [n for n in numbers if n < connected])]
+
+    def node_of(self, username: str) -> int:
+        return self.numbers[username] % len(self.apis)
+
+    def api_of(self, number: int) -> Api:
         return self.apis[number % len(self.apis)]
 
-    def token(self, number: int) -> str:
-        if number not in self.tokens:
-            self.tokens[number] = self.provider.access_token(AUDIENCE, sub=str(number), exp=int(time.time()) + 3600)
-        return self.tokens[number]
+    def token(self, username: str) -> str:
+        if username not in self.tokens:
+            self.tokens[username] = self.provider.access_token(AUDIENCE, sub=username, exp=int(time.time()) + 3600)
+        return self.tokens[username]
 
-    def call(self, number: int, method: str, path: str, body: object = None) -> Any:
-        """A request of one person, to the node that this person uses."""
-        return self.api(number).call(self.token(number), method, path, body)
+    def token_of(self, number: int) -> str:
+        return self.token(self.usernames[number])
+
+    def request(self, number: int, method: str, path: str, body: object = None) -> Any:
+        """A request of one person, to the node that this person uses and to no other."""
+        return self.api_of(number).call(self.token_of(number), method, path, body)
 
     def sign_in(self, number: int) -> None:
         """A whole flow. It links an imported account, or else creates one."""
-        api, fields = self.api(number), person(number)
+        api, who = self.api_of(number), person(number)
         headers, _ = api.exchange("GET", "/auth/oidc/company/start", {})
         cookie = {"Cookie": headers["Set-Cookie"].split(";")[0]}
-        claims = {"preferred_username": fields["username"], "name": fields["display_name"], "email": fields["email"]}
-        approve = self.provider.approving(sub=str(number), email_verified=True, **claims)
+        claims = {"preferred_username": who.username, "name": who.display_name, "email": who.email}
+        approve = self.provider.approving(sub=who.username, email_verified=True, **claims)
         callback = urlsplit(approve(headers["Location"]))
         headers, _ = api.exchange("GET", f"{callback.path}?{callback.query}", cookie)
         cookie = {"Cookie": headers.get("Set-Cookie", cookie["Cookie"]).split(";")[0]}
@@ -145,7 +168,7 @@ class Company:
         return sum(int(text.split("\nwrite_bytes: ")[1].split()[0]) for text in files)
 
     def metric(self, name: str) -> list[float]:
-        pages = (api.call(self.token(0), "GET", "/metrics") for api in self.apis)
+        pages = (api.call(self.token_of(0), "GET", "/metrics") for api in self.apis)
         return [sum(map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", page, re.M))) for page in pages]
 
     def suspicions(self) -> int:
@@ -180,58 +203,21 @@ class Company:
         say(f"the leaders are not spread: {led}")
 
 
-def fill(company: Company) -> None:
-    """Everybody is in #general, whose joins lie between its old and its new messages. Active people are in teams."""
+def populate(company: Company) -> None:
+    """The sample workspace. The joins of #general lie between its old and its new messages."""
     records = company.records
-    founder = register(company.cluster.nodes[0], "founder")
-    company.cluster.wait_replicated(founder.token)
-    settings = {"public_url": company.cluster.nodes[0].http}
-    company.apis[0].call(founder.token, "PUT", "/v1/admin/settings", settings)
-
-    def send(path: str, body: object) -> Any:
-        return company.apis[0].call(founder.token, "POST", "/v1/admin/import" + path, body)
-
-    def import_people(first: int) -> list[str]:
-        users = [person(number) for number in range(first, min(first + 500, records.size))]
-        if first == 0:
-            users[0]["role"] = "admin"
-        items = send("/users", {"users": users})["items"]
-        if refused := [item for item in items if item["status"] not in ("created", "exists")]:
-            raise SystemExit(f"not imported: {refused[0]}")
-        return [item["id"] for item in items]
-
-    start = int(time.time() - 86_400) * 1000
-
-    def import_channel(name: str, members: list[str], messages: int = 0) -> str:
-        channel: str = send("/channels", {"key": name, "type": "public", "name": name, "created_at": start})["id"]
-        if messages:
-            old = [{"at": start + n, "user_id": members[n % len(members)], "text": f"Old {n}"} for n in range(messages)]
-            send(f"/channels/{channel}/messages", {"messages": old})
-        for first in range(0, len(members), 1000):
-            batch = [{"user_id": user} for user in members[first : first + 1000]]
-            send(f"/channels/{channel}/members", {"members": batch})
-        send(f"/channels/{channel}/finish", {})
-        return channel
-
-    say(f"importing {records.size:,} people")
-    everybody = [user for batch in in_parallel(import_people, range(0, records.size, 500), 2) for user in batch]
-    records.user_ids = everybody[: records.active]
-    say("importing channels")
-    records.general = import_channel("general", everybody, OLD_MESSAGES)
-    teams = []
-    for seed in range(CHANNELS_A_PERSON):
-        order = random.Random(seed).sample(range(records.active), records.active)
-        teams += [order[first : first + READERS] for first in range(0, records.active, READERS)]
-
-    def import_team(number: int) -> str:
-        return import_channel(f"team-{number}", [everybody[member] for member in teams[number]])
-
-    records.teams = dict(zip(in_parallel(import_team, range(len(teams)), 4), teams, strict=True))
+    say(f"importing {records.size:,} people, {company.plan.channels:,} channels and {records.messages:,} messages")
+    filled = fill(company.api.urls, company.plan, passwords=0)
+    records.user_ids.update(filled.user_ids)
+    records.channel_ids.update(filled.channel_ids)
+    company.cluster.wait_replicated(filled.token(people.ADMIN))
+    filled.call(people.ADMIN, "PUT", "/v1/admin/settings", {"public_url": company.cluster.nodes[0].http})
+    filled.call(people.ADMIN, "PUT", f"/v1/admin/users/{company.active_ids[0]}/role", {"role": "admin"})
     say(f"signing in {records.active:,} people")
     in_parallel(company.sign_in, range(records.active), 16)
-    company.call(0, "PUT", "/v1/admin/settings", {"default_channels": [records.general]})
     for number in range(NEW_MESSAGES):
-        company.call(number, "POST", "/v1/messages", {"channel_id": records.general, "text": f"New {number}"})
+        body = {"channel_id": records.channel_ids["general"], "text": next(company.texts)}
+        company.request(number, "POST", "/v1/messages", body)
     company.settle()
 
 
@@ -249,13 +235,13 @@ def running(records: Records, kept: Path | None) -> Iterator[Company]:
 
 
 @contextlib.contextmanager
-def company_of(size: int, active: int, folder: Path) -> Iterator[Company]:
+def company_of(size: int, active: int, messages: int, folder: Path) -> Iterator[Company]:
     """Makes the company in `folder` unless it is there. Each run changes only a copy."""
     index = folder / "company.json"
     if not index.exists():
-        records = Records(size, min(size, active), free_ports(7))
+        records = Records(size, min(size, active), messages, free_ports(7))
         with running(records, None) as company:
-            fill(company)
+            populate(company)
             for node in company.cluster.nodes:
                 node.terminate()
             shutil.copytree(company.cluster.folder, folder, ignore=shutil.ignore_patterns("out.*"))

@@ -7,8 +7,10 @@ import socket
 import time
 from dataclasses import dataclass
 
-from company_crowd import AUTH, Crowd
+from company_crowd import Crowd
 from rawsocket import frame, handshake
+
+from sample.web_client import AUTH
 
 PATIENCE_SECONDS, PAUSES, GIVE_UP_SECONDS = 4.0, [0.1, 0.4, 1, 2, 5, 10], 300
 
@@ -47,12 +49,13 @@ class Storm:
                     self.advance(self.attempts[descriptor])
                 while (oldest := next(iter(self.attempts.values()), None)) and oldest.deadline <= now:
                     self.fail(oldest)
+        self.crowd.wait_loaded()
 
     def begin(self, number: int) -> None:
         connection = socket.socket()
         connection.setblocking(False)
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        connection.connect_ex(("127.0.0.1", self.company.api(number).node.http_port))
+        connection.connect_ex(("127.0.0.1", self.company.api_of(number).node.http_port))
         self.attempts[connection.fileno()] = Attempt(number, connection, time.monotonic() + PATIENCE_SECONDS)
         self.poll.register(connection, select.EPOLLOUT)
 
@@ -70,7 +73,8 @@ class Storm:
             if attempt.awaited not in attempt.seen:
                 return
             if attempt.awaited != b'"ready"':
-                connection.sendall(frame({"type": "auth", "token": self.company.token(attempt.number), **AUTH}))
+                token = self.company.token_of(attempt.number)
+                connection.sendall(frame({"type": "auth", "token": token, **AUTH}))
                 attempt.awaited, attempt.seen = b'"ready"', b""
                 return
         except OSError:

@@ -1,42 +1,42 @@
 #!/usr/bin/env python3
-"""How reading grows with what is kept: three nodes, 1,000 channels, messages of 256 bytes made of words.
+"""How reading grows with what is kept: three nodes, the sample workspace with 400 people and 1,000 channels.
 
   million.py [--counts 10000,100000,1000000] [--shards 32] [--requests 400] [--json FILE]
 
-For each count a fresh cluster is filled below the edge by `roost-load log --count`; then one client, one request at a
+For each count a fresh cluster is filled with a year of history (sample/README.md); then one client, one request at a
 time over one kept connection, asks one node: pages of 50 at random places of random channels, the newest 20 that have a
-frequent, a rarer and a rare word, the list of 200 joined channels. At last that node is stopped with SIGTERM and started
+frequent, a rarer and a rare word, a page of 200 joined channels. At last that node is stopped with SIGTERM and started
 again. Times are the client's, in milliseconds: Python and loopback are in them (a request that the node answers from
 nothing, /health, is timed too, to be compared). `at_node` is the node's own figure: the bound of its histogram of
 requests, in milliseconds, that 99 of 100 stay below; the bounds are 1, 2 and 5 times powers of ten."""
 import argparse
 import http.client
+import itertools
 import json
 import random
 import re
-import subprocess
 import sys
 import time
 import urllib.parse
+from collections import Counter
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "System")]
+sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "Tests" / "System")]
 
-from roostkit.nodes import Cluster, binary  # noqa: E402
-from roostkit.rest import register  # noqa: E402
+from roostkit.lived_in import lived_in  # noqa: E402
+from roostkit.nodes import Cluster  # noqa: E402
+from sample.history import history  # noqa: E402
 
-CHANNELS = 1000
-WORDS = 4096
+PEOPLE, CHANNELS, DAYS = 400, 1000, 365
 
 
-def word(number):
-    """The same words as LoadTexts.swift makes."""
-    left, letters = number + 75, ""
-    while left > 0:
-        letters += "bdfghklmnprstvz"[left % 75 // 5] + "aeiou"[left % 5]
-        left //= 75
-    return letters
+def words(plan):
+    """Eight words each: the most frequent ones, those of middle rank, and ticket numbers, which few messages share."""
+    entries = itertools.chain.from_iterable(itertools.islice(history(plan, each), 500) for each in plan.all_channels[:25])
+    text = " ".join(entry.message.text for entry in entries if not entry.message.is_deleted)
+    ranked = [word for word, _ in Counter(re.findall(r"\b[a-z]{3,}\b", text)).most_common()]
+    return {"frequent": ranked[:8], "rarer": ranked[len(ranked) // 2:][:8], "rare": re.findall(r"HAR-(\d+)", text)[:8]}
 
 
 class Client:
@@ -78,12 +78,12 @@ def at_node(before, after):
     return next(bound * 1000 for bound in sorted(after) if (after[bound] - before[bound]) * 100 >= count * 99)
 
 
-def searched(client, requests, rank):
-    """A word near `rank` of those that are in use, another one each time."""
+def searched(client, requests, words):
+    """Another of the words each time."""
     times, found = [], 0
     before = spread(client)
     for i in range(requests):
-        took, page = client.get("/v1/search/messages", q=word(rank + i % 8), limit=20)
+        took, page = client.get("/v1/search/messages", q=words[i % len(words)], limit=20)
         times.append(took)
         found += len(page["items"])
     return {**figures(times), "found": found / requests, "at_node": at_node(before, spread(client))}
@@ -106,23 +106,22 @@ def measure(count, shards, requests):
     options = ["--registration", "open", "--rate-limits", "off", "--shards", str(shards), "--log-level", "warning"]
     with Cluster(3, options=options) as cluster:
         cluster.start()
-        someone = register(cluster.nodes[0])
-        cluster.wait_replicated(someone.token)
-        load = Path(binary()).with_name("roost-load")
-        filled = json.loads(subprocess.run(
-            [load, "log", "--servers", ",".join(f"127.0.0.1:{n.http_port}" for n in cluster.nodes),
-             "--peers", ",".join(n.peer for n in cluster.nodes), "--cluster-key-file", cluster.key_file,
-             "--shards", str(shards), "--channels", str(CHANNELS), "--count", str(count), "--words", str(WORDS)],
-            check=True, capture_output=True, text=True).stdout)
+        began = time.monotonic()
+        workspace = lived_in(cluster, people=PEOPLE, channels=CHANNELS, messages=count, days=DAYS)
+        filled = time.monotonic() - began
+        cluster.wait_replicated(workspace.token("ada"))
         node = cluster.nodes[1]
-        client = Client(node, someone.token)
+        client = Client(node, workspace.token("ada"))
         channels, cursor = [], None
         while True:
-            _, page = client.get("/v1/channels", limit=200, **({"cursor": cursor} if cursor else {}))
-            channels += [item["id"] for item in page["items"] if item["name"].startswith("load-")]
+            _, page = client.get("/v1/users/me/channels", limit=200, **({"cursor": cursor} if cursor else {}))
+            channels += page["items"]
             cursor = page["next_cursor"]
             if not cursor:
                 break
+        # A place is an event of the whole history, so busy channels are read more often.
+        places = [(channel["id"], random.randint(2, max(channel["seq"], 2)))
+                  for channel in random.choices(channels, [each["seq"] for each in channels], k=3 * requests)]
         # The index follows; what is measured is a search beside nothing else.
         behind = time.monotonic()
         while time.monotonic() - behind < 600:
@@ -135,26 +134,22 @@ def measure(count, shards, requests):
             time.sleep(0.5)
         behind = time.monotonic() - behind
         settle(cluster)
-        rows = {"count": count, "filled": filled, "index_behind_s": behind}
+        client = Client(node, workspace.token("ada"))
+        rows = {"count": count, "filled_s": filled, "index_behind_s": behind}
         rows["health"] = figures([client.get("/health")[0] for _ in range(requests)])
-        each = count // CHANNELS
 
         def pages(**parameters):
             before = spread(client)
             row = figures([
-                client.get("/v1/messages", channel_id=random.choice(channels), before=random.randint(2, max(each, 3)),
-                           **parameters)[0]
-                for _ in range(requests)])
+                client.get("/v1/messages", channel_id=channel, before=seq, **parameters)[0]
+                for channel, seq in (places.pop() for _ in range(requests))])
             return {**row, "at_node": at_node(before, spread(client))}
 
         rows["page"] = pages(limit=50)
         rows["page_local"] = pages(limit=50, consistency="local")
         rows["page_of_one"] = pages(limit=1)
-        rows["frequent"] = searched(client, requests // 4, 0)
-        rows["rarer"] = searched(client, requests // 4, 128)
-        rows["rare"] = searched(client, requests // 4, WORDS - 512)
-        for channel in channels[:200]:
-            assert someone.post(f"/v1/channels/{channel}/join").status_code == 204
+        for kind, chosen in words(workspace.plan).items():
+            rows[kind] = searched(client, requests // 4, chosen)
         rows["sidebar"] = figures([client.get("/v1/users/me/channels", limit=200)[0] for _ in range(requests // 4)])
         rows["rss_mb"] = node.rss_kb() / 1024
         rows["stop_s"] = node.terminate()

@@ -3,26 +3,27 @@
 
   page.py [--channels 1000] [--messages 100000] [--seconds 10] [--web DIR]
 
-Needs Debian's chromium and chromium-driver. ROOST_BIN names the program; `roost-load` beside it fills the channel. The
+Needs Debian's chromium and chromium-driver. ROOST_BIN names the program. The data is the sample workspace
+(sample/README.md), with nine tenths of its messages in one channel. The
 goals are meant for a release build on a quiet machine: elsewhere compare runs with each other. Processor time, as
 Chromium counts it, tells more than the clock where others use the machine too. A folder (`--web`) is sent uncompressed, and
 the browser asks for its files again at each visit: what is transferred and the first views are those of the built-in page."""
 import argparse
 import json
 import statistics
-import subprocess
 import sys
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "Tests" / "System")]
+sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "Tests" / "System")]
 
 from roostkit.browser import Browser  # noqa: E402
-from roostkit.nodes import Cluster, binary  # noqa: E402
-from roostkit.rest import register, unique  # noqa: E402
+from roostkit.lived_in import lived_in  # noqa: E402
+from roostkit.nodes import Cluster  # noqa: E402
+from roostkit.rest import login  # noqa: E402
+from sample.history import texts  # noqa: E402
 
 # Runs before the page: notes when the first message is painted, what the socket brings, and tasks over 50 ms.
 WATCH = """
@@ -81,21 +82,12 @@ return [...performance.getEntriesByType("navigation"), ...performance.getEntries
 """
 
 
-def fill(cluster, ada, channels, messages):
-    """A channel with all the messages and, beside it, small ones; ada is in all of them."""
-    load = Path(binary()).with_name("roost-load")
-    subprocess.run(
-        [load, "log", "--servers", ",".join(f"127.0.0.1:{n.http_port}" for n in cluster.nodes), "--peers",
-         ",".join(n.peer for n in cluster.nodes), "--cluster-key-file", cluster.key_file, "--sockets", "4",
-         "--channels", "1", "--count", str(messages), "--size", "120", "--words", "4096"], check=True, capture_output=True)
-    large = next(item["id"] for item in ada.get("/v1/channels").json()["items"] if item["name"].startswith("load-"))
-    assert ada.post(f"/v1/channels/{large}/join").is_success
-    with ThreadPoolExecutor(8) as pool:
-        small = list(pool.map(lambda _: ada.channel()["id"], range(channels - 1)))
-    for place in small[:10]:
-        for number in range(30):
-            ada.say(place, f"message {number}, and a few words more")
-    return large, small[:10]
+def places(workspace):
+    """The large channel, which ada has read to its end, and the ten next ones."""
+    named = [each for each in workspace.plan.all_channels if not each.is_direct and "ada" in each.members]
+    large, *small = (workspace.channel_ids[each.name] for each in sorted(named, key=lambda each: -each.messages)[:11])
+    workspace.call("ada", "PUT", f"/v1/channels/{large}/read", {"seq": 1 << 31})
+    return large, small
 
 
 class Page(Browser):
@@ -134,14 +126,13 @@ class Page(Browser):
                 return
 
 
-def type_beside(page, ben, place, seconds):
+def type_beside(page, ben, place, said, seconds):
     """Types while five messages a second arrive. The longest task in ms, and the processor time of a second."""
     over = threading.Event()
 
     def talk():
-        number = 0
         while not over.wait(0.2):
-            ben.say(place, f"number {(number := number + 1)} of those that arrive meanwhile")
+            ben.say(place, next(said))
 
     talker = threading.Thread(target=talk)
     field = page.find(".channel textarea")
@@ -174,10 +165,11 @@ def measure(options):
         for node in cluster.nodes:
             node.options = [*node.options, "--public-url", node.http]
         first, second, _ = cluster.start().nodes
-        ada, ben = register(first, "ada"), register(second, "ben")
+        workspace = lived_in(cluster, channels=options.channels, messages=options.messages, busiest=0.9)
+        ada, ben = login(first, "ada"), login(second, "ben")
         cluster.wait_replicated(ada.token)
-        large, small = fill(cluster, ada, options.channels, options.messages)
-        ben.post(f"/v1/channels/{large}/join")
+        large, small = places(workspace)
+        said = texts(workspace.plan, workspace.plan.channel("engineering"))
         with Page(first, ada.grant, large) as page:
             yield "first view, nothing held", page.open(), "ms", 1000
             page.settle()
@@ -198,7 +190,7 @@ def measure(options):
 
             page.driver.execute_async_script(CHANGE, large)
             page.settle()
-            longest, work, script = type_beside(page, ben, large, options.seconds)
+            longest, work, script = type_beside(page, ben, large, said, options.seconds)
             yield "longest task, typing beside 5 messages/s", longest, "ms", 50
             yield "  processor in a second", work, "ms", None
             yield "  of it script", script, "ms", None
