@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes pictures of the page: a cluster of three nodes, a conversation, a browser.
+"""Makes pictures of the page: a cluster of three nodes, a workspace, a browser.
 
     .venv/bin/python Tests/System/pictures.py [FOLDER]           the one in README.md (docs)
     .venv/bin/python Tests/System/pictures.py --views FOLDER     every view: wide and narrow, light and dark, each
@@ -9,14 +9,24 @@ Japanese and emoji need fonts, such as Debian's fonts-noto-cjk and fonts-noto-co
 """
 import argparse
 import time
+from datetime import UTC, datetime
 from pathlib import Path
 
 from roostkit.browser import Browser
+from roostkit.clock import ahead
+from roostkit.lived_in import lived_in
 from roostkit.nodes import ROOT, Cluster
-from roostkit.rest import login
-from roostkit.team import converse, furnished
+from roostkit.team import furnished
 from roostkit.views import VIEWS, Tour
 
+MONDAY_MORNING = datetime(2026, 11, 16, 10, tzinfo=UTC)
+SHIFT_DATE = """
+const shift = %d * 3_600_000, now = Date.now
+Date = class extends Date {
+  constructor(...parts) { parts.length ? super(...parts) : super(now() + shift) }
+  static now() { return now() + shift }
+}
+"""
 WIDE, NARROW = (1440, 900), (390, 844)
 LOOKS = {
     "wide-light": (WIDE, "light", "en", "ltr"), "wide-dark": (WIDE, "dark", "de", "ltr"),
@@ -26,14 +36,20 @@ LOOKS = {
 
 
 def picture_of_readme(folder):
+    hours = round((MONDAY_MORNING.timestamp() - time.time()) / 3600)
     with Cluster(3) as cluster:
-        channel = converse(cluster.start())
-        login(cluster.nodes[0], "ada").put("/v1/admin/settings", {"name": "Harbor Labs"}).raise_for_status()
-        with Browser(f"{cluster.nodes[1].http}/#/c/{channel}", size=(1200, 750)) as page:
+        clock = ahead(cluster.folder, hours)
+        for node in cluster.nodes:
+            node.environment = clock
+        workspace = lived_in(cluster.start(), end=time.time() + hours * 3600)
+        with Browser("about:blank", size=(1280, 860)) as page:
+            page.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "UTC"})
+            page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": SHIFT_DATE % hours})
+            page.driver.get(f"{cluster.nodes[1].http}/#/c/{workspace.channel_ids['engineering']}")
             page.sign_in("ada")
-            page.sees("biscuits", ".channel .message")
+            page.sees("Northwind", ".channel .message")
             page.find(".brand strong").click()  # The pointer leaves the messages.
-            time.sleep(1)   # until faces, presence and the caret are where they stay
+            time.sleep(2)   # until faces, pictures, presence and the caret are where they stay
             page.picture(folder / "page.png")
 
 
