@@ -5,16 +5,17 @@ import json
 import os
 import re
 import sqlite3
-import time
+from unittest import mock
 from urllib.parse import quote
 
 import pytest
 from roostkit import factors, mail, sample_fourth
-from roostkit.archives import Archive, ctl_backup, roost, take_point
+from roostkit.archives import Archive, take_point
 from roostkit.browser import DRIVER
+from roostkit.lived_in import lived_in
 from roostkit.load import Writers, until
 from roostkit.nodes import ROOT, Cluster
-from roostkit.push import DEVICES, Phone, PushService, Subscription
+from roostkit.push import Phone, PushService
 from roostkit.rest import PASSWORD, Person, login, register, unique
 from roostkit.rights import ok
 from roostkit.views import MENU, Tour
@@ -38,56 +39,67 @@ new MutationObserver(() => {
 
 
 class Workspace:
-    """Nodes of the old release. Ada is the administrator, Ben has the level `all`, and Carl is a moderator."""
+    """The sample workspace on nodes of the old release. Ada is the administrator, and Carl is a moderator."""
 
     def __init__(self, cluster, service):
         self.cluster, self.service = cluster, service
-        self.archive, self.loads = Archive(cluster.folder), []
+        self.archive, self.loads, self.traffic = Archive(cluster.folder), [], []
+        options = cluster.options + sample_fourth.options(cluster.folder) + self.archive.serve_options()
         for node in cluster.nodes:
-            node.program = OLD
-        cluster.start()
-        self.ada = register(cluster.nodes[0], "ada")
-        cluster.wait_replicated(self.ada.token, voters=len(cluster.nodes))
-        self.ben, self.carl = (register(cluster.nodes[-1], name) for name in ("ben", "carl"))
-        ok(self.ada.put(f"/v1/admin/users/{self.carl.id}/role", {"role": "moderator"}))
+            node.program, node.options = OLD, options
+        self.sample = lived_in(cluster.start())
+        cluster.wait_replicated(self.sample.token("ada"), voters=len(cluster.nodes))
         ok(self.ada.put("/v1/admin/settings", {"public_url": factors.PUBLIC_URL}))
-        ok(self.ben.put("/v1/users/me/settings", {"notifications": {"level": "all"}}))
         self.room = self.channel()
         self.root = self.ada.say(self.room, "turnips from the old release")
-        self.reply = ok(self.ben.post(f"/v1/threads/{self.root['id']}/replies", {"text": "and swedes"}))
+        ok(self.person("ben").post(f"/v1/threads/{self.root['id']}/replies", {"text": "and swedes"}))
+
+    @property
+    def ada(self):
+        return self.person("ada")
+
+    def person(self, name, node=None):
+        user = {"id": self.sample.user_ids[name], "username": name}
+        return Person(node or self.cluster.nodes[0], {"user": user, "access_token": self.sample.token(name)})
 
     def on(self, node):
-        return [person.on(node) for person in (self.ada, self.ben, self.carl)]
+        return [self.person(name, node) for name in ("ada", "ben", "carl")]
 
     def channel(self):
         channel = self.ada.channel()["id"]
-        for person in (self.ben, self.carl):
-            ok(person.post(f"/v1/channels/{channel}/join"))
+        for name in ("ben", "carl"):
+            ok(self.person(name).post(f"/v1/channels/{channel}/join"))
         return channel
 
     @contextlib.contextmanager
     def under_load(self, step):
-        """Clients post through all nodes before, during and after the step. A failed request is retried once."""
-        with Writers(self.ada, lambda: self.cluster.nodes) as writers:
+        """The sample's people talk before, during and after the step. Other clients post, and retry only once."""
+        with self.sample.live(rate=5) as traffic, Writers(self.ada, lambda: self.cluster.nodes) as writers:
+            traffic.wait(10)
             until(lambda: writers.count >= 30, 60, "messages before the step")
             yield
             count = writers.count
+            traffic.wait(10)
             until(lambda: writers.count >= count + 30, 60, "messages after the step")
         assert not writers.failed, writers.failed[:5]
         self.loads.append(writers)
-        print(f"{step}: {writers.count} messages, {writers.retries} retried, "
+        self.traffic.append(traffic)
+        print(f"{step}: {writers.count + traffic.counts['messages']} messages, {writers.retries} retried, "
               f"longest pause {max(writers.gaps.values()):.1f} s")
 
     def check_messages(self, admin):
+        """The sample's history and everything that was sent since, as the administrator's node has them."""
         for writers in self.loads:
             writers.judge(admin)
+        with mock.patch.object(self.sample.api, "urls", [admin.node.http]):
+            self.sample.check()
+            for traffic in self.traffic:
+                traffic.check()
 
     def restart(self, node, program):
-        new_options = sample_fourth.options(self.cluster.folder) + self.archive.serve_options()
         with self.under_load(f"{'Rolling back' if program else 'Upgrading'} {node.name}"):
             node.terminate()
             node.program = program
-            node.options = self.cluster.options + ([] if program else new_options)
             node.start().wait_ready()
             self.cluster.wait_replicated(self.ada.token)
         self.check_messages(self.ada.on(node))
@@ -134,7 +146,7 @@ def use_accounts(workspace, node, other):
     # Clients send back what they have read, which on a new node includes the defaults of the new fields.
     ok(ben.put("/v1/users/me/settings", {**ok(ben.get("/v1/users/me/settings")), "theme": name}))
     settings = ok(ben.on(other).get("/v1/users/me/settings"))
-    assert (settings["theme"], settings["notifications"]["level"]) == (name, "all")
+    assert settings["theme"] == name
     ok(ada.put("/v1/admin/settings", {**ok(ada.get("/v1/admin/settings")), "name": name}))
     assert ok(ada.on(other).get("/v1/admin/settings"))["name"] == name
     for path in ("/auth/options", "/auth/sessions", "/v1/admin/invites", "/v1/admin/audit", "/v1/users", "/v1/emoji"):
@@ -169,123 +181,24 @@ def use_messages(workspace, node, other, channel):
         for path in ("/v1/messages", "/v1/admin/messages"):
             ok(carl.delete(f"{path}/{ben.say(channel, 'spam')['id']}"))
             receive(theirs, "message.deleted")
-        # The level `all` waits for the new version.
-        assert sample_fourth.notified(ben, ada.say(channel, "nothing special")) is None
 
 
-def use_new_routes(workspace, node):
-    """Returns those whose response is not the expected one."""
-    ada, ben, _ = workspace.on(node)
-    room, root, nothing = workspace.room, workspace.root["id"], "0" * 26
-    shared = {"channel_id": room, "thread_id": root, "text": "x", "also_in_channel": True}
-    tomorrow = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86_400))
-    switches = ({"keywords": ["slugs"]}, {"push": False}, {"mail": False})
-    options = ({"default_channels": [room]}, {"second_factor": "admins"}, {"push_text": "never"})
-    passkey = factors.Passkey()
-    challenge = {"challenge": "AAAA", "rpId": "chat.example.org"}
-    credential = passkey.create({**challenge, "user": {"id": "AAAA"}}, rp_id=challenge["rpId"])
-    refused = [
-        *(ben.put("/v1/users/me/settings", {"notifications": switch}) for switch in switches),
-        *(ada.put("/v1/admin/settings", option) for option in options),
-        *(ben.patch("/v1/users/me", fields) for fields in ({"title": "Gardener"}, {"time_zone": "Europe/Oslo"})),
-        ben.patch("/v1/users/me/sidebar", {"sort": "name"}),
-        ben.put(f"/v1/channels/{room}/unread", {"seq": workspace.root["seq"]}),
-        ben.put(f"/v1/threads/{root}/unread", {"seq": workspace.reply["seq"]}),
-        ben.get(f"/v1/threads/{root}?before=99"),
-        ben.post("/v1/messages", shared),
-        ben.post(f"/v1/threads/{root}/replies", {"text": "x", "also_in_channel": True}),
-        ben.post("/v1/scheduled", {**shared, "send_at": tomorrow}),
-        ben.put(f"/v1/saved/{root}"),
-        ben.delete(f"/v1/saved/{root}"),
-        ada.post("/v1/groups", {"handle": "diggers", "name": "Diggers"}),
-        ben.post(DEVICES, Subscription(workspace.service.origin + "/x").body),
-        ada.post("/v1/admin/invites", {"email": "gus@example.org"}),
-        ben.post("/v1/users/me/email/verify", {"password": PASSWORD}),
-        mail.call(node, "/auth/password/forgot", login="ben"),
-        mail.call(node, "/auth/invites/check", invite=f"inv_{nothing}"),
-        *(ben.post(f"/auth/{path}", {"password": PASSWORD}) for path in ("totp", "recovery-codes", "passkeys/options")),
-        ben.post("/auth/totp/confirm", {"code": "123456"}),
-        mail.call(node, "/auth/login/options"),
-        factors.attempt(node, passkey=passkey.get(challenge)),
-        ben.post("/auth/passkeys", {"name": "Laptop", "credential": credential}),
-        ada.post("/v1/admin/import/users", {"users": [{"key": "k", "username": "moved"}]}),
-        ada.delete(f"/v1/admin/users/{ben.id}/second-factor"),
-    ]
-    working = [
-        *(ben.get(f"/v1/{path}") for path in ("saved", "saved-ids", "groups", "users/me/sidebar", "push/devices")),
-        *(ben.get(f"/v1/channels/{room}/{path}") for path in ("permissions", f"members/{ada.id}")),
-        *(ben.get(path) for path in ("/auth/second-factor", "/auth/passkeys", "/v1/push/key")),
-        ben.get(f"/v1/threads/{root}?after=0"),
-        ben.post("/v1/markdown", {"channel_id": room, "text": "@diggers *dig*"}),
-        ada.get("/v1/admin/mail"),
-    ]
-    # Nothing of these kinds can exist yet, so "not found" is a clear error too.
-    missing = [
-        *(ada.get(f"/v1/groups/grp_{nothing}{path}") for path in ("", "/members")),
-        ada.patch(f"/v1/groups/grp_{nothing}", {"name": "x"}),
-        ada.delete(f"/v1/groups/grp_{nothing}"),
-        ben.delete(f"{DEVICES}/dev_{nothing}"),
-        ben.post(f"{DEVICES}/dev_{nothing}/test"),
-        ben.delete("/auth/passkeys/AAAA"),
-        ben.http.request("DELETE", "/auth/totp", json={"code": "123456"}),
-        mail.call(node, "/auth/email/confirm", token="x"),
-        mail.call(node, "/auth/password/reset", token="x", new_password=PASSWORD),
-        ben.http.post("/auth/unsubscribe/x", data={"List-Unsubscribe": "One-Click"}),
-    ]
-    with connect(node.ws, proxy=None) as socket:
-        socket.send(json.dumps({"type": "auth", "token": ben.token}))
-        socket.send(json.dumps({"type": "send", "ref": 1, **shared}))
-        assert receive(socket, "error")["code"] == "unsupported_version"
-
-    def code(response):
-        return None if response.is_success else response.json()["code"]
-
-    return [
-        f"{response.request.method} {response.request.url.path} {response.request.content}: {response.text}"
-        for responses, codes in (
-            (refused, {"unsupported_version"}),
-            (working, {None}),
-            (missing, {"unsupported_version", "not_found", "link_invalid"}),
-        )
-        for response in responses
-        if code(response) not in codes
-    ]
-
-
-def check_backup_waits(workspace):
-    """Nodes of the new release have `--backup-to`, but the version is not finalized."""
-    for node in workspace.cluster.nodes:
-        ada = workspace.ada.on(node)
-        refused = ctl_backup(ada, "now", status=1).stderr
-        ctl = ("--server", node.http, "--token-file", node.folder / "token")
-        status = roost("ctl", "status", *ctl).stdout
-        assert "without leader" in status
-        if node.program:
-            assert ada.get("/v1/admin/backup").status_code == 404
-            assert "upgrade" in refused and "upgrade" in ctl_backup(ada, "status", status=1).stderr, refused
-            continue
-        assert ok(ada.get("/v1/admin/backup"))["state"] == "upgrade_required"
-        response = ada.post("/v1/admin/backup/now")
-        assert (response.status_code, response.json()["code"]) == (409, "unsupported_version")
-        for text in (refused, status, roost("ctl", "backup", "status", *ctl, status=None).stdout, node.tail(100_000)):
-            assert "'roost ctl upgrade finalize'" in text, text
-    assert workspace.archive.objects() == {}
-
-
-def check_backup_works(workspace):
-    """It starts without a restart, and holds what the old release wrote."""
+def check_backup(workspace):
+    """The archive, which the old release began, restores everything."""
     take_point(workspace.ada)
     workspace.archive.run("verify")
     with Cluster(1, OPTIONS) as restored:
         workspace.archive.restore(restored.nodes[0])
         ada = login(restored.start().nodes[0], "ada")
         assert ada.history(workspace.room)[0]["text"] == "turnips from the old release"
+        workspace.sample.forget_sessions()
         workspace.check_messages(ada)
+        workspace.sample.forget_sessions()
 
 
 def check_old_release_is_refused(workspace, node):
     node.terminate()
-    node.program, node.options = OLD, workspace.cluster.options
+    node.program = OLD
     assert node.start().process.wait(60) != 0
     assert "version" in node.tail(3), node.tail()
     node.program = None
@@ -308,16 +221,12 @@ def use_web_client(workspace, node):
         page.sees("and swedes", ".thread")
         page.write("into the thread", ".thread")
         views = {"directory": "carl", "threads": "turnips", "search?q=turnips": "old release", "admin/people": "carl"}
-        new_views = [] if node.program else ["saved", "groups", "admin/mail"]
-        for view in [*views, *new_views, "inbox", "admin/invites", "admin/audit", "admin/cluster", "settings"]:
+        others = ["saved", "groups", "inbox", "admin/mail", "admin/invites", "admin/audit", "admin/cluster", "settings"]
+        for view in [*views, *others]:
             page.go(f"#/{view}")
             page.settle()
             page.sees(views.get(view, ""), "main")
             assert page.execute_script("return window.refusals") == [], view
-        if not node.program:
-            page.go("#/admin/cluster")
-            page.sees("Backup is waiting for the upgrade", "main")
-            page.go("#/settings")
         page.press("[name=isQuiet]")
         page.fill("keywords", "\n")
         until(lambda: ok(workspace.ada.get("/v1/users/me/settings"))["notifications"]["quiet_hours"])
@@ -360,16 +269,19 @@ def use_mixed_cluster(workspace, rolled_back=None):
         # New channels fall on shards at random, so a few of them meet leaders of both releases.
         for _ in range(3):
             use_messages(workspace, node, other, workspace.channel())
-    assert use_new_routes(workspace, new) == []
-    check_backup_waits(workspace)
+    use_other_features(workspace, new, old)
+    take_point(workspace.ada.on(old))
     assert workspace.ada.on(new).post("/v1/cluster/upgrade/finalize").status_code == 409
     check_nodes(workspace.cluster)
 
 
-def use_new_features(workspace):
-    node, other, _ = workspace.cluster.nodes
-    ada, ben, carl = workspace.on(node)
-    room, root = workspace.room, workspace.root["id"]
+def use_other_features(workspace, node, other):
+    """With new people each time, because they end with second factors."""
+    ada, ben, carl = workspace.person("ada", node), register(node), register(node)
+    room, root, handle = workspace.room, workspace.root["id"], unique("diggers")
+    for person in (ben, carl):
+        ok(person.post(f"/v1/channels/{room}/join"))
+    ok(ben.put("/v1/users/me/settings", {"notifications": {"level": "all"}}))
     until(lambda: sample_fourth.notified(ben, ada.say(room, "for the level all")) == "message", what="the level `all`")
     for each in workspace.cluster.nodes:
         until(lambda each=each: root in ada.on(each).get("/v1/search/messages?q=turnips").text, what="the index")
@@ -379,8 +291,8 @@ def use_new_features(workspace):
 
     ok(carl.put("/v1/users/me/settings", {"notifications": {"keywords": ["slugs"]}}))
     until(lambda: sample_fourth.notified(carl, ada.say(room, "slugs")) == "keyword", what="a keyword alert")
-    ok(ada.post("/v1/groups", {"handle": "diggers", "name": "Diggers", "user_ids": [carl.id]}))
-    until(lambda: sample_fourth.notified(carl, ada.say(room, "@diggers")) == "mention", what="a group's mention")
+    ok(ada.post("/v1/groups", {"handle": handle, "name": "Diggers", "user_ids": [carl.id]}))
+    until(lambda: sample_fourth.notified(carl, ada.say(room, f"@{handle}")) == "mention", what="a group's mention")
     assert ok(ben.patch("/v1/users/me", {"title": "Gardener", "time_zone": "Europe/Oslo"}))["title"] == "Gardener"
     ok(ben.patch("/v1/users/me/sidebar", {"channels": {room: {"section": "favorites"}}}))
     ok(ben.put(f"/v1/saved/{root}"))
@@ -424,13 +336,12 @@ def test_a_rolling_upgrade_from_the_previous_release():
 
         for node in (first, last):
             workspace.restart(node, None)
-        check_backup_waits(workspace)
         with workspace.under_load("Finalizing"):
             until(lambda: workspace.ada.post("/v1/cluster/upgrade/finalize").status_code == 204, what="finalizing")
-        use_new_features(workspace)
+        use_other_features(workspace, first, last)
         for node in cluster.nodes:
             workspace.check_messages(workspace.ada.on(node))
-        check_backup_works(workspace)
+        check_backup(workspace)
         check_nodes(cluster)
         check_old_release_is_refused(workspace, last)
 
