@@ -64,6 +64,8 @@ def test_this_run_checks_its_skips(pytestconfig):
     ('➜ Test "writes" skipped: "the kernel or the container forbids io_uring"', 0),
     ('➜ Test "millions of operations are read and judged" skipped.', 0),
     ('✔ Test "old entries are skipped" passed after 0.001 seconds.', 0),
+    ('◇ Test "a request that was cancelled frees its slot" started.', 0),
+    ('➜ Test "finds a worm" was cancelled after 0.001 seconds: "no clamd"', 1),
 ])
 def test_an_unlisted_swift_skip_fails_the_run(tmp_path, line, status):
     (tmp_path / "log").write_text(f"◇ Test run started.\n{line}\n")
