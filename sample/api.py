@@ -36,8 +36,8 @@ class Api:
     ) -> Any:
         """Returns the response's JSON. `body` is sent as JSON unless it is bytes. `node` is the one to try first."""
         headers = {"Content-Type": "application/json"}
-        # Imports are repeatable without a key, and a key would store each response.
-        if method == "POST" and path.startswith("/v1/") and not path.startswith("/v1/admin/import/"):
+        # Sign-ins take no key. Imports are repeatable without one, and a key would store each response.
+        if method == "POST" and not path.startswith(("/auth/", "/v1/admin/import/")):
             headers["Idempotency-Key"] = uuid.uuid4().hex
         payload = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
         return self._repeat(method, path, payload, headers, token, node)
@@ -71,7 +71,7 @@ class Api:
             if token:
                 headers["Authorization"] = f"Bearer {token()}"
             connection = self._connection(url)
-            was_open = connection.sock is not None
+            was_open, retry_after = connection.sock is not None, 0
             try:
                 connection.request(method, path, payload, headers)
                 response = connection.getresponse()
@@ -89,11 +89,13 @@ class Api:
                 problem = f"{response.status} {content[:400].decode(errors='replace')}"
                 if response.status not in (429, 502, 503, 504):
                     raise SampleError(f"{method} {path}: {problem}", result and result.get("code"))
-                if response.status != 429:
+                if response.status == 429:
+                    retry_after = int(response.headers.get("Retry-After", 0))
+                else:
                     self.avoid(url)
             if time.monotonic() > deadline:
                 raise SampleError(f"{method} {path} still fails after {self.patience:g} s: {problem}")
-            time.sleep(pause)
+            time.sleep(max(pause, min(retry_after, deadline - time.monotonic())))
             pause = min(2 * pause, 1)
 
     def _connection(self, url: str) -> http.client.HTTPConnection:
