@@ -79,7 +79,7 @@ def at_node(before, after):
 
 
 def searched(client, requests, words):
-    """Another of the words each time."""
+    """Searches for each of the words in turn."""
     times, found = [], 0
     before = spread(client)
     for i in range(requests):

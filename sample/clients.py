@@ -69,7 +69,9 @@ class WebClient(threading.Thread):
             if time.monotonic() >= beat_at:
                 beat_at += period
                 self.tell("ping")
-                if token != (token := self.workspace.token(self.username)):
+                renewed = self.workspace.token(self.username)
+                if renewed != token:
+                    token = renewed
                     self.tell("auth", token=token)
             with contextlib.suppress(TimeoutError):
                 frame = json.loads(socket.recv(1))

@@ -1,4 +1,4 @@
-"""The history of a channel, as a stream in order of time. It holds only the conversations that are under way."""
+"""The history of a channel, as a stream in order of time. It holds only the open conversations."""
 
 import bisect
 import functools
@@ -80,7 +80,9 @@ def history(plan: Plan, channel: Channel) -> Iterator[Entry]:
         while waiting and waiting[0][0] <= limit:
             moment, _, entry = heapq.heappop(waiting)
             time = max(clock.time(moment), at)
-            entry.at, entry.n = at, n = time, n + 1 if time == at else 0
+            n = n + 1 if time == at else 0
+            at = time
+            entry.at, entry.n = at, n
             yield entry
 
     conversations = heapq.merge(_scenes(plan, channel), _everyday(plan, channel), key=lambda each: each[0])
@@ -95,7 +97,7 @@ def history(plan: Plan, channel: Channel) -> Iterator[Entry]:
 
 
 def _scenes(plan: Plan, channel: Channel) -> list[tuple[float, list[Message]]]:
-    """A scene's time runs from 0 to 1 through what the administrator has read, and on to 2 through the rest."""
+    """A scene with a time from 0 to 1 is in what the administrator has read. One from 1 to 2 is unread."""
     writer, read = Writer(plan, channel, plan.random(f"scenes/{channel.name}")), unread_from(plan)
     timed = [(float(when), script) for when, script in scripts.scenes(channel.name) if when != "monday"]
     return [
@@ -110,7 +112,7 @@ def _everyday(plan: Plan, channel: Channel) -> Iterator[tuple[float, list[Messag
     early = [*channel.members, DEACTIVATED] if channel.type == "public" else channel.members
     late = [each for each in channel.members if each != ADMIN]
     end = DEPARTURE if channel.is_archived else 1
-    # Where scenes make up the unread messages, nothing comes between them. A direct channel needs both its people.
+    # Stop when the administrator leaves, if only scenes should be unread or if a direct channel would lack a speaker.
     if channel.is_direct or any(moment > read for moment, _ in _scenes(plan, channel)):
         end = read
     written = 0

@@ -79,14 +79,14 @@ class Plan:
     """Equal plans give equal workspaces. `end` moves the messages in time, and changes nothing else."""
 
     people: int = 40
-    # Without direct and group channels, of which there are a third as many.
+    # Named channels. A third as many direct and group channels are added.
     channels: int = 25
     messages: int = 5000
     days: int = 45
     seed: int = 1
     # When the history ends, in seconds since 1970.
     end: float = field(default_factory=time.time)
-    # Only the first so many people are in other channels than #general. None means everybody.
+    # How many people join channels besides #general. None means everybody.
     active: int | None = None
     # The share of all messages that #engineering has. None leaves it at its usual weight.
     busiest: float | None = None

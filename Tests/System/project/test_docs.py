@@ -6,7 +6,7 @@ import subprocess
 from roostkit.manual import FENCE, anchors, prose
 from roostkit.nodes import ROOT, binary
 
-PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), ROOT / "Web/README.md", ROOT / "bench/README.md"])
+PAGES = sorted({*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("[A-Za-z]*/README.md")})
 
 
 def links(page):
