@@ -1,7 +1,6 @@
 """`scripts/cluster` with other counts than three. test_runbook.py runs its other commands."""
 
 import os
-import re
 import subprocess
 from types import SimpleNamespace
 
@@ -24,8 +23,8 @@ def local(tmp_path):
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ROOST_")}
     environment.update(ROOST_BIN=binary(), ROOST_CLUSTER_CONF=str(tmp_path / "conf"))
 
-    def run(*words, status=0, script="cluster"):
-        done = subprocess.run([ROOT / "scripts" / script, *words], env=environment, capture_output=True, text=True,
+    def run(*words, status=0):
+        done = subprocess.run([ROOT / "scripts/cluster", *words], env=environment, capture_output=True, text=True,
                               timeout=300)
         assert done.returncode == status, done.stdout + done.stderr
         return done.stderr if status else done.stdout
@@ -51,7 +50,6 @@ def test_the_count_is_remembered_and_can_grow(local):
     admin = sign_up(local)
     wait_active(admin, 1)
     assert "from 1 to 1" in local("kill", "2", status=2)
-    assert set(re.findall(r"http://[\d.:]+", local(script="dev"))) == {local("urls").strip()}
 
     local("start", "--nodes", "4")
     wait_active(admin, 4)

@@ -1,6 +1,7 @@
 """The sample workspace on real nodes: what it has, its live traffic, and scripts/dev --sample."""
 
 import os
+import re
 import subprocess
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
@@ -135,9 +136,9 @@ def test_live_traffic_has_the_mix_and_outlasts_a_node(workspace, nodes):
             check()
 
 
-@pytest.mark.long
-@pytest.mark.heavy
-def test_scripts_dev_offers_it_once(tmp_path):
+@pytest.fixture
+def run(tmp_path):
+    """Runs a script against a local cluster with its own ports and folder."""
     ports = list(map(str, free_ports(6)))
     (tmp_path / "conf").write_text(
         f". {ROOT}/cluster/three-nodes.conf\nRUN={tmp_path}/run\nOPTIONS+=(--link-previews off)\n"
@@ -145,18 +146,28 @@ def test_scripts_dev_offers_it_once(tmp_path):
     )
     environment = {**os.environ, "ROOST_BIN": binary(), "ROOST_CLUSTER_CONF": str(tmp_path / "conf")}
 
-    def run(script, argument):
-        command = [ROOT / "scripts" / script, argument]
+    def script(name, *arguments):
+        command = [ROOT / "scripts" / name, *arguments]
         return subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=600)
 
-    try:
-        first, second = run("dev", "--sample"), run("dev", "--sample")
-        assert first.returncode == 0, first.stderr
-        assert "username  ada" in first.stdout and PASSWORD in first.stdout
-        assert second.returncode == 1 and "already has people" in second.stderr
-        node = SimpleNamespace(http=f"http://127.0.0.1:{ports[0]}")
-        channels = login(node, "ada").get("/v1/users/me/channels").json()["items"]
-        assert sum(each["unread"] > 0 for each in channels) > 15
-        login(node, list(Plan().roster)[-1])
-    finally:
-        run("cluster", "wipe")
+    yield script
+    script("cluster", "wipe")
+
+
+def test_scripts_dev_names_only_the_nodes_that_run(run):
+    assert run("cluster", "start", "--nodes", "1").returncode == 0
+    [url] = run("cluster", "urls").stdout.split()
+    assert set(re.findall(r"http://[\d.:]+", run("dev").stdout)) == {url}
+
+
+@pytest.mark.long
+@pytest.mark.heavy
+def test_scripts_dev_offers_it_once(run):
+    first, second = run("dev", "--sample"), run("dev", "--sample")
+    assert first.returncode == 0, first.stderr
+    assert "username  ada" in first.stdout and PASSWORD in first.stdout
+    assert second.returncode == 1 and "already has people" in second.stderr
+    node = SimpleNamespace(http=run("cluster", "urls").stdout.split()[0])
+    channels = login(node, "ada").get("/v1/users/me/channels").json()["items"]
+    assert sum(each["unread"] > 0 for each in channels) > 15
+    login(node, list(Plan().roster)[-1])
