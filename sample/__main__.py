@@ -1,11 +1,15 @@
 """Fills an empty cluster with a lived-in workspace, or keeps its people talking."""
 
 import argparse
+import math
+import signal
 import sys
 import time
+from collections.abc import Mapping
 
 from sample import PASSWORD, Plan, SampleError, fill
-from sample.filling import PASSWORDS, attach
+from sample.api import require_listener
+from sample.filling import HALF_FILLED, PASSWORDS, attach
 from sample.people import ADMIN, GUEST
 from sample.plan import COMPANY
 
@@ -13,7 +17,23 @@ SIZES = ("people", "channels", "messages", "days", "seed")
 PATIENCE_SECONDS = 30
 
 
+def summary(counts: Mapping[str, int]) -> str:
+    """The keys are plural nouns."""
+    return ", ".join(
+        f"{count:,} {name.replace('ies', 'y').removesuffix('s') if count == 1 else name}"
+        for name, count in counts.items()
+    )
+
+
+def abandon_fill(number: int, _: object) -> None:
+    """Ends by the signal, because an exception would wait for the channels that are being imported."""
+    print(f"\nsample: interrupted. {HALF_FILLED}", file=sys.stderr, flush=True)
+    signal.signal(number, signal.SIG_DFL)
+    signal.raise_signal(number)
+
+
 def run_fill(urls: list[str], plan: Plan) -> None:
+    signal.signal(signal.SIGINT, abandon_fill)
     fill(urls, plan, patience=PATIENCE_SECONDS)
     others = "Everybody else has" if plan.people <= PASSWORDS else f"The first {PASSWORDS} people have"
     print(f"{COMPANY} has {plan.people:,} people, {plan.channels:,} channels and {plan.messages:,} messages.")
@@ -32,7 +52,7 @@ def run_live(urls: list[str], plan: Plan, options: argparse.Namespace) -> None:
         except KeyboardInterrupt:
             print()
     traffic.check()
-    print("Sent and read back: " + ", ".join(f"{count:,} {name}" for name, count in traffic.counts.items()))
+    print(f"Sent and read back: {summary(traffic.counts) or 'nothing'}")
 
 
 def main() -> None:
@@ -45,17 +65,23 @@ def main() -> None:
     parser.add_argument("--connected", type=int, default=10, help="live: people (default: %(default)s)")
     parser.add_argument("--seconds", type=float, default=3600, help="live: how long (default: %(default)s)")
     options = parser.parse_args()
+    for name in ("rate", "connected", "seconds"):
+        if not 0 < getattr(options, name) < math.inf:
+            parser.error(f"--{name} must be a number above 0, not {getattr(options, name):g}")
     try:
         plan = Plan(**{name: getattr(options, name) for name in SIZES})
     except ValueError as error:
         parser.error(str(error))
     try:
+        require_listener(options.urls)
         if options.action == "fill":
             run_fill(options.urls, plan)
         else:
             run_live(options.urls, plan, options)
     except SampleError as error:
         sys.exit(f"sample: {error}")
+    except KeyboardInterrupt:
+        sys.exit(128 + signal.SIGINT)
     except ModuleNotFoundError as error:
         sys.exit(f"sample: live needs the package {error.name}. Run scripts/setup --tests, and use .venv/bin/python.")
 

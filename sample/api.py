@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import socket
 import threading
 import time
 import uuid
@@ -20,13 +21,35 @@ class SampleError(Exception):
         self.code = code
 
 
+def _address(url: str) -> tuple[str, int]:
+    try:
+        parts = urlsplit(url)
+        if parts.scheme in ("http", "https") and parts.hostname and not any(map(str.isspace, url)):
+            return parts.hostname.encode("idna").decode(), parts.port or (443 if parts.scheme == "https" else 80)
+        cause = ""
+    except ValueError as error:
+        cause = f" ({error})"
+    raise SampleError(f"{url!r} is not a node's URL, such as http://127.0.0.1:8080{cause}")
+
+
+def require_listener(urls: Sequence[str]) -> None:
+    """Fails at once if no node accepts a connection. A request would be repeated in silence."""
+    problems = []
+    for url, address in [(url, _address(url)) for url in urls]:
+        try:
+            socket.create_connection(address, TIMEOUT_SECONDS).close()
+            return
+        except OSError as error:
+            problems.append(f"{url} ({error.strerror or error})")
+    raise SampleError(f"cannot connect to {', '.join(problems)}. Is the cluster running?")
+
+
 class Api:
     """Each thread keeps its own connections. A request is repeated for `patience` seconds."""
 
     def __init__(self, urls: Sequence[str], patience: float = 120) -> None:
         for url in urls:
-            if urlsplit(url).scheme not in ("http", "https") or not urlsplit(url).hostname:
-                raise SampleError(f"{url!r} is not a node's URL, such as http://127.0.0.1:8080")
+            _address(url)
         self.urls, self.patience = [url.rstrip("/") for url in urls], patience
         self._local = threading.local()
         self._failed_at: dict[str, float] = {}
@@ -86,7 +109,8 @@ class Api:
                 result = json.loads(content) if "json" in response.headers.get("Content-Type", "") else None
                 if response.status < 300:
                     return result
-                problem = f"{response.status} {content[:400].decode(errors='replace')}"
+                detail = result.get("detail") if isinstance(result, dict) else None
+                problem = f"{response.status} {detail or response.reason}"
                 if response.status not in (429, 502, 503, 504):
                     raise SampleError(f"{method} {path}: {problem}", result and result.get("code"))
                 if response.status == 429:

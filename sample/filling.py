@@ -16,6 +16,9 @@ from sample.workspace import PASSWORD, Workspace
 USERS_A_BATCH, MEMBERS_A_BATCH, MESSAGES_A_BATCH, BYTES_A_BATCH = 500, 1000, 1000, 900_000
 THREADS = 4
 PASSWORDS = 50
+HALF_FILLED = "The workspace is half filled. Erase the cluster's data (scripts/cluster wipe) before you fill it again."
+# The web client first opens a person's oldest channel. These are older than the others, by so many milliseconds.
+HEAD_START = {"engineering": 120_000, "general": 60_000}
 
 Item = TypeVar("Item")
 
@@ -23,7 +26,18 @@ Item = TypeVar("Item")
 def fill(urls: Sequence[str], plan: Plan, passwords: int = PASSWORDS, patience: float = 120) -> Workspace:
     """The first `passwords` people can sign in with PASSWORD at once. `Workspace.token` serves all others."""
     workspace = Workspace(Api(urls, patience), plan)
+    if not _is_empty(workspace):
+        raise SampleError("the cluster already has people, and the sample needs an empty one")
     _register_admin(workspace)
+    try:
+        _populate(workspace, passwords)
+    except SampleError as error:
+        raise SampleError(f"{error}\n{HALF_FILLED}", error.code) from error
+    return workspace
+
+
+def _populate(workspace: Workspace, passwords: int) -> None:
+    plan = workspace.plan
     _import_people(workspace)
     roots: list[tuple[Channel, Entry]] = []
     by_size = sorted(plan.all_channels, key=lambda channel: -channel.messages)
@@ -35,13 +49,17 @@ def fill(urls: Sequence[str], plan: Plan, passwords: int = PASSWORDS, patience: 
         group = {"handle": handle, "name": name, "user_ids": [workspace.user_ids[each] for each in members]}
         workspace.call(ADMIN, "POST", "/v1/groups", group)
     monday.begin(workspace, roots)
-    return workspace
 
 
 def attach(urls: Sequence[str], plan: Plan, patience: float = 120) -> Workspace:
     """Finds the ids of a workspace that was filled with the same plan. It changes nothing."""
     workspace = Workspace(Api(urls, patience), plan)
-    workspace.user_ids[ADMIN] = workspace.call(ADMIN, "GET", "/v1/users/me")["id"]
+    if _is_empty(workspace):
+        raise SampleError("the cluster is empty. Fill it first: python3 -m sample fill URL")
+    try:
+        workspace.user_ids[ADMIN] = workspace.call(ADMIN, "GET", "/v1/users/me")["id"]
+    except SampleError as error:
+        raise SampleError(f"cannot sign in as {ADMIN}. Is this the sample workspace? {error}", error.code) from error
     _import_people(workspace, dry_run=True)
     for channel in plan.all_channels:
         _create_channel(workspace, channel, dry_run=True)
@@ -64,9 +82,14 @@ def _send(workspace: Workspace, path: str, body: object) -> Any:
     return workspace.call(ADMIN, "POST", f"/v1/admin/import{path}", body)
 
 
+def _is_empty(workspace: Workspace) -> bool:
+    options = workspace.api.call("GET", "/auth/options")
+    if not isinstance(options, dict) or "first_account" not in options:
+        raise SampleError(f"{workspace.api.pick(0)} does not respond as a Roost node")
+    return bool(options["first_account"])
+
+
 def _register_admin(workspace: Workspace) -> None:
-    if not workspace.api.call("GET", "/auth/options")["first_account"]:
-        raise SampleError("the cluster already has people, and the sample needs an empty one")
     admin = workspace.plan.roster[ADMIN]
     fields = {"username": ADMIN, "password": PASSWORD, "display_name": admin.display_name, "email": admin.email}
     workspace.user_ids[ADMIN] = workspace.api.call("POST", "/auth/register", fields)["user"]["id"]
@@ -100,7 +123,8 @@ def _import_people(workspace: Workspace, dry_run: bool = False) -> None:
 
 
 def _create_channel(workspace: Workspace, channel: Channel, dry_run: bool = False) -> str:
-    fields: dict[str, object] = {"type": channel.type, "created_at": calendar(workspace.plan).start, "dry_run": dry_run}
+    created_at = calendar(workspace.plan).start - HEAD_START.get(channel.name, 0)
+    fields: dict[str, object] = {"type": channel.type, "created_at": created_at, "dry_run": dry_run}
     if channel.is_direct:
         fields["user_ids"] = [workspace.user_ids[each] for each in channel.members]
     else:

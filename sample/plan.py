@@ -35,7 +35,7 @@ CHANNELS = (
     ("driver-app", "public", "engineering", 4, "The app in the cab"),
     ("infrastructure", "public", "engineering", 4, "Servers, networks and builds"),
     ("東京オフィス", "public", "tokyo", 1, "日本のお客様について"),
-    ("hiring", "private", "leadership", 1, "Candidates and offers"),
+    ("hiring", "private", "hiring", 1, "Candidates and offers"),
     ("marketing", "public", "sales", 2, "Stories, fairs and the website"),
     ("customer-success", "public", "support", 3, "Rollouts and renewals"),
     ("proj-customer-portal", "public", "project", 3, "Letting recipients help themselves"),
@@ -167,7 +167,5 @@ class Plan:
         random = self.random("direct")
         pairs = (tuple(sorted(random.sample(staff, 2))) for _ in range(self.channels // 3 - len(DIRECT)))
         groups = dict.fromkeys((*DIRECT, *pairs))
-        return [
-            Channel(",".join(each), "group" if each[2:] else "direct", "direct", weight / len(groups), "", list(each))
-            for each in groups
-        ]
+        kinds = {each: "group" if each[2:] else "direct" for each in groups}
+        return [Channel(",".join(who), kind, kind, weight / len(kinds), "", list(who)) for who, kind in kinds.items()]

@@ -24,6 +24,22 @@ LOG_LINES = (
 FRAMES = """routing.DepotLocks.acquire routing.DepotPlanner.reserveVehicles routing.DepotPlanner.plan
 routing.TenantPlanner.planDepot storage.Transactions.run storage.Retry.withBackoff storage.Pool.withConnection
 jobs.PlanJob.execute jobs.Tracing.inSpan jobs.TenantScope.call jobs.Worker.runOne jobs.Worker.loop""".split()
+CHANGES = """Keep the filter across depots; Show the gate code in the stop's preview; Page the list of invoices;
+Name the row in import errors; Stop retrying after a permanent refusal; Round weights only for display; Remove an unused
+index; Translate the loading list into Polish; Sort vehicles by their plates; Allow two time windows for a stop; Log the
+tenant with each slow query; Fix the week number around New Year; Shrink photos before the upload; Warn before a licence
+expires; Close idle connections after a failover; Accept a comma as a decimal mark; Hide archived drivers in the search;
+Count breaks in the length of a shift; Cache tolls for a day; Add an undo for deleted
+stops""".replace("\n", " ").split("; ")
+REJECTIONS = (
+    "the postcode does not belong to this city",
+    "the time window ends before it begins",
+    "the weight is above that of every vehicle",
+    "an earlier row has the same order number",
+    "the street has no house number",
+    "the delivery date is in the past",
+)
+STEPS = "checkout dependencies compile unit-tests migrations image scan upload canary smoke-tests rollout".split()
 
 
 def _log(random: Random) -> str:
@@ -31,7 +47,7 @@ def _log(random: Random) -> str:
     return "\n".join(
         f"{second // 3600:02}:{second // 60 % 60:02}:{second % 60:02} "
         f"{random.choice(LOG_LINES).format(random.randrange(200, 9000))} request={request:08x}"
-        for second in range(start, start + random.randint(8, 30))
+        for second in range(start, start + random.randint(14, 42))
     )
 
 
@@ -47,6 +63,28 @@ def _trace(random: Random) -> str:
         for frame in FRAMES + FRAMES[4:]:
             lines.append(f"\tat example.harbor.{frame}({frame.split('.')[1]}.java:{random.randrange(20, 400)})")
     return "\n".join(lines)
+
+
+def _changes(random: Random) -> str:
+    changes = random.sample(CHANGES, random.randint(8, 16))
+    return "\n".join(
+        f"- `{random.getrandbits(28):07x}` {each} (HAR-{random.randrange(1000, 10_000)})" for each in changes
+    )
+
+
+def _rejections(random: Random) -> str:
+    return "\n".join(
+        f"row {row}, order {random.randrange(10**6, 10**7)} to {random.choice(CITIES)}: {random.choice(REJECTIONS)}"
+        for row in sorted(random.sample(range(2, 900), random.randint(10, 24)))
+    )
+
+
+def _steps(random: Random) -> str:
+    return "\n".join(
+        f"[{number:2}/{len(STEPS)}] {step:<13} ok  waited={random.randrange(90)}s ran={random.randrange(5, 200)}s "
+        f"cache={random.choice(('hit', 'miss'))} runner=build-{random.randint(1, 8)}"
+        for number, step in enumerate(STEPS, 1)
+    )
 
 
 # These keep their value throughout a conversation.
@@ -66,7 +104,10 @@ CONSTANT: dict[str, Callable[[Random], str]] = {
 }
 FRESH: dict[str, Callable[[Random], str]] = {
     "commit": lambda random: f"{random.getrandbits(28):07x}",
+    "changes": _changes,
     "log": _log,
+    "rejections": _rejections,
+    "steps": _steps,
     "trace": _trace,
 }
 
@@ -79,7 +120,5 @@ def value(slot: str, random: Random, chosen: dict[str, str]) -> str:
         return chosen[slot]
     if slot in FRESH:
         return FRESH[slot](random)
-    if "|" in slot:
-        return random.choice(slot.split("|"))
     low, high = slot.split("-")
     return str(random.randint(int(low), int(high)))

@@ -36,12 +36,15 @@ class Writer:
         self.plan, self.channel, self.random = plan, channel, random
         self.subject = scripts.subject(channel.subject)
         self.deck: list[Script] = []
+        # It grows with each pass through the scripts, and selects their variants.
+        self.edition = random.randrange(1000)
         # How far the channel is behind the mix.
         self.replies_due = self.reactions_due = self.edits_due = 0.0
 
     def conversation(self, people: Sequence[str], limit: int | None = None) -> list[Message]:
         """The next conversation among some of `people`, with at most `limit` messages."""
         if not self.deck:
+            self.edition += 1
             self.deck = self.random.sample(self.subject.scripts, len(self.subject.scripts))
         script = self.deck.pop()
         lines = script.lines[:limit]
@@ -66,11 +69,18 @@ class Writer:
         messages = []
         for line in lines:
             parts, mentions = list(line.parts), []
+            rest, choice = self.edition, 0
             for index in range(1, len(parts), 2):
                 slot = parts[index]
                 if slot[0] == "@":
                     mentions.append(roles.get(slot[1:], slot[1:]))
                     parts[index] = f"@{mentions[-1]}"
+                elif "|" in slot:
+                    # Counting through the variants gives every combination before one repeats.
+                    variants = slot.split("|")
+                    rest, digit = divmod(rest, len(variants))
+                    choice += digit
+                    parts[index] = variants[choice % len(variants)]
                 elif slot in roles:
                     parts[index] = self.plan.roster[roles[slot]].display_name.split()[0]
                 else:

@@ -41,11 +41,11 @@ def picture_of_readme(folder):
         clock = ahead(cluster.folder, hours)
         for node in cluster.nodes:
             node.environment = clock
-        workspace = lived_in(cluster.start(), end=time.time() + hours * 3600)
+        lived_in(cluster.start(), end=time.time() + hours * 3600)
         with Browser("about:blank", size=(1280, 860)) as page:
             page.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "UTC"})
             page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": SHIFT_DATE % hours})
-            page.driver.get(f"{cluster.nodes[1].http}/#/c/{workspace.channel_ids['engineering']}")
+            page.driver.get(cluster.nodes[1].http)
             page.sign_in("ada")
             page.sees("Northwind", ".channel .message")
             page.find(".brand strong").click()  # The pointer leaves the messages.

@@ -7,6 +7,7 @@ import re
 import subprocess
 import sys
 import tracemalloc
+from collections import Counter
 from datetime import UTC, datetime
 
 import pytest
@@ -83,6 +84,18 @@ def test_people_write_in_working_hours_and_no_slot_is_left_open():
     assert len({each.date() for each in times}) >= 40
     assert sum(each.weekday() < 5 and 8 <= each.hour < 18 for each in times) > 0.85 * len(times)
     assert [each.message.text for each in made if re.search(r"[{}]", each.message.text)] == []
+
+
+def test_the_texts_of_a_default_channel_seldom_repeat():
+    plan, endings = Plan(), []
+    for channel in plan.all_channels:
+        texts = [each.message.text for each in history(plan, channel) if not each.message.is_deleted]
+        counts = Counter(texts)
+        assert len(counts) >= 0.8 * len(texts), channel.name
+        assert [text for text, count in counts.items() if len(text) > 40 and count > 3] == [], channel.name
+        if channel.is_direct:
+            endings.append(texts[-1])
+    assert len(set(endings)) == len(endings)
 
 
 def test_usernames_are_unique_in_a_large_company():

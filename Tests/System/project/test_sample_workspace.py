@@ -2,6 +2,7 @@
 
 import os
 import re
+import socket
 import subprocess
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
@@ -11,7 +12,7 @@ from roostkit import cleartext
 from roostkit.lived_in import lived_in
 from roostkit.load import until
 from roostkit.nodes import ROOT, Cluster, binary, free_ports
-from roostkit.rest import login
+from roostkit.rest import login, register
 
 from sample import PASSWORD, Plan, SampleError, fill
 from sample.filling import attach
@@ -75,6 +76,12 @@ def test_its_channels(workspace):
     channels = {name: workspace.call("ada", "GET", f"/v1/channels/{id}") for name, id in workspace.channel_ids.items()}
     assert {each["type"] for each in channels.values()} == {"public", "private", "direct", "group"}
     assert [name for name, each in channels.items() if each["archived_at"]] == ["launch-2-0"]
+
+
+def test_the_administrators_oldest_channel_is_that_of_the_readmes_picture(workspace):
+    """The web client opens it first."""
+    first, second, *_ = sorted(items(workspace, "/v1/users/me/channels"), key=lambda each: each["created_at"])
+    assert first["name"] == "engineering" and first["created_at"] < second["created_at"]
 
 
 def test_its_texts(workspace):
@@ -154,10 +161,23 @@ def run(tmp_path):
     script("cluster", "wipe")
 
 
-def test_scripts_dev_names_only_the_nodes_that_run(run):
+def test_scripts_dev_names_only_the_nodes_that_run_and_offers_the_first_account_once(run):
     assert run("cluster", "start", "--nodes", "1").returncode == 0
     [url] = run("cluster", "urls").stdout.split()
-    assert set(re.findall(r"http://[\d.:]+", run("dev").stdout)) == {url}
+    empty = run("dev").stdout
+    assert set(re.findall(r"http://[\d.:]+", empty)) == {url}
+    assert "first account" in empty and "--register" in empty
+    register(SimpleNamespace(http=url), "grace")
+    used = run("dev").stdout
+    assert "already has people" in used and not re.search("first account|--register|--user ada", used)
+
+
+def test_scripts_dev_names_the_node_whose_port_is_in_use(run):
+    port = int(run("cluster", "urls").stdout.split()[1].rpartition(":")[2])
+    with socket.create_server(("127.0.0.1", port)):
+        done = run("dev")
+    assert done.returncode == 1
+    assert "node 2 exited" in done.stderr and str(port) in done.stderr and "not ready" not in done.stderr
 
 
 @pytest.mark.long
