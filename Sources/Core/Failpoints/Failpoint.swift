@@ -95,6 +95,9 @@ package enum Failpoint: String, CaseIterable, Sendable {
     case projectionWriteAfter = "projection.write.after"
     case projectionCheckpointBefore = "projection.checkpoint.before"
     case projectionCheckpointAfter = "projection.checkpoint.after"
+    /// A copy with checksums is ready. After: it has replaced the old file.
+    case projectionConvertBefore = "projection.convert.before"
+    case projectionConvertAfter = "projection.convert.after"
 
     // MARK: Files
 

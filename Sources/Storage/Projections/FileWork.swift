@@ -80,6 +80,16 @@ enum FileWork {
         guard unlink(path) == 0 || errno == ENOENT else { throw Self.failure(path, "remove") }
     }
 
+    static func removeDatabase(_ path: String) throws(ProjectionError) {
+        for suffix in ["", "-wal", "-shm", "-journal"] { try Self.remove(path + suffix) }
+    }
+
+    static func freeBytes(on path: String) throws(ProjectionError) -> UInt64 {
+        var facts = statvfs()
+        guard statvfs(path, &facts) == 0 else { throw Self.failure(path, "statvfs") }
+        return UInt64(facts.f_bavail) * UInt64(facts.f_frsize)
+    }
+
     static func names(in folder: String) throws(ProjectionError) -> [String] {
         guard let stream = opendir(folder) else { throw Self.failure(folder, "list") }
         defer { closedir(stream) }

@@ -30,9 +30,10 @@ package enum ProjectionError: Error, Equatable, Sendable {
         case let error as ProjectionError: self = error
         case let error as RestoreError: self = .unrestorable(path: path, error)
         case let error as WireError: self = .corrupt(path: path, detail: "\(error)")
+        case let error as DatabaseError where error.isDamage:
+            self = .corrupt(path: path, detail: error.message ?? error.description)
         case let error as DatabaseError:
             switch error.resultCode {
-            case .SQLITE_CORRUPT, .SQLITE_NOTADB: self = .corrupt(path: path, detail: error.description)
             case .SQLITE_FULL: self = .diskFull(path: path)
             // SQLite knows ENOSPC only: a used-up quota (EDQUOT) is to it a write that failed.
             case .SQLITE_IOERR where error.isRefusedWrite && !hasRoom(path): self = .diskFull(path: path)
@@ -44,6 +45,12 @@ package enum ProjectionError: Error, Equatable, Sendable {
 }
 
 extension DatabaseError {
+    /// A wrong checksum, an invalid structure, or a sector that the disk cannot read.
+    var isDamage: Bool {
+        [.SQLITE_CORRUPT, .SQLITE_NOTADB].contains(self.resultCode)
+            || [.SQLITE_IOERR_READ, .SQLITE_IOERR_CORRUPTFS].contains(self.extendedResultCode)
+    }
+
     /// Of the database, its log, or the index of that.
     fileprivate var isRefusedWrite: Bool {
         [.SQLITE_IOERR_WRITE, .SQLITE_IOERR_SHMSIZE].contains(self.extendedResultCode)

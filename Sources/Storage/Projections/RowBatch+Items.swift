@@ -63,6 +63,13 @@ extension RowBatch {
     /// Runs below the border go; the one at the border is written again from there.
     private static func trim(_ channel: ChannelID, _ number: Int64, through: UInt64, _ db: Database) throws {
         guard through > 0, through < UInt64(UInt32.max) else { return }
+        // A gap at the border begins after it from now on.
+        try db.cachedStatement(
+            sql: """
+                UPDATE run SET count = id + count - ?2, id = ?2
+                WHERE id = (SELECT max(id) FROM run WHERE id >= ?1 AND id < ?2) AND length(head) = 0 AND id + count > ?2
+                """
+        ).execute(arguments: [EventRow.id(number, 0), EventRow.id(number, through + 1)])
         try Self.rewriteRun(holding: through, of: channel, number, db) { rows in
             rows.filter { $0.event.seq > through }
         }
@@ -79,7 +86,7 @@ extension RowBatch {
             sql: "SELECT id, count, head, body FROM run WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1")
         let found = try Row.fetchOne(
             select, arguments: [EventRow.id(number, 0), EventRow.id(number, seq)])
-        guard let found else { return }
+        guard let found, try !HistoryGap.isGap(found) else { return }
         let (id, count): (Int64, Int64) = (found[0], found[1])
         let first = EventRow.seq(id)
         guard seq < first + UInt64(count) else { return }

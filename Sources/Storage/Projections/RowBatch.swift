@@ -70,12 +70,20 @@ struct RowBatch {
                     throw RowBatchError.repeatedEvent(seq: event.seq)
                 }
                 try self.finish(run, of: channel, insert, db)
+                if event.channel != channel { try Self.noteEnd(run, of: channel, db) }
                 run.removeAll()
                 channel = event.channel
             }
             run.append(rows.heads[event.place], of: rows)
         }
         try self.finish(run, of: channel, insert, db)
+        try Self.noteEnd(run, of: channel, db)
+    }
+
+    private static func noteEnd(_ run: EventRun, of channel: Int64, _ db: Database) throws {
+        guard run.count > 0, db.hasChecksums else { return }
+        try db.cachedStatement(sql: "UPDATE channel SET last_seq = ? WHERE number = ?")
+            .execute(arguments: [Int64(run.next - 1), channel])
     }
 
     private mutating func finish(_ run: EventRun, of channel: Int64, _ insert: Statement, _ db: Database) throws {

@@ -24,6 +24,10 @@ enum Schema {
                     )
                     """)
             try db.execute(sql: "CREATE TABLE channel (number INTEGER PRIMARY KEY, id BLOB NOT NULL UNIQUE)")
+            // A second record of where each channel ends, for when its last run is damaged.
+            if db.hasChecksums {
+                try db.execute(sql: "ALTER TABLE channel ADD COLUMN last_seq INTEGER NOT NULL DEFAULT 0")
+            }
             // id = channel number << 32 | seq of the first event, so that a page of history is neighbouring rows and the
             // table needs no second index. See EventRun for the two blobs.
             try db.execute(

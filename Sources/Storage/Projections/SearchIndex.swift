@@ -135,7 +135,7 @@ extension ShardProjection {
         let first = EventRow.seq(places.lowerBound)
         let last = first + UInt64(places.count) - 1
         let events = try Self.newer(
-            channel, number, .message, after: max(first, 1) - 1, last, places.count, db)
+            channel, number, .readableMessage, after: max(first, 1) - 1, last, places.count, db)
         // Of most messages nothing became: no view is made for them.
         guard let overlay = try Self.overlay(of: events, channel, .max, db) else {
             return events.compactMap { SearchRow($0, place: EventRow.id(number, $0.seq)) }

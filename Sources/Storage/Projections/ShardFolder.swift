@@ -9,6 +9,9 @@ import Glibc
 ///     0007.backup      a copy that a backup is reading
 ///     0007.incoming    a copy that is arriving: any part of it may be missing
 ///     0007.snapshot    a copy that has arrived whole and was verified, and takes the projection's place next
+///     0007.salvaged    the readable rows of a damaged projection, about to take its place
+///     0007.damage      a text that says what is wrong with the projection, until it is repaired
+///     0007.damaged     a damaged projection that a salvaged one has replaced
 ///
 /// Every call blocks on the disk. One caller at a time for each shard and kind of file.
 package struct ShardFolder: Sendable {
@@ -30,7 +33,7 @@ package struct ShardFolder: Sendable {
     func incoming(of shard: ShardID) -> String { self.path(shard, "incoming") }
     func sealed(of shard: ShardID) -> String { self.path(shard, "snapshot") }
 
-    private func path(_ shard: ShardID, _ kind: String) -> String {
+    func path(_ shard: ShardID, _ kind: String) -> String {
         let digits = String(shard.rawValue)
         return "\(self.directory)/\(String(repeating: "0", count: max(0, 4 - digits.count)))\(digits).\(kind)"
     }
@@ -124,7 +127,7 @@ package struct ShardFolder: Sendable {
     /// Nobody has the projection open. What has arrived for the shard stays.
     package func removeProjection(of shard: ShardID) throws(ProjectionError) {
         let path = self.projection(of: shard)
-        for file in [path, path + "-wal", path + "-shm", path + "-journal"] { try FileWork.remove(file) }
+        try FileWork.removeDatabase(path)
         try FileWork.syncFolder(of: path)
     }
 
@@ -132,13 +135,14 @@ package struct ShardFolder: Sendable {
     package func removeAll(of shard: ShardID) throws(ProjectionError) {
         try self.removeIncoming(shard)
         try self.removeOutgoing(shard)
+        try self.setDamageNote(nil, of: shard)
         try self.removeProjection(of: shard)
     }
 
     /// Clears away what a stopped process had under way. Sealed files stay: their shards' logs say what they are.
     package func sweep() throws(ProjectionError) {
         for name in try FileWork.names(in: self.directory)
-        where name.contains(".outgoing") || name.contains(".incoming") || name.contains(".backup") {
+        where [".outgoing", ".incoming", ".backup", ".salvaged", ".converting"].contains(where: { name.contains($0) }) {
             try FileWork.remove("\(self.directory)/\(name)")
         }
     }

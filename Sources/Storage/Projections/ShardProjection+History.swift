@@ -139,9 +139,11 @@ extension ShardProjection {
     enum Selection {
         case any
         case message
+        /// Passes over gaps, for the search index.
+        case readableMessage
 
         func takes(_ event: DurableEvent) -> Bool {
-            guard self == .message else { return true }
+            guard self != .any else { return true }
             return event.isMessage
         }
     }
@@ -178,6 +180,7 @@ extension ShardProjection {
             [EventRow.id(number, 0), EventRow.id(number, after + 1), EventRow.id(number, head)])
         var page: [DurableEvent] = []
         while page.count < limit, let row = try runs.next() {
+            if selection == .readableMessage, try HistoryGap.isGap(row) { continue }
             page += try Self.events(row, channel)
                 .filter { $0.seq > after && $0.seq <= head && selection.takes($0) }
         }

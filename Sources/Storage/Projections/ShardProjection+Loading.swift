@@ -3,6 +3,7 @@ import ChatModel
 import ClusterModel
 import Foundation
 import GRDB
+import Synchronization
 
 // A machine from the file, at the node's start. The log's tail is applied to it afterwards.
 
@@ -13,6 +14,7 @@ extension ShardProjection {
         // On a copy: a file that turns out to be damaged half way leaves the caller's machine as it was.
         let empty = machine
         let numbers = self.channelNumbers.sorted { $0.value < $1.value }
+        var gaps: [HistoryGap] = []
         machine = try self.read { db in
             var loaded = empty
             try Self.loadRecords(db, into: &loaded)
@@ -26,7 +28,13 @@ extension ShardProjection {
                 while let row = try runs.next() {
                     let (id, count): (Int64, Int64) = (row[0], row[1])
                     let first = EventRow.seq(id)
-                    let entries = try EventRun.entries(Self.bytes(row, 2), first: first, count: count)
+                    let head = try Self.bytes(row, 2)
+                    guard !head.isEmpty else {
+                        try loaded.restore(.run(channel, first: first, HistoryGap.marks(ofRun: id, count: count, db)))
+                        gaps.append(HistoryGap(channel: channel, seqs: first...first + UInt64(count) - 1))
+                        continue
+                    }
+                    let entries = try EventRun.entries(head, first: first, count: count)
                     try loaded.restore(.run(channel, first: first, entries.map(\.mark)))
                     for (place, entry) in entries.enumerated() where entry.mark.at > horizon {
                         guard let key = entry.key else { continue }
@@ -44,9 +52,10 @@ extension ShardProjection {
                 appliedIndex: LogIndex(UInt64(bitPattern: index)), stateHash: UInt64(bitPattern: hash))
             return loaded
         }
+        self.state.withLock { [gaps] in $0.gaps = gaps }
     }
 
-    private static func loadRecords(_ db: Database, into machine: inout ShardMachine) throws {
+    static func loadRecords(_ db: Database, into machine: inout ShardMachine) throws {
         let rows = try Row.fetchCursor(db, sql: "SELECT kind, key, value FROM record ORDER BY kind, key")
         while let row = try rows.next() {
             let raw: Int64 = row[0]

@@ -13,7 +13,7 @@ extension ShardProjection {
     package func snapshot(to path: String) throws(ProjectionError) -> SnapshotFile {
         Failpoints.hit(.snapshotMakeBefore)
         do {
-            for suffix in ["", "-wal", "-shm", "-journal"] { try FileWork.remove(path + suffix) }
+            try FileWork.removeDatabase(path)
             let (index, hash) = try self.copy(to: path)
             try FileWork.sync(path)
             let file = SnapshotFile(
@@ -27,13 +27,14 @@ extension ShardProjection {
     }
 
     private func copy(to path: String) throws -> (LogIndex, UInt64) {
-        guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+        try self.requireWhole()
         let source = try DatabaseQueue(path: self.path, configuration: Self.configuration(isReader: true))
         var configuration = Configuration()
         configuration.journalMode = .default
-        configuration.prepareDatabase { db in
-            // The whole file is synced at the end.
-            try db.execute(sql: "PRAGMA synchronous = OFF")
+        configuration.prepareDatabase { [hasChecksums = self.hasChecksums] db in
+            if hasChecksums { try db.enableChecksums() }
+            // The whole file is synced at the end. The first page is written now: it says whether the others get checksums.
+            try db.execute(sql: "PRAGMA synchronous = OFF; PRAGMA user_version = 1")
         }
         let target = try DatabaseQueue(path: path, configuration: configuration)
         try source.backup(to: target)
@@ -65,7 +66,11 @@ extension ShardProjection {
             guard verdict == "ok" else {
                 throw ProjectionError.corrupt(path: path, detail: verdict ?? "the integrity check returned no result")
             }
-            let (owner, index, hash) = try queue.read { db in try Self.readMark(db, path) }
+            let (owner, index, hash) = try queue.read { db in
+                // The integrity check passes over free pages.
+                if db.hasChecksums { _ = try db.verifyPages(from: 1, count: .max) }
+                return try Self.readMark(db, path)
+            }
             try queue.close()
             guard owner == shard else { throw ProjectionError.wrongShard(path: path, found: owner.rawValue) }
             guard index == file.appliedIndex, hash == file.stateHash else {

@@ -82,17 +82,12 @@ extension ShardProjection {
         }
     }
 
-    /// Behind a checkpoint the file's log begins anew, and what it held stays there until it is written over. Where that
-    /// was erased it is emptied at once, unless somebody reads just now: then at the next checkpoint.
-    func emptyLogOfErased() throws(ProjectionError) {
+    /// After a checkpoint SQLite's WAL still holds its frames, which may have erased text or get damaged. It is emptied,
+    /// unless somebody reads just now: then at the next checkpoint.
+    func emptyLog() throws(ProjectionError) {
         try self.maintain { db in
-            guard try SearchTodo.has(.logHoldsErased, db), !(try SearchTodo.has(.indexHoldsErased, db)) else { return }
-            // A checkpoint never waits for a reader.
-            try db.execute(sql: "PRAGMA busy_timeout = 0")
-            let row = Result { try Row.fetchOne(db, sql: "PRAGMA wal_checkpoint(TRUNCATE)") }
-            try db.execute(sql: "PRAGMA busy_timeout = \(Self.busyMilliseconds)")
-            guard let row = try row.get(), row[0] as Int64 == 0 else { return }
-            try SearchTodo.remove(.logHoldsErased, db)
+            guard try db.emptyWAL(), try !SearchTodo.has(.indexHoldsErased, db) else { return }
+            if try SearchTodo.has(.logHoldsErased, db) { try SearchTodo.remove(.logHoldsErased, db) }
         }
     }
 }

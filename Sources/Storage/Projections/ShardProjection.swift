@@ -17,14 +17,14 @@ import Synchronization
 package final class ShardProjection: Sendable {
     package let shard: ShardID
     package let path: String
-    private let writer: DatabaseQueue
+    private let writer: Mutex<DatabaseQueue>
     private let readerSlot = Mutex<DatabaseQueue?>(nil)
     private let searcherSlot = Mutex<DatabaseQueue?>(nil)
-    private let state: Mutex<State>
+    let state: Mutex<State>
     let segmentDemand = Mutex(SegmentDemand())
     let vocabulary: SearchVocabulary
 
-    private struct State {
+    struct State {
         var isClosed = false
         var appliedIndex: LogIndex
         var stateHash: UInt64
@@ -34,6 +34,11 @@ package final class ShardProjection: Sendable {
         /// The index may lag behind what has been written, or hold what has been trimmed.
         var wantsIndexing: Bool
         var indexLag = IndexLag()
+        var hasChecksums: Bool
+        /// Known once the machine has been loaded.
+        var gaps: [HistoryGap] = []
+        /// Set while the file is converted.
+        var backlog: ConversionBacklog?
     }
 
     /// How long a connection waits for another one's lock.
@@ -45,16 +50,23 @@ package final class ShardProjection: Sendable {
         self.shard = shard
         self.vocabulary = vocabulary
         self.path = path
-        self.writer = writer
+        self.writer = Mutex(writer)
         self.state = Mutex(state)
     }
 
     /// Opens or makes the file. How much of it would survive a power loss is known after a checkpoint.
-    package static func open(path: String, shard: ShardID) throws(ProjectionError) -> ShardProjection {
+    ///
+    /// - Parameter checksums: whether a new file gets page checksums. Releases before data version 5 cannot write to it.
+    package static func open(
+        path: String, shard: ShardID, checksums: Bool = false
+    ) throws(ProjectionError) -> ShardProjection {
         do {
             let vocabulary = SearchVocabulary()
+            let isNew = try !FileWork.exists(path) || FileWork.length(path) == 0
+            if !isNew { try Self.checkWAL(of: path) }
             let writer = try DatabaseQueue(
-                path: path, configuration: Self.configuration(isReader: false, vocabulary))
+                path: path,
+                configuration: Self.configuration(isReader: false, checksums: checksums && isNew, vocabulary))
             let version = try writer.read { try Int.fetchOne($0, sql: "PRAGMA user_version") ?? 0 }
             guard version <= Schema.version else { throw ProjectionError.unknownSchema(path: path, version: version) }
             // The first release made a file in three steps: one that was cut short holds nothing that the log has not.
@@ -73,16 +85,29 @@ package final class ShardProjection: Sendable {
         }
     }
 
+    /// SQLite silently drops its WAL from the first damaged frame on. If later frames were already checkpointed, the older
+    /// ones would then hide some of the file's newer pages, each with a valid checksum.
+    private static func checkWAL(of path: String) throws {
+        guard FileWork.exists(path + "-wal"), try FileWork.length(path + "-wal") > 0 else { return }
+        let escaped = path.utf8.map { String(format: "%%%02X", $0) }.joined()
+        // The file alone is unreadable after a crash in the middle of a checkpoint. The WAL repairs that.
+        guard let alone = try? Self.appliedIndex(ofFileAt: "file:\(escaped)?immutable=1") else { return }
+        guard try Self.appliedIndex(ofFileAt: path) >= alone else {
+            throw ProjectionError.corrupt(path: path, detail: "SQLite's WAL has lost transactions that the file has")
+        }
+    }
+
     /// - Parameter vocabulary: of the file's index, where several connections search and write it.
     static func configuration(
-        isReader: Bool, _ vocabulary: SearchVocabulary = SearchVocabulary()
+        isReader: Bool, checksums: Bool = false, _ vocabulary: SearchVocabulary = SearchVocabulary()
     ) -> Configuration {
-        _ = Self.memoryIsNotCounted
+        _ = Self.sqliteSetup
         var configuration = Configuration()
         configuration.readonly = isReader
         if !isReader { configuration.journalMode = .wal }
         configuration.busyMode = .timeout(Double(Self.busyMilliseconds) / 1_000)
         configuration.prepareDatabase { db in
+            if checksums { try db.enableChecksums() }
             // A power loss may cost the last transactions, never the file: the log has them.
             // A step of the index writes some hundred pages: with less room it writes some of them twice. A search looks up
             // some forms of each word in some segments, two pages each.
@@ -99,9 +124,12 @@ package final class ShardProjection: Sendable {
         return configuration
     }
 
-    /// Else every allocation of SQLite's takes a lock that all shards share. Too late where SQLite was used before, which
-    /// costs time and nothing else.
-    private static let memoryIsNotCounted = search_memory_uncounted()
+    private static let sqliteSetup: Void = {
+        // Else every allocation of SQLite's takes a lock that all shards share. Too late where SQLite was used before,
+        // which costs time and nothing else.
+        _ = search_memory_uncounted()
+        PageChecksums.register()
+    }()
 
     private static func readState(_ db: Database, _ shard: ShardID, _ path: String) throws -> State {
         try db.execute(
@@ -109,14 +137,34 @@ package final class ShardProjection: Sendable {
             arguments: [Int64(shard.rawValue)])
         let (owner, applied, hash) = try Self.readMark(db, path)
         guard owner == shard else { throw ProjectionError.wrongShard(path: path, found: owner.rawValue) }
-        var numbers: [ChannelID: Int64] = [:]
-        let rows = try Row.fetchCursor(db, sql: "SELECT id, number FROM channel")
-        while let row = try rows.next() { numbers[try ChannelID(encoded: Self.bytes(row, 0))] = row[1] }
         let unseen = try SearchTodo.rows(db)
         return State(
-            appliedIndex: applied, stateHash: hash, durableIndex: .zero, channelNumbers: numbers,
-            wantsIndexing: try SearchTodo.next(db) != nil,
-            indexLag: IndexLag(rows: unseen, since: unseen > 0 ? .now : nil))
+            appliedIndex: applied, stateHash: hash, durableIndex: .zero,
+            channelNumbers: try Self.readChannelNumbers(db), wantsIndexing: try SearchTodo.next(db) != nil,
+            indexLag: IndexLag(rows: unseen, since: unseen > 0 ? .now : nil), hasChecksums: db.hasChecksums)
+    }
+
+    static func readChannelNumbers(_ db: Database) throws -> [ChannelID: Int64] {
+        var numbers: [ChannelID: Int64] = [:]
+        let rows = try Row.fetchCursor(db, sql: "SELECT id, number FROM channel NOT INDEXED")
+        while let row = try rows.next() { numbers[try ChannelID(encoded: Self.bytes(row, 0))] = row[1] }
+        return numbers
+    }
+
+    static func writeMark(_ appliedIndex: LogIndex, _ stateHash: UInt64, _ db: Database) throws {
+        try db.cachedStatement(sql: "UPDATE mark SET applied_index = ?, state_hash = ? WHERE id = 1")
+            .execute(arguments: [Int64(bitPattern: appliedIndex.rawValue), Int64(bitPattern: stateHash)])
+    }
+
+    package var hasChecksums: Bool { self.state.withLock { $0.hasChecksums } }
+    package var gaps: [HistoryGap] { self.state.withLock { $0.gaps } }
+    /// Zero if the file is gone.
+    package var fileBytes: UInt64 { (try? FileWork.length(self.path)) ?? 0 }
+
+    /// A file with gaps is never copied or compared.
+    func requireWhole() throws(ProjectionError) {
+        guard !self.isClosed else { throw .closed(path: self.path) }
+        if let gap = self.gaps.first { throw .corrupt(path: self.path, detail: "\(gap) are lost") }
     }
 
     /// The log index that the file stands at.
@@ -137,18 +185,20 @@ package final class ShardProjection: Sendable {
             guard appliedIndex > current, after ?? current == current else {
                 throw ProjectionError.notContiguous(appliedIndex: current, batch: after ?? appliedIndex)
             }
-            let numbersAfter = try self.writer.write { db in
-                var batch = RowBatch(channelNumbers: numbers)
-                try batch.write(rows, to: db)
-                if batch.wantsIndexing { self.noteIndexing(rows: batch.rowsToIndex) }
-                try db.cachedStatement(sql: "UPDATE mark SET applied_index = ?, state_hash = ? WHERE id = 1")
-                    .execute(arguments: [Int64(bitPattern: appliedIndex.rawValue), Int64(bitPattern: stateHash)])
-                return batch.hasNewChannels ? batch.channelNumbers : nil
-            }
-            self.state.withLock {
-                $0.appliedIndex = appliedIndex
-                $0.stateHash = stateHash
-                if let numbersAfter { $0.channelNumbers = numbersAfter }
+            try self.withWriter { writer in
+                let numbersAfter = try writer.write { db in
+                    var batch = RowBatch(channelNumbers: numbers)
+                    try batch.write(rows, to: db)
+                    if batch.wantsIndexing { self.noteIndexing(rows: batch.rowsToIndex) }
+                    try Self.writeMark(appliedIndex, stateHash, db)
+                    return batch.hasNewChannels ? batch.channelNumbers : nil
+                }
+                self.state.withLock {
+                    $0.appliedIndex = appliedIndex
+                    $0.stateHash = stateHash
+                    $0.backlog?.append(.init(rows: rows, appliedIndex: appliedIndex, stateHash: stateHash))
+                    if let numbersAfter { $0.channelNumbers = numbersAfter }
+                }
             }
             Failpoints.hit(.projectionWriteAfter)
         } catch {
@@ -171,12 +221,12 @@ package final class ShardProjection: Sendable {
         do {
             Failpoints.hit(.projectionCheckpointBefore)
             let applied = self.appliedIndex
-            let isComplete = try self.writer.writeWithoutTransaction { db in
+            let isComplete = try self.maintain { db in
                 guard let row = try Row.fetchOne(db, sql: "PRAGMA wal_checkpoint(PASSIVE)") else { return false }
                 let (isBusy, frames, moved): (Int64, Int64, Int64) = (row[0], row[1], row[2])
                 return isBusy == 0 && frames == moved
             }
-            if isComplete { try self.emptyLogOfErased() }
+            if isComplete { try self.emptyLog() }
             // The file itself has to be found again.
             if self.state.withLock({ $0.durableIndex }) == .zero { try FileWork.syncFolder(of: self.path) }
             Failpoints.hit(.projectionCheckpointAfter)
@@ -189,9 +239,9 @@ package final class ShardProjection: Sendable {
         }
     }
 
-    /// Looks through the whole file: slow, for a node that did not stop cleanly.
+    /// Reads the whole file, on a connection of its own: it is slow, and must not trust cached pages.
     package func verify() throws(ProjectionError) {
-        let verdict = try self.read { db in try String.fetchOne(db, sql: "PRAGMA quick_check(1)") }
+        let verdict = try self.read(on: Mutex(nil)) { db in try String.fetchOne(db, sql: "PRAGMA quick_check(1)") }
         guard verdict == "ok" else {
             throw .corrupt(path: self.path, detail: verdict ?? "the integrity check returned no result")
         }
@@ -203,9 +253,42 @@ package final class ShardProjection: Sendable {
         do {
             try Self.close(self.readerSlot)
             try Self.close(self.searcherSlot)
-            try self.writer.close()
+            try self.writer.withLock { try $0.close() }
         } catch {
             throw ProjectionError(error, path: self.path)
+        }
+    }
+
+    /// Pauses all reads and writes, and continues with another file of the same state.
+    ///
+    /// - Parameter finish: brings that file up to date, and syncs it.
+    func replaceFile(with other: String, _ finish: () throws -> Void) throws {
+        try self.searcherSlot.withLock { searcher in
+            try self.readerSlot.withLock { reader in
+                for queue in [searcher, reader] { try queue?.close() }
+                (searcher, reader) = (nil, nil)
+                try self.writer.withLock { writer in
+                    guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+                    // The old file must be complete without its WAL, in case of a crash before the rename.
+                    guard try writer.writeWithoutTransaction({ try $0.emptyWAL() }) else {
+                        throw ProjectionError.storage(path: self.path, detail: "another reader has the file open")
+                    }
+                    try finish()
+                    try writer.close()
+                    let renamed = Result {
+                        for suffix in ["-wal", "-shm"] { try FileWork.remove(self.path + suffix) }
+                        try FileWork.rename(other, to: self.path)
+                    }
+                    writer = try DatabaseQueue(
+                        path: self.path, configuration: Self.configuration(isReader: false, self.vocabulary))
+                    let found = try writer.write { try Self.readState($0, self.shard, self.path) }
+                    self.state.withLock { state in
+                        (state.hasChecksums, state.channelNumbers) = (found.hasChecksums, found.channelNumbers)
+                        (state.wantsIndexing, state.indexLag) = (found.wantsIndexing, found.indexLag)
+                    }
+                    try renamed.get()
+                }
+            }
         }
     }
 
@@ -256,8 +339,7 @@ package final class ShardProjection: Sendable {
     /// Runs on the writer connection, in one transaction.
     func change<Value>(_ body: (Database) throws -> Value) throws(ProjectionError) -> Value {
         do {
-            guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
-            return try self.writer.write(body)
+            return try self.withWriter { try $0.write(body) }
         } catch {
             throw ProjectionError(error, path: self.path)
         }
@@ -277,16 +359,16 @@ package final class ShardProjection: Sendable {
         on slot: borrowing Mutex<DatabaseQueue?>, _ body: (Database) throws -> Value
     ) throws(ProjectionError) -> Value {
         do {
-            let reader = try slot.withLock { queue in
-                if let reader = queue { return reader }
+            return try slot.withLock { queue in
                 // The path may be another file's by now.
                 guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
-                let reader = try DatabaseQueue(
-                    path: self.path, configuration: Self.configuration(isReader: true, self.vocabulary))
+                let reader =
+                    try queue
+                    ?? DatabaseQueue(
+                        path: self.path, configuration: Self.configuration(isReader: true, self.vocabulary))
                 queue = reader
-                return reader
-            }
-            return try reader.read(body)
+                return Unlocked(value: try reader.read(body))
+            }.value
         } catch {
             throw ProjectionError(error, path: self.path)
         }
@@ -295,17 +377,28 @@ package final class ShardProjection: Sendable {
     /// Runs on the writer connection outside of any transaction, for what SQLite does not do within one.
     func maintain<Value>(_ body: (Database) throws -> Value) throws(ProjectionError) -> Value {
         do {
-            guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
-            return try self.writer.writeWithoutTransaction(body)
+            return try self.withWriter { try $0.writeWithoutTransaction(body) }
         } catch {
             throw ProjectionError(error, path: self.path)
         }
     }
 
+    private func withWriter<Value>(_ body: (DatabaseQueue) throws -> Value) throws -> Value {
+        try self.writer.withLock { writer in
+            guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+            return Unlocked(value: try body(writer))
+        }.value
+    }
+
     /// Behind the projection's back, for tests of what a damaged file does.
-    func execute(_ sql: String) throws { try self.writer.write { try $0.execute(sql: sql) } }
+    func execute(_ sql: String) throws { try self.change { try $0.execute(sql: sql) } }
 
     static func bytes(_ row: Row, _ column: Int) throws -> [UInt8] {
         try row.decode(ColumnBytes?.self, atIndex: column)?.bytes ?? []
     }
+}
+
+/// Carries a result out of a lock to the thread that holds the lock. It never reaches another thread.
+private struct Unlocked<Value>: @unchecked Sendable {
+    let value: Value
 }

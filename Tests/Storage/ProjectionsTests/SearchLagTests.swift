@@ -201,8 +201,9 @@ import Testing
         // A second one has nothing to do.
         let size = try self.logSize()
         try shard.projection.tidy()
-        _ = try shard.projection.checkpoint()
         #expect(try self.logSize() == size)
+        _ = try shard.projection.checkpoint()
+        #expect(try self.logSize() == 0)
     }
 
     @Test func `words are forgotten in small steps, and those of a message that goes meanwhile the next time`() throws {

@@ -1,0 +1,21 @@
+#ifndef ROOST_PAGE_CHECKSUMS_H
+#define ROOST_PAGE_CHECKSUMS_H
+
+/// The page size of a file with checksums.
+#define PAGE_CHECKSUMS_PAGE_BYTES 4096
+
+/// Makes the checksumming VFS the default of this process. It passes other databases through unchanged.
+/// A page with a wrong checksum fails its read with SQLITE_CORRUPT.
+int page_checksums_register(void);
+
+/// Gives a database checksums. Call it before anything is written to the file. `db` is a `sqlite3 *`.
+int page_checksums_enable(void *db);
+
+/// 1 if the connection's main database has checksums. Call it after the first read or write.
+int page_checksums_are_enabled(void *db);
+
+/// Verifies up to `*count` pages in the main file, from page `first` on, whatever SQLite's cache and WAL hold.
+/// Sets `*count` to the number of sound pages: fewer than asked for at the end of the file, or with an error.
+int page_checksums_verify(void *db, long long first, long long *count);
+
+#endif

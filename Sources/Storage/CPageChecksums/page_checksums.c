@@ -1,0 +1,243 @@
+// A SQLite VFS that stores a checksum in the reserved bytes of each page, in the database and in its WAL.
+//
+// The trailer has four 32-bit words: the page number, the CRC-32C of all bytes before the CRC, and two balancing words.
+// SQLite computes a WAL frame's checksum before the VFS sees the page. The balancing words give the trailer the same
+// effect on that checksum as the zeros that SQLite saw, so the frame stays valid, also for the sqlite3 shell.
+
+#include "page_checksums.h"
+
+#include <checksum.h>
+#include <sqlite3.h>
+#include <stdint.h>
+#include <string.h>
+
+enum {
+    PAGE = PAGE_CHECKSUMS_PAGE_BYTES,
+    TRAILER = 16,
+    CONTENT = PAGE - TRAILER,
+    DATABASE_HEADER = 100,
+    RESERVED_BYTES_OFFSET = 20,
+    WAL_HEADER = 32,
+    FRAME_HEADER = 24,
+    // SQLite never writes the page that holds its lock bytes.
+    LOCK_PAGE = (1 << 30) / PAGE + 1,
+};
+
+typedef enum { FORMAT_UNKNOWN, FORMAT_PLAIN, FORMAT_CHECKED } file_format;
+
+typedef struct checked_file {
+    sqlite3_file base;
+    sqlite3_file *real;
+    /// The file itself, or the database that this WAL belongs to.
+    struct checked_file *database;
+    file_format format;
+    /// The frame header that was written last. It names the page that follows it.
+    sqlite3_int64 frame_offset;
+    uint32_t frame_page;
+} checked_file;
+
+static sqlite3_vfs *system_vfs;
+static sqlite3_vfs checked_vfs;
+
+static void make_trailer(const unsigned char *page, uint32_t number, uint32_t trailer[4]) {
+    trailer[0] = number;
+    trailer[1] = roost_crc32c(roost_crc32c(0, page, CONTENT), &number, sizeof number);
+    trailer[2] = 0u - 2 * trailer[0] - trailer[1];
+    trailer[3] = 0u - trailer[0] - trailer[1];
+}
+
+static uint32_t stored_number(const unsigned char *page) {
+    uint32_t number;
+    memcpy(&number, page + CONTENT, sizeof number);
+    return number;
+}
+
+static uint32_t big_endian(const unsigned char *bytes) {
+    return (uint32_t)bytes[0] << 24 | (uint32_t)bytes[1] << 16 | (uint32_t)bytes[2] << 8 | bytes[3];
+}
+
+/// Two fields mark the format, so that one damaged field cannot turn the checks off.
+static int detect_format(checked_file *file) {
+    if (file->format != FORMAT_UNKNOWN) return SQLITE_OK;
+    unsigned char page[PAGE];
+    int code = file->real->pMethods->xRead(file->real, page, PAGE, 0);
+    if (code == SQLITE_IOERR_SHORT_READ) return SQLITE_OK;
+    if (code != SQLITE_OK) return code;
+    file->format = page[RESERVED_BYTES_OFFSET] != 0 || stored_number(page) == 1 ? FORMAT_CHECKED : FORMAT_PLAIN;
+    return SQLITE_OK;
+}
+
+static int is_frame_page(int amount, sqlite3_int64 offset) {
+    return amount == PAGE && (offset - WAL_HEADER) % (FRAME_HEADER + PAGE) == FRAME_HEADER;
+}
+
+static int checked_read(sqlite3_file *base, void *buffer, int amount, sqlite3_int64 offset) {
+    checked_file *file = (checked_file *)base;
+    int code = detect_format(file->database);
+    if (code != SQLITE_OK) return code;
+    code = file->real->pMethods->xRead(file->real, buffer, amount, offset);
+    if (file->database->format != FORMAT_CHECKED) return code;
+    int is_wal = file->database != file;
+    if (is_wal ? !is_frame_page(amount, offset) : offset + amount <= DATABASE_HEADER) return code;
+    // A truncated file, or a damaged page size in the header.
+    if (code == SQLITE_IOERR_SHORT_READ || amount != PAGE) return SQLITE_CORRUPT;
+    if (code != SQLITE_OK) return code;
+    unsigned char *page = buffer;
+    uint32_t expected[4];
+    make_trailer(page, is_wal ? stored_number(page) : (uint32_t)(offset / PAGE + 1), expected);
+    if (memcmp(page + CONTENT, expected, TRAILER) != 0) return SQLITE_CORRUPT;
+    memset(page + CONTENT, 0, TRAILER);
+    return SQLITE_OK;
+}
+
+static int write_page(checked_file *file, const unsigned char *page, uint32_t number, sqlite3_int64 offset) {
+    static const unsigned char zeros[TRAILER];
+    if (memcmp(page + CONTENT, zeros, TRAILER) != 0) return SQLITE_IOERR_DATA;
+    unsigned char copy[PAGE];
+    uint32_t trailer[4];
+    make_trailer(page, number, trailer);
+    memcpy(copy, page, CONTENT);
+    memcpy(copy + CONTENT, trailer, TRAILER);
+    return file->real->pMethods->xWrite(file->real, copy, PAGE, offset);
+}
+
+static int write_frame_page(checked_file *file, const unsigned char *page, sqlite3_int64 offset) {
+    uint32_t number = file->frame_page;
+    // A transaction that writes a page twice overwrites it without its header.
+    if (file->frame_offset != offset - FRAME_HEADER) {
+        unsigned char field[4];
+        int code = file->real->pMethods->xRead(file->real, field, sizeof field, offset - FRAME_HEADER);
+        if (code != SQLITE_OK) return code;
+        number = big_endian(field);
+    }
+    return write_page(file, page, number, offset);
+}
+
+static int checked_write(sqlite3_file *base, const void *buffer, int amount, sqlite3_int64 offset) {
+    checked_file *file = (checked_file *)base;
+    const unsigned char *bytes = buffer;
+    int is_wal = file->database != file;
+    int code = detect_format(file->database);
+    if (code != SQLITE_OK) return code;
+    if (!is_wal && file->format == FORMAT_UNKNOWN && offset == 0 && amount >= DATABASE_HEADER) {
+        file->format = bytes[RESERVED_BYTES_OFFSET] != 0 ? FORMAT_CHECKED : FORMAT_PLAIN;
+    }
+    if (file->database->format == FORMAT_CHECKED) {
+        if (!is_wal && amount == PAGE) return write_page(file, bytes, (uint32_t)(offset / PAGE + 1), offset);
+        if (is_wal && is_frame_page(amount, offset)) return write_frame_page(file, bytes, offset);
+        if (is_wal && amount == FRAME_HEADER) {
+            file->frame_offset = offset;
+            file->frame_page = big_endian(bytes);
+        }
+    }
+    return file->real->pMethods->xWrite(file->real, buffer, amount, offset);
+}
+
+#define REAL(file) (((checked_file *)(file))->real)
+#define FORWARD(file, method, ...) REAL(file)->pMethods->method(REAL(file), ##__VA_ARGS__)
+
+static int forward_close(sqlite3_file *file) { return FORWARD(file, xClose); }
+static int forward_truncate(sqlite3_file *file, sqlite3_int64 size) { return FORWARD(file, xTruncate, size); }
+static int forward_sync(sqlite3_file *file, int flags) { return FORWARD(file, xSync, flags); }
+static int forward_size(sqlite3_file *file, sqlite3_int64 *size) { return FORWARD(file, xFileSize, size); }
+static int forward_lock(sqlite3_file *file, int level) { return FORWARD(file, xLock, level); }
+static int forward_unlock(sqlite3_file *file, int level) { return FORWARD(file, xUnlock, level); }
+static int forward_reserved(sqlite3_file *file, int *result) { return FORWARD(file, xCheckReservedLock, result); }
+static int forward_control(sqlite3_file *file, int op, void *value) { return FORWARD(file, xFileControl, op, value); }
+static int forward_sector(sqlite3_file *file) { return FORWARD(file, xSectorSize); }
+static void forward_barrier(sqlite3_file *file) { FORWARD(file, xShmBarrier); }
+static int forward_unmap(sqlite3_file *file, int removes) { return FORWARD(file, xShmUnmap, removes); }
+static int forward_map(sqlite3_file *file, int region, int size, int extends, void volatile **memory) {
+    return FORWARD(file, xShmMap, region, size, extends, memory);
+}
+static int forward_shared_lock(sqlite3_file *file, int offset, int count, int flags) {
+    return FORWARD(file, xShmLock, offset, count, flags);
+}
+
+static int checked_characteristics(sqlite3_file *file) {
+    int flags = FORWARD(file, xDeviceCharacteristics);
+#ifdef SQLITE_IOCAP_SUBPAGE_READ
+    // Newer versions would read parts of overflow pages, which cannot be verified.
+    flags &= ~SQLITE_IOCAP_SUBPAGE_READ;
+#endif
+    return flags;
+}
+
+// Version 2 has no memory-mapped reads, which would bypass the checks.
+static const sqlite3_io_methods checked_methods = {
+    .iVersion = 2,
+    .xClose = forward_close,
+    .xRead = checked_read,
+    .xWrite = checked_write,
+    .xTruncate = forward_truncate,
+    .xSync = forward_sync,
+    .xFileSize = forward_size,
+    .xLock = forward_lock,
+    .xUnlock = forward_unlock,
+    .xCheckReservedLock = forward_reserved,
+    .xFileControl = forward_control,
+    .xSectorSize = forward_sector,
+    .xDeviceCharacteristics = checked_characteristics,
+    .xShmMap = forward_map,
+    .xShmLock = forward_shared_lock,
+    .xShmBarrier = forward_barrier,
+    .xShmUnmap = forward_unmap,
+};
+
+static int checked_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *base, int flags, int *out_flags) {
+    (void)vfs;
+    if (!(flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_WAL))) {
+        return system_vfs->xOpen(system_vfs, name, base, flags, out_flags);
+    }
+    checked_file *file = (checked_file *)base;
+    *file = (checked_file){.real = (sqlite3_file *)(file + 1), .database = file, .frame_offset = -1};
+    if (flags & SQLITE_OPEN_WAL) file->database = (checked_file *)sqlite3_database_file_object(name);
+    int code = system_vfs->xOpen(system_vfs, name, file->real, flags, out_flags);
+    if (file->real->pMethods != NULL) base->pMethods = &checked_methods;
+    return code;
+}
+
+int page_checksums_register(void) {
+    if (system_vfs != NULL) return SQLITE_OK;
+    system_vfs = sqlite3_vfs_find(NULL);
+    if (system_vfs == NULL) return SQLITE_ERROR;
+    // The Unix VFS's other methods do not depend on the object that they are called with.
+    checked_vfs = *system_vfs;
+    checked_vfs.pNext = NULL;
+    checked_vfs.zName = "roost-checksums";
+    checked_vfs.szOsFile = (int)sizeof(checked_file) + system_vfs->szOsFile;
+    checked_vfs.xOpen = checked_open;
+    return sqlite3_vfs_register(&checked_vfs, 1);
+}
+
+int page_checksums_enable(void *db) {
+    int code = sqlite3_exec(db, "PRAGMA page_size = 4096", NULL, NULL, NULL);
+    int reserved = TRAILER;
+    return code != SQLITE_OK ? code : sqlite3_file_control(db, "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved);
+}
+
+static checked_file *main_file(void *db) {
+    sqlite3_file *file = NULL;
+    sqlite3_file_control(db, "main", SQLITE_FCNTL_FILE_POINTER, &file);
+    return file != NULL && file->pMethods == &checked_methods ? (checked_file *)file : NULL;
+}
+
+int page_checksums_are_enabled(void *db) {
+    checked_file *file = main_file(db);
+    return file != NULL && file->format == FORMAT_CHECKED;
+}
+
+int page_checksums_verify(void *db, long long first, long long *count) {
+    long long wanted = *count;
+    *count = 0;
+    if (!page_checksums_are_enabled(db)) return SQLITE_MISUSE;
+    sqlite3_file *file = &main_file(db)->base;
+    sqlite3_int64 size = 0;
+    int code = forward_size(file, &size);
+    unsigned char page[PAGE];
+    for (long long number = first; code == SQLITE_OK && *count < wanted && (number - 1) * PAGE < size; number++) {
+        if (number != LOCK_PAGE) code = checked_read(file, page, PAGE, (number - 1) * PAGE);
+        if (code == SQLITE_OK) *count += 1;
+    }
+    return code;
+}

@@ -1,0 +1,87 @@
+import ChatMachine
+import ClusterModel
+import GRDB
+import GRDBSQLite
+
+/// Copies a shard's file into a new one, row by row, as of one moment. The copy has no free pages, and each page that it
+/// reads is verified. A backup's base, a conversion and a salvage are such copies.
+struct ShardCopy {
+    let source: Database
+    let target: Database
+
+    /// The tables that hold the shard's state. All others derive from them.
+    static let stateTables: [String] = ["mark", "channel", "record", "item", "run"]
+    static let searchTables: [String] = ["search_todo", "searchable", "search_config", "search_data", "search_idx"]
+
+    /// Blocks, but the source's writer goes on. The new file is not synced, and is removed after a failure.
+    ///
+    /// - Parameter addingChecksums: otherwise the copy has checksums only if the source has them.
+    static func make<Value>(
+        of path: String, at copyPath: String, addingChecksums: Bool = false, _ fill: (ShardCopy) throws -> Value
+    ) throws -> Value {
+        try FileWork.removeDatabase(copyPath)
+        do {
+            var reading: Configuration = ShardProjection.configuration(isReader: true)
+            reading.allowsUnsafeTransactions = true
+            // The transaction ends with its connection. SQLite refuses to commit one that has met damage.
+            return try DatabaseQueue(path: path, configuration: reading).inDatabase { source in
+                try source.beginTransaction(.deferred)
+                _ = try ShardProjection.readMark(source, path)
+                let checksums: Bool = addingChecksums || source.hasChecksums
+                var configuration: Configuration = ShardProjection.configuration(isReader: false, checksums: checksums)
+                configuration.journalMode = .default
+                configuration.prepareDatabase { db in
+                    // A copy that fails is thrown away.
+                    try db.execute(sql: "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY")
+                }
+                let writer = try DatabaseQueue(path: copyPath, configuration: configuration)
+                try Schema.migrator.migrate(writer)
+                let value: Value = try writer.write { try fill(ShardCopy(source: source, target: $0)) }
+                try writer.close()
+                return value
+            }
+        } catch {
+            try FileWork.removeDatabase(copyPath)
+            throw error
+        }
+    }
+
+    /// Replaces the contents of these tables.
+    func copy(_ tables: [String]) throws {
+        for table in tables {
+            try self.target.execute(sql: "DELETE FROM \(table)")
+            try self.copy(table)
+        }
+    }
+
+    private func copy(_ table: String) throws {
+        let columns: [String] = try self.source.columns(in: table).map { "\"\($0.name)\"" }
+        let names: String = columns.joined(separator: ", ")
+        let select: Statement = try self.source.makeStatement(sql: "SELECT \(names) FROM \(table)")
+        let insert: Statement = try self.target.makeStatement(
+            sql: "INSERT INTO \(table) (\(names)) VALUES (\(databaseQuestionMarks(count: columns.count)))")
+        // SQLite's own calls pass the values on without a copy through Swift.
+        while true {
+            let read: CInt = sqlite3_step(select.sqliteStatement)
+            guard read != SQLITE_DONE else { return }
+            guard read == SQLITE_ROW else { throw self.source.failure(reading: table) }
+            for column in 0..<CInt(columns.count) {
+                sqlite3_bind_value(
+                    insert.sqliteStatement, column + 1, sqlite3_column_value(select.sqliteStatement, column))
+            }
+            let written: CInt = sqlite3_step(insert.sqliteStatement)
+            // Only a damaged source has duplicate or missing keys.
+            guard written & 0xFF != SQLITE_CONSTRAINT else { throw WireError.invalid("a duplicate or incomplete row") }
+            guard written == SQLITE_DONE else {
+                throw DatabaseError(resultCode: ResultCode(rawValue: written), message: self.target.lastErrorMessage)
+            }
+            sqlite3_reset(insert.sqliteStatement)
+        }
+    }
+}
+
+extension Database {
+    fileprivate func failure(reading table: String) -> DatabaseError {
+        DatabaseError(resultCode: self.lastErrorCode, message: "cannot read the table \(table)")
+    }
+}

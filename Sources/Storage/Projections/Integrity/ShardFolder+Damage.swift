@@ -1,0 +1,77 @@
+import ClusterModel
+import Glibc
+
+/// What is known to be wrong with a shard's file. It is stored beside the file, so that a restart does not forget it.
+package struct DamageNote: Hashable, Sendable {
+    package var detail: String
+    /// The checksums match, but the content differs from the other replicas'. Nothing may be served from the file.
+    package var isDiverged: Bool
+
+    package init(_ detail: String, isDiverged: Bool = false) {
+        self.detail = detail
+        self.isDiverged = isDiverged
+    }
+}
+
+extension ShardFolder {
+    private static let divergedPrefix: String = "diverged: "
+
+    /// - Parameter note: nil removes the note, and the damaged file that was set aside.
+    package func setDamageNote(_ note: DamageNote?, of shard: ShardID) throws(ProjectionError) {
+        let path: String = self.path(shard, "damage")
+        guard let note else {
+            try FileWork.removeDatabase(self.path(shard, "damaged"))
+            return try FileWork.remove(path)
+        }
+        let text: String = (note.isDiverged ? Self.divergedPrefix : "") + note.detail
+        try FileWork.withFile(path, O_WRONLY | O_CREAT | O_TRUNC) { descriptor throws(ProjectionError) in
+            try FileWork.write(Array(text.utf8), path, descriptor, at: 0)
+        }
+        try FileWork.sync(path)
+        try FileWork.syncFolder(of: path)
+    }
+
+    package func damageNote(of shard: ShardID) throws(ProjectionError) -> DamageNote? {
+        let path: String = self.path(shard, "damage")
+        guard FileWork.exists(path) else { return nil }
+        let bytes: [UInt8] = try FileWork.withFile(path, O_RDONLY) { descriptor throws(ProjectionError) in
+            try FileWork.read(path, descriptor, at: 0, count: 4_096)
+        }
+        let text = String(decoding: bytes, as: UTF8.self)
+        let isDiverged: Bool = text.hasPrefix(Self.divergedPrefix)
+        return DamageNote(String(text.dropFirst(isDiverged ? Self.divergedPrefix.count : 0)), isDiverged: isDiverged)
+    }
+
+    /// Copies what is readable of the shard's file, for `switchToSalvaged`.
+    ///
+    /// - Returns: the history that the copy lacks.
+    package func salvage(_ shard: ShardID) throws(ProjectionError) -> [HistoryGap] {
+        try Salvage.run(shard, from: self.projection(of: shard), to: self.path(shard, "salvaged"))
+    }
+
+    package func removeSalvaged(_ shard: ShardID) throws(ProjectionError) {
+        try FileWork.removeDatabase(self.path(shard, "salvaged"))
+    }
+
+    /// Puts the salvaged copy in the projection's place, or leaves that place empty if there is none. The damaged file stays
+    /// under another name until its note is removed. Nobody has it open.
+    package func switchToSalvaged(_ shard: ShardID) throws(ProjectionError) {
+        let (path, aside): (String, String) = (self.projection(of: shard), self.path(shard, "damaged"))
+        // An older file that was set aside has rows that this one lacks.
+        if !FileWork.exists(aside) {
+            for suffix in ["-wal", ""] where FileWork.exists(path + suffix) {
+                guard link(path + suffix, aside + suffix) == 0 || errno == EEXIST else {
+                    throw FileWork.failure(aside + suffix, "link")
+                }
+            }
+        }
+        let salvaged: String = self.path(shard, "salvaged")
+        guard FileWork.exists(salvaged) else { return try self.removeProjection(of: shard) }
+        try FileWork.remove(path + "-wal")
+        try FileWork.remove(path + "-shm")
+        try FileWork.syncFolder(of: path)
+        try FileWork.rename(salvaged, to: path)
+    }
+
+    package func freeBytes() throws(ProjectionError) -> UInt64 { try FileWork.freeBytes(on: self.directory) }
+}
