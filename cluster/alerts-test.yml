@@ -107,6 +107,74 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="RoostShardRefused",alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostShardDamaged
+    interval: 1m
+    input_series:
+      - {series: 'roost_shards_damaged{job="roost",instance="n1"}', values: 0x9 1x2 0x16 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostShardDamaged",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostShardDamaged",alertstate="firing"})
+        eval_time: 36m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostShardDamageFound
+    interval: 1m
+    input_series:
+      - {series: 'roost_shard_damage_total{job="roost",instance="n1"}', values: 0x29 1x60}
+      - {series: 'roost_projections_rebuilt_total{job="roost",instance="n1"}', values: 0x90}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostShardDamageFound",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostShardDamageFound",alertstate="firing"})
+        eval_time: 31m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostScrubMismatch
+    interval: 1m
+    input_series:
+      - {series: 'roost_scrub_mismatches_total{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostScrubMismatch",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostScrubMismatch",alertstate="firing"})
+        eval_time: 31m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostScrubConflict
+    interval: 1m
+    input_series:
+      - {series: 'roost_scrub_conflicts{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostScrubConflict",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostScrubConflict",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostScrubsOverdue
+    interval: 1m
+    input_series:
+      - {series: 'roost_scrubs_overdue{job="roost",instance="n1"}', values: 0x29 1x90}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostScrubsOverdue",alertstate="firing"}[30m])
+        eval_time: 60m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostScrubsOverdue",alertstate="firing"})
+        eval_time: 91m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostChecksumsMissing
+    interval: 1m
+    input_series:
+      - {series: 'roost_shards_without_checksums{job="roost",instance="n1"}', values: 17x500}
+      - {series: 'roost_data_version{job="roost",instance="n1"}', values: 4x99 5x400}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostChecksumsMissing",alertstate="firing"}[30m])
+        eval_time: 400m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostChecksumsMissing",alertstate="firing"})
+        eval_time: 461m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
   - name: RoostReplicasBehind
     interval: 1m
     input_series:

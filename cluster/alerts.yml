@@ -68,6 +68,45 @@ groups:
         annotations:
           summary: "A shard on {{ $labels.instance }} has lost data and is offline"
           runbook_url: RUNBOOK.md#a-shard-is-refused
+      - alert: RoostShardDamaged
+        expr: roost_shards_damaged > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A shard on {{ $labels.instance }} is damaged and has not been repaired"
+          runbook_url: RUNBOOK.md#a-shard-is-damaged
+      - alert: RoostShardDamageFound
+        expr: increase(roost_shard_damage_total[1h]) + increase(roost_projections_rebuilt_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has corrupted a shard file"
+          runbook_url: RUNBOOK.md#a-shard-is-damaged
+      - alert: RoostScrubMismatch
+        expr: increase(roost_scrub_mismatches_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A scrub on {{ $labels.instance }} found a damaged or differing replica"
+          runbook_url: RUNBOOK.md#a-shard-is-damaged
+      - alert: RoostScrubConflict
+        expr: roost_scrub_conflicts > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The replicas of a shard led by {{ $labels.instance }} do not agree"
+          runbook_url: RUNBOOK.md#a-scrub-reports-a-conflict
+      - alert: RoostScrubsOverdue
+        expr: roost_scrubs_overdue > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Shards led by {{ $labels.instance }} have not been checked for two intervals"
+          runbook_url: RUNBOOK.md#scrubs-are-overdue
+      - alert: RoostChecksumsMissing
+        expr: roost_shards_without_checksums > 0 and roost_data_version >= 5
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "Shard files on {{ $labels.instance }} have no checksums"
+          runbook_url: RUNBOOK.md#shard-files-lack-checksums
       - alert: RoostReplicasBehind
         expr: roost_shards_damaged + roost_shards_behind > 0
         for: 30m

@@ -954,6 +954,19 @@ export default {
     } für Nachrichten und 1 für das Kontenverzeichnis.`,
   copies: (number) =>
     count(number, { one: "Jede Nachricht liegt auf # Knoten.", other: "Jede Nachricht liegt auf # Knoten." }),
+  integrity: {
+    title: "Datenintegrität",
+    checkNow: "Jetzt prüfen",
+    needsUpgrade: "Die gespeicherten Daten werden geprüft, sobald das Upgrade abgeschlossen ist.",
+    notYet: "Noch nicht alle gespeicherten Daten wurden geprüft.",
+    running: (number) => count(number, { one: "# Shard wird geprüft …", other: "# Shards werden geprüft …" }),
+    checkedSince: (time) => `Alle Shards wurden zuletzt am ${time} oder später geprüft.`,
+    shardsDamaged: (number) => count(number, { one: "# Shard ist beschädigt.", other: "# Shards sind beschädigt." }),
+    damaged: (shard, node) => `Shard ${shard} ist auf ${node} beschädigt.`,
+    repairing: "Er wird aus einer anderen Kopie repariert.",
+    restore: "Keine Kopie ist unbeschädigt. Eine Wiederherstellung aus dem Backup ist nötig.",
+    conflict: (shard) => `Die Kopien von Shard ${shard} unterscheiden sich. Siehe Runbook.`,
+  },
   nodesDown: (number) => count(number, { one: "# Knoten ist ausgefallen.", other: "# Knoten sind ausgefallen." }),
   newCopies: (number) =>
     count(number, { one: "Neue Nachrichten haben # Kopie.", other: "Neue Nachrichten haben # Kopien." }),

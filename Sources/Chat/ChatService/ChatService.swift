@@ -15,6 +15,8 @@ package enum ServiceError: Error, Hashable, Sendable {
     case overloaded
     /// The leader's disk is full, and nobody with room has taken over yet. 507, nothing applied.
     case storageFull
+    /// The request needs stored data that is damaged on its only node. 503, nothing applied.
+    case damaged
     /// The log, or the shard's state, has said no.
     case refused(Refusal)
     /// A node of another version has answered what nobody here expects.
@@ -165,7 +167,7 @@ package struct NodeCondition: Sendable, Hashable {
     package var snapshotsReceiving = 0
     /// Shards that are not served with what this disk has of them: an operator decides.
     package var shardsRefused: [ShardID] = []
-    /// Replicas whose log has lost entries, until their group has given them back.
+    /// Replicas whose file is damaged or whose log has lost entries, until they are repaired.
     package var shardsDamaged = 0
     /// Replicas that wait for a copy of the shard's state.
     package var shardsBehind = 0
@@ -224,7 +226,13 @@ package struct ClusterStatus: Sendable, Hashable {
         package let isVoter: Bool
         /// Entries behind the leader's log end; nil when this node does not know.
         package let lag: UInt64?
-        package init(node: NodeID, isVoter: Bool, lag: UInt64?) {
+        /// nil when its node does not answer.
+        package let hasChecksums: Bool?
+        /// What is wrong with its file or its log.
+        package let damage: String?
+        package init(node: NodeID, isVoter: Bool, lag: UInt64?, hasChecksums: Bool? = nil, damage: String? = nil) {
+            self.hasChecksums = hasChecksums
+            self.damage = damage
             self.node = node
             self.isVoter = isVoter
             self.lag = lag
@@ -237,7 +245,12 @@ package struct ClusterStatus: Sendable, Hashable {
         package let replicas: [ReplicaStatus]
         /// The nodes that should vote, the preferred leader first.
         package let ideal: [NodeID]
-        package init(id: ShardID, leader: NodeID?, term: Term, replicas: [ReplicaStatus], ideal: [NodeID] = []) {
+        package let scrub: ScrubState
+        package init(
+            id: ShardID, leader: NodeID?, term: Term, replicas: [ReplicaStatus], ideal: [NodeID] = [],
+            scrub: ScrubState = ScrubState()
+        ) {
+            self.scrub = scrub
             self.ideal = ideal
             self.id = id
             self.leader = leader

@@ -22,15 +22,15 @@ struct DiskHealth {
     mutating func projectionFoundNoRoom(at now: UInt64) { self.noRoomAt = now }
 
     /// - Returns: what has changed, and whether leaderships are to be given up now: at the change, and each second after it.
-    mutating func look(at log: WALStatistics, now: UInt64, isReplaceable: Bool = true) -> (
-        change: DiskWatchdog.Effect?, givesLeadershipsUp: Bool
-    ) {
+    mutating func look(
+        at log: WALStatistics, now: UInt64, isReplaceable: Bool = true, oldestTransaction: Duration? = nil
+    ) -> (change: DiskWatchdog.Effect?, givesLeadershipsUp: Bool) {
         self.logBytes = log.bytes
         let hasRoom = self.noRoomAt.map { now - min($0, now) > 3_000 } ?? true
         let change = self.watchdog.step(
             DiskCondition(
                 oldestUnsynced: log.oldestUnsynced, isFull: log.spareFailure != nil || !hasRoom,
-                isReplaceable: isReplaceable))
+                isReplaceable: isReplaceable, oldestTransaction: oldestTransaction))
         var isDue = now - self.leadershipsGivenAt >= 1_000
         switch change {
         case nil, .abort, .keepWaiting: break

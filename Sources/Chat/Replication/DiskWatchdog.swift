@@ -9,7 +9,13 @@ package struct DiskCondition: Hashable, Sendable {
     /// The other nodes form a majority of this node's groups.
     package var isReplaceable: Bool
 
-    package init(oldestUnsynced: Duration?, isFull: Bool, isReplaceable: Bool = true) {
+    /// How long the oldest SQLite transaction has been running.
+    package var oldestTransaction: Duration?
+
+    package init(
+        oldestUnsynced: Duration?, isFull: Bool, isReplaceable: Bool = true, oldestTransaction: Duration? = nil
+    ) {
+        self.oldestTransaction = oldestTransaction
         self.isReplaceable = isReplaceable
         self.oldestUnsynced = oldestUnsynced
         self.isFull = isFull
@@ -25,6 +31,8 @@ package struct DiskWatchdog: Sendable {
     package struct Settings: Sendable {
         /// No completion for this long while something waits: let others lead.
         package var stalledAfter: Duration = .seconds(1)
+        /// The same for a SQLite transaction, which may be large or wait for another one.
+        package var transactionStalledAfter: Duration = .seconds(5)
         /// For this long: the process is of no use; a restart says what is wrong with the disk.
         package var abortAfter: Duration = .seconds(10)
 
@@ -64,8 +72,11 @@ package struct DiskWatchdog: Sendable {
             self.keepsWaiting = true
             return .keepWaiting(waited: waited)
         }
-        let next: State =
-            if waited >= self.settings.stalledAfter { .stalled } else if condition.isFull { .full } else { .sound }
+        // Without other nodes to take over, refusing writes would not help those who wait for SQLite.
+        let isStalled =
+            waited >= self.settings.stalledAfter
+            || condition.isReplaceable && condition.oldestTransaction ?? .zero >= self.settings.transactionStalledAfter
+        let next: State = if isStalled { .stalled } else if condition.isFull { .full } else { .sound }
         guard next != self.state else { return nil }
         self.state = next
         self.keepsWaiting = false

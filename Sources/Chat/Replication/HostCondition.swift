@@ -11,7 +11,7 @@ package struct HostCondition: Hashable, Sendable {
     package let snapshotsReceiving: Int
     /// By rising number.
     package let shardsRefused: [ShardID]
-    /// Replicas whose log has lost entries that their group has not given back yet.
+    /// Replicas whose file is damaged, or whose log has lost entries that their group has not given back yet.
     package let shardsDamaged: Int
     /// Replicas that have no state to serve from, and wait for a copy of one.
     package let shardsBehind: Int
@@ -24,7 +24,7 @@ extension ReplicationHost {
         var behind = 0
         for replica in self.replicas {
             guard let replica else { continue }
-            if replica.raft.isDamaged { damaged += 1 }
+            if replica.raft.isDamaged || replica.damage != nil { damaged += 1 }
             if replica.awaitsState { behind += 1 }
         }
         return HostCondition(

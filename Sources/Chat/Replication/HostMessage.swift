@@ -73,6 +73,11 @@ package struct HostMessage: Sendable, Hashable {
         case leftOut(at: LogIndex)
         /// A replica whose term and vote are lost. It must not take part again; the leader replaces it.
         case lost
+        /// The leader asks about the scrub at this index, or with zero, whether one may begin. Since data version 5.
+        case scrubAsked(at: LogIndex)
+        case scrubReport(at: LogIndex, ScrubReport)
+        /// A follower's state hash differs from the one in its leader's heartbeat.
+        case stateDiffers
     }
 
     /// A chunk's bytes; the transport's frame holds one with room to spare.
@@ -124,6 +129,9 @@ extension HostMessage.Body: Wire {
         static let membershipAsked: UInt8 = 7
         static let leftOut: UInt8 = 8
         static let lost: UInt8 = 9
+        static let scrubAsked: UInt8 = 10
+        static let scrubReport: UInt8 = 11
+        static let stateDiffers: UInt8 = 12
     }
 
     package func encode(into writer: inout ByteWriter) {
@@ -157,6 +165,14 @@ extension HostMessage.Body: Wire {
             writer.write(Kind.leftOut)
             writer.write(index)
         case .lost: writer.write(Kind.lost)
+        case .scrubAsked(let index):
+            writer.write(Kind.scrubAsked)
+            writer.write(index)
+        case .scrubReport(let index, let report):
+            writer.write(Kind.scrubReport)
+            writer.write(index)
+            writer.write(report)
+        case .stateDiffers: writer.write(Kind.stateDiffers)
         }
     }
 
@@ -182,6 +198,9 @@ extension HostMessage.Body: Wire {
         case Kind.membershipAsked: self = .membershipAsked
         case Kind.leftOut: self = .leftOut(at: try reader.read())
         case Kind.lost: self = .lost
+        case Kind.scrubAsked: self = .scrubAsked(at: try reader.read())
+        case Kind.scrubReport: self = .scrubReport(at: try reader.read(), try reader.read())
+        case Kind.stateDiffers: self = .stateDiffers
         default: throw .unknownKind(UInt64(kind), of: "host message")
         }
     }

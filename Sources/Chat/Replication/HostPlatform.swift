@@ -29,7 +29,9 @@ package protocol HostPlatform: Sendable {
     ) throws(WALError) -> (log: any ReplicaLog, recovery: WALRecovery)
 
     /// Opens or makes one shard's projection. Blocks.
-    func openProjection(of shard: ShardID) throws(ProjectionError) -> any ReplicaProjection
+    ///
+    /// - Parameter checksums: whether a new file gets page checksums.
+    func openProjection(of shard: ShardID, checksums: Bool) throws(ProjectionError) -> any ReplicaProjection
 
     /// Runs `work` for each number below `count`, in any order, several at once where that is quicker. Blocks until all of
     /// it is done.
@@ -91,6 +93,14 @@ package protocol ReplicaProjection: AnyObject, Sendable {
     var indexLag: IndexLag { get }
     /// Forgets the index; `index` makes it anew, and until then a search says that it is not complete.
     func rebuildIndex() throws(ProjectionError)
+    /// Does not block.
+    var hasChecksums: Bool { get }
+    func addChecksums() throws(ProjectionError)
+    /// The history that a salvaged file lacks; known after `load`. Does not block.
+    var gaps: [HistoryGap] { get }
+    var fileBytes: UInt64 { get }
+    /// Fixes the state that the scrub hashes. Call it between two writes.
+    func beginScrub() throws(ProjectionError) -> any ProjectionScrub
 }
 
 extension WriteAheadLog: ReplicaLog {}
@@ -123,9 +133,9 @@ package struct DiskPlatform: HostPlatform {
             onFatal: onFatal)
     }
 
-    package func openProjection(of shard: ShardID) throws(ProjectionError) -> any ReplicaProjection {
+    package func openProjection(of shard: ShardID, checksums: Bool) throws(ProjectionError) -> any ReplicaProjection {
         try self.folder.create()
-        return try ShardProjection.open(path: self.folder.projection(of: shard), shard: shard)
+        return try ShardProjection.open(path: self.folder.projection(of: shard), shard: shard, checksums: checksums)
     }
 
     package func forEach(below count: Int, _ work: @Sendable (Int) -> Void) {

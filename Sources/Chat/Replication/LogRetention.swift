@@ -15,6 +15,8 @@ package struct RetentionSettings: Sendable {
     /// So do those that were applied so long ago, however few there are: what is erased from the state has then gone from
     /// the log too, which holds every text as it was sent.
     package var keepMilliseconds: UInt64 = 12 * 3_600 * 1_000
+    /// For the receiver of a snapshot the log is kept beyond the first three limits, up to this much.
+    package var holdNodeBytes: UInt64 = 4 << 30
     /// A checkpoint is due after so many applied entries or bytes of them,
     package var checkpointEntries = 20_000
     package var checkpointBytes = 16 << 20
@@ -109,6 +111,12 @@ struct LogRetention: Sendable {
 
     /// The replica stands somewhere else now: a snapshot took its state's place.
     mutating func restart(at index: LogIndex, nodeBytes: UInt64, milliseconds: UInt64) {
+        guard index != self.appliedIndex else {
+            // A repair: the log is the same, and its entries must not become younger.
+            self.durableIndex = self.releasedIndex
+            self.pendingSince = (0, nodeBytes)
+            return
+        }
         let isCheckpointing = self.isCheckpointing
         self = LogRetention(
             settings: self.settings, appliedIndex: index, nodeBytes: nodeBytes, milliseconds: milliseconds)
@@ -162,7 +170,7 @@ struct LogRetention: Sendable {
     /// What is durable may go, when there is enough behind it or it is old enough.
     ///
     /// - Returns: the last index that the log need not hold any more; nil when nothing new can go.
-    mutating func release(nodeBytes: UInt64, milliseconds: UInt64) -> LogIndex? {
+    mutating func release(nodeBytes: UInt64, milliseconds: UInt64, hold: LogHold? = nil) -> LogIndex? {
         let durable = self.durableIndex
         var last: LogIndex?
         while let sample = self.samples.first, sample.index <= durable {
@@ -172,6 +180,11 @@ struct LogRetention: Sendable {
                 || nodeBytes - min(sample.nodeBytes, nodeBytes) >= self.settings.keepNodeBytes
                 || self.isOver(sample.milliseconds, milliseconds)
             guard isOld else { break }
+            if let hold, sample.index > hold.after, nodeBytes - min(sample.nodeBytes, nodeBytes) < hold.nodeBytesMax,
+                !self.isOver(sample.milliseconds, milliseconds)
+            {
+                break
+            }
             last = sample.index
             self.samples.removeFirst()
         }

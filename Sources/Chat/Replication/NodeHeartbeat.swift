@@ -4,6 +4,8 @@ import Raft
 /// One heartbeat for all quiet groups of two nodes, in place of one for each.
 ///
 ///     cluster │ from node │ to node │ count │ (shard │ leader's id │ term │ incarnation │ index) … │ count │ shard …
+///
+/// From data version 5 on, the state hashes of the quiet groups follow, eight bytes each.
 package struct NodeHeartbeat: Sendable, Hashable {
     /// Foreign heartbeats are refused.
     package let cluster: ClusterID
@@ -13,8 +15,14 @@ package struct NodeHeartbeat: Sendable, Hashable {
     package let quiet: [QuietGroup]
     /// Groups that the receiver calls quiet, and that are not so at the sender.
     package let disputed: [ShardID]
+    /// Empty, or one for each quiet group: the leader's at the group's index, or zero if it has applied another one.
+    package let stateHashes: [UInt64]
 
-    package init(cluster: ClusterID, from: NodeID, to: NodeID, quiet: [QuietGroup], disputed: [ShardID]) {
+    package init(
+        cluster: ClusterID, from: NodeID, to: NodeID, quiet: [QuietGroup], disputed: [ShardID],
+        stateHashes: [UInt64] = []
+    ) {
+        self.stateHashes = stateHashes
         self.cluster = cluster
         self.from = from
         self.to = to
@@ -40,11 +48,15 @@ extension NodeHeartbeat: Wire {
         writer.write(self.to)
         writer.write(self.quiet)
         writer.write(self.disputed)
+        for hash in self.stateHashes { writer.write(hash) }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        self.init(
-            cluster: try reader.read(), from: try reader.read(), to: try reader.read(),
-            quiet: try reader.readArray(bytesEach: 6), disputed: try reader.readArray(bytesEach: 2))
+        (self.cluster, self.from, self.to) = (try reader.read(), try reader.read(), try reader.read())
+        self.quiet = try reader.readArray(bytesEach: 6)
+        self.disputed = try reader.readArray(bytesEach: 2)
+        var hashes: [UInt64] = []
+        if !reader.isAtEnd { for _ in self.quiet { hashes.append(try reader.read()) } }
+        self.stateHashes = hashes
     }
 }
 

@@ -17,6 +17,8 @@ package enum ProposeOutcome: Sendable {
     case tooLarge
     /// The node's disk is full, and no other node leads the shard yet. Nothing was applied.
     case storageFull
+    /// The command needs a damaged part of the shard's file, and no replica is whole. Nothing was applied.
+    case damaged
 }
 
 /// What became of a read.
@@ -29,6 +31,8 @@ package enum ReadOutcome: Sendable {
     case overloaded
     /// The replica's projection failed; another replica may answer.
     case unavailable
+    /// The rows are damaged, and no other replica has them.
+    case damaged
 }
 
 /// Who hears what became of a read, and where. Once.

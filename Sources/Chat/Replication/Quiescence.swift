@@ -1,5 +1,6 @@
 // Groups whose members keep up have no ticks and no heartbeats of their own.
 
+import ChatMachine
 import ClusterModel
 import DequeModule
 import Placement
@@ -102,12 +103,16 @@ final class Quiescence {
 
     private func speak(to peer: Peer) {
         var quiet: [QuietGroup] = []
+        var hashes: [UInt64] = []
         for case let replica? in self.host.replicas where replica.isLeader && replica.otherNodes.contains(peer.node) {
-            if let point = replica.quiet { quiet.append(QuietGroup(shard: replica.shard, point: point)) }
+            guard let point = replica.quiet else { continue }
+            quiet.append(QuietGroup(shard: replica.shard, point: point))
+            hashes.append(replica.stateHash(at: point.index))
         }
         self.host.links.send(
             NodeHeartbeat(
-                cluster: self.host.cluster, from: self.host.node, to: peer.node, quiet: quiet, disputed: peer.disputed),
+                cluster: self.host.cluster, from: self.host.node, to: peer.node, quiet: quiet, disputed: peer.disputed,
+                stateHashes: self.host.hasFifthVersion ? hashes : []),
             to: peer.node)
     }
 
@@ -159,6 +164,7 @@ final class Quiescence {
         for shard in heartbeat.disputed {
             if let replica = self.replica(of: shard), replica.isLeader { self.wake(replica) }
         }
+        self.compareHashes(heartbeat)
         guard !self.peers[place].isSettled || self.peers[place].said != heartbeat.quiet else { return }
         var disputed: [ShardID] = []
         for group in heartbeat.quiet where !self.follow(group, of: heartbeat.from) { disputed.append(group.shard) }
@@ -169,6 +175,18 @@ final class Quiescence {
         self.peers[place].said = heartbeat.quiet
         self.peers[place].disputed = disputed
         self.peers[place].isSettled = disputed.isEmpty
+    }
+
+    /// A difference only starts a scrub: two replicas cannot tell which of them is right.
+    private func compareHashes(_ heartbeat: NodeHeartbeat) {
+        for (group, hash) in zip(heartbeat.quiet, heartbeat.stateHashes) where hash != 0 {
+            guard let replica = self.replica(of: group.shard), replica.raft.incarnation == group.point.incarnation,
+                ![0, hash].contains(replica.stateHash(at: group.point.index))
+            else { continue }
+            self.host.post(
+                .stateDiffers, of: group.shard, from: Replica(id: replica.raft.id, node: self.host.node),
+                to: Replica(id: group.point.leader, node: heartbeat.from))
+        }
     }
 
     private func follow(_ group: QuietGroup, of node: NodeID) -> Bool {
@@ -204,6 +222,13 @@ final class Quiescence {
         let place = self.peers.firstIndex { $0.node > node } ?? self.peers.endIndex
         self.peers.insert(Peer(node: node), at: place)
         return place
+    }
+}
+
+extension ShardReplica {
+    /// Zero unless the machine stands at this index and no scrub is about to compare it anyway.
+    fileprivate func stateHash(at index: LogIndex) -> UInt64 {
+        self.isCurrent && self.appliedIndex == index && !self.machine.scrub.isPending ? self.machine.stateHash : 0
     }
 }
 

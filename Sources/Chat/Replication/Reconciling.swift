@@ -135,6 +135,7 @@ final class Reconciling {
         case .replaceVoters(let ids):
             self.statistics.votersReplaced += 1
             replica.step(.changeConfiguration(.replaceVoters(ids, epoch)))
+        case .transferLeadership(let id) where self.host.isDamaged(id, of: replica): break
         case .transferLeadership(let id):
             self.statistics.leadershipsGiven += 1
             replica.step(.transferLeadership(to: id))

@@ -22,9 +22,10 @@ struct ReplicaDisk: Sendable {
     var ages: [WALAge] = []
     /// The projection was damaged, and is built anew.
     var wasRebuilt = false
+    var damage: DamageNote?
 
     /// The log does not reach back to the state: somebody else's has to take its place.
-    var isStateLost: Bool { self.appliedIndex < self.baseIndex }
+    var isStateLost: Bool { self.appliedIndex < self.baseIndex || self.projection is UnreadableProjection }
 
     func log(
         of recovered: WALRecovery.RecoveredShard?, _ configurations: [(LogIndex, Configuration)]
@@ -54,7 +55,19 @@ extension ReplicationHost {
         let isDamaged = recovered.map { $0.condition != .sound } ?? false
         var disk: ReplicaDisk
         do throws(ProjectionError) {
+            let store = self.platform.shards
+            if acceptsLoss, try store.damageNote(of: shard)?.isDiverged == true {
+                try store.setDamageNote(nil, of: shard)
+            }
             disk = try self.openState(of: shard, logBase: base)
+            if disk.projection is UnreadableProjection, disk.damage?.isDiverged != true {
+                let isLogWhole = base == .zero && !isDamaged
+                if isLogWhole || acceptsLoss {
+                    disk = try self.openAnew(shard, disk.damage?.detail ?? "", closing: nil, keepsFile: !isLogWhole)
+                } else if configurations.last?.1.isOnlyVoter(self.node) == true {
+                    disk = try self.salvage(shard, disk)
+                }
+            }
             disk.baseIndex = base
             if disk.appliedIndex > last, isDamaged, !acceptsLoss {
                 // The log lost entries that the projection has. A group that has them too gives them back in order.
@@ -106,6 +119,7 @@ extension ReplicationHost {
         if sealed == logBase, sealed > disk.appliedIndex {
             try disk.projection.close()
             try store.switchToSealed(of: shard)
+            try store.setDamageNote(nil, of: shard)
             disk = try self.open(shard)
             self.logger.info(
                 "Finished an interrupted snapshot installation",
@@ -117,34 +131,56 @@ extension ReplicationHost {
     }
 
     private func open(_ shard: ShardID) throws(ProjectionError) -> ReplicaDisk {
+        var note = try self.platform.shards.damageNote(of: shard)
+        var projection: any ReplicaProjection = UnreadableProjection()
+        var machine = self.emptyMachine(of: shard)
         do throws(ProjectionError) {
-            let projection = try self.platform.openProjection(of: shard)
-            var machine = self.emptyMachine(of: shard)
-            do throws(ProjectionError) {
+            if note?.isDiverged != true {
+                projection = try self.openProjection(of: shard)
                 try projection.load(into: &machine)
-            } catch {
-                try projection.close()
-                throw error
             }
-            return ReplicaDisk(
-                machine: machine, projection: projection, appliedIndex: projection.appliedIndex, baseIndex: .zero,
-                lastIndex: .zero, tail: [])
+            if !projection.gaps.isEmpty { note = DamageNote(projection.gaps.summary) }
         } catch {
-            guard error.isDamage else { throw error }
-            return try self.openAnew(shard, "\(error)", closing: nil)
+            try projection.close()
+            guard let detail = error.damage else { throw error }
+            (projection, note) = (UnreadableProjection(), DamageNote(detail))
         }
+        return ReplicaDisk(
+            machine: machine, projection: projection, appliedIndex: projection.appliedIndex, baseIndex: .zero,
+            lastIndex: .zero, tail: [], damage: note)
     }
 
-    /// A projection is built from the log, or from a peer: a damaged one is not worth keeping.
+    /// The only copy cannot be loaded. If it cannot be salvaged either, it stays as it is.
+    private func salvage(_ shard: ShardID, _ unreadable: ReplicaDisk) throws(ProjectionError) -> ReplicaDisk {
+        let store = self.platform.shards
+        do throws(ProjectionError) {
+            let gaps = try store.salvage(shard)
+            try store.switchToSalvaged(of: shard)
+            if gaps.isEmpty { try store.setDamageNote(nil, of: shard) }
+        } catch {
+            var disk = unreadable
+            disk.damage = DamageNote(error.damage ?? "\(error)")
+            return disk
+        }
+        var disk = try self.open(shard)
+        disk.wasRebuilt = disk.damage == nil
+        return disk
+    }
+
+    /// An empty projection, which the log or a peer fills.
+    ///
+    /// - Parameter keepsFile: the old file has rows that nothing else has.
     private func openAnew(
-        _ shard: ShardID, _ reason: String, closing old: (any ReplicaProjection)?
+        _ shard: ShardID, _ reason: String, closing old: (any ReplicaProjection)?, keepsFile: Bool = false
     ) throws(ProjectionError) -> ReplicaDisk {
         self.logger.error(
             "Deleting and rebuilding a projection", metadata: ["shard": "\(shard)", "reason": "\(reason)"])
         try old?.close()
+        let store = self.platform.shards
+        try store.setDamageNote(nil, of: shard)
         // Not the sealed file: it may be the one that takes this one's place.
-        try self.platform.shards.removeProjection(of: shard)
-        let projection = try self.platform.openProjection(of: shard)
+        if keepsFile { try store.switchToSalvaged(of: shard) } else { try store.removeProjection(of: shard) }
+        let projection = try self.openProjection(of: shard)
         return ReplicaDisk(
             machine: self.emptyMachine(of: shard), projection: projection, appliedIndex: .zero,
             baseIndex: .zero, lastIndex: .zero, tail: [], wasRebuilt: true)
@@ -195,10 +231,14 @@ extension ReplicationHost {
 
 extension ProjectionError {
     /// The file itself is no good; another built in its place would be.
-    var isDamage: Bool {
+    var isDamage: Bool { self.damage != nil }
+
+    /// What is wrong with the file; nil for other errors.
+    var damage: String? {
         switch self {
-        case .corrupt, .unrestorable: true
-        case .unknownSchema, .wrongShard, .notContiguous, .closed, .diskFull, .noDescriptor, .storage: false
+        case .corrupt(_, let detail): detail
+        case .unrestorable(_, let error): "its records form no valid state: \(error)"
+        case .unknownSchema, .wrongShard, .notContiguous, .closed, .diskFull, .noDescriptor, .storage: nil
         }
     }
 }

@@ -121,19 +121,4 @@ extension ReplicationHost {
         }
         return true
     }
-
-    // MARK: A lost state
-
-    /// The projection is gone and the log does not reach back: somebody who has the shard is asked for its state,
-    /// another one each time.
-    func askForState(of replica: ShardReplica) {
-        guard case .awaitingState(let index) = replica.standing else { return }
-        let others = replica.raft.configuration.members.filter { $0.node != self.node }
-        guard !others.isEmpty else { return }
-        replica.stateAsked += 1
-        let other = others[replica.stateAsked % others.count]
-        self.post(
-            .stateWanted(above: index), of: replica.shard, from: Replica(id: replica.raft.id, node: self.node),
-            to: other)
-    }
 }

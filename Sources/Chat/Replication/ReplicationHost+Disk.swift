@@ -12,9 +12,11 @@ extension ReplicationHost {
     func watchDisk() {
         guard let log = self.logStatistics else { return }
         // The replicas are examined only while a write is late.
-        let isLate = log.oldestUnsynced ?? .zero >= self.settings.watchdog.stalledAfter
+        let transaction = self.transactions.oldest
+        let isLate = max(log.oldestUnsynced ?? .zero, transaction ?? .zero) >= self.settings.watchdog.stalledAfter
         let isReplaceable = isLate && self.isReplaceable
-        let (change, givesLeadershipsUp) = self.disk.look(at: log, now: self.milliseconds, isReplaceable: isReplaceable)
+        let (change, givesLeadershipsUp) = self.disk.look(
+            at: log, now: self.milliseconds, isReplaceable: isReplaceable, oldestTransaction: transaction)
         if case .stepBack = change { self.quiescence.wakeAll() }
         switch change {
         case nil: break
@@ -51,7 +53,10 @@ extension ReplicationHost {
                 hasPeers
                     ? "Disk too slow: transferring shard leadership to other nodes"
                     : "Disk too slow: refusing writes until it recovers",
-                metadata: ["wal.waits": "\(log.oldestUnsynced ?? .zero)"])
+                metadata: [
+                    "wal.waits": "\(log.oldestUnsynced ?? .zero)",
+                    "sqlite.waits": "\(self.transactions.oldest ?? .zero)",
+                ])
         }
     }
 
@@ -83,5 +88,5 @@ extension ReplicationHost {
 }
 
 extension ShardReplica {
-    fileprivate var hasOtherVoters: Bool { self.raft.configuration.voters.contains { $0.node != self.host.node } }
+    var hasOtherVoters: Bool { self.raft.configuration.voters.contains { $0.node != self.host.node } }
 }

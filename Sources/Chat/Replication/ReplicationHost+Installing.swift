@@ -8,31 +8,71 @@ import Placement
 import Projections
 import Raft
 
+/// Where a replica's next file comes from.
+enum StateSource: Equatable, Sendable {
+    case snapshot
+    /// The readable rows of its damaged file, or an empty file if the log has every entry.
+    case salvage
+}
+
 extension ReplicationHost {
     /// The log's new beginning is on disk, or was there before: the file may take the projection's place.
-    func switchState(of replica: ShardReplica, to point: SnapshotPoint) {
+    func switchState(of replica: ShardReplica, from source: StateSource) {
         Failpoints.hit(.snapshotRecordAfter)
-        let (store, platform, shard) = (self.platform.shards, self.platform, replica.shard)
-        let old = replica.projection
+        let (store, shard, log) = (self.platform.shards, replica.shard, self.currentLog)
+        let (old, applied, configurations) = (replica.projection, replica.appliedIndex, replica.configurations)
         // On the writer: what was being written to the old file ends before it is closed.
         self.run(on: self.writerPool) { () throws(ProjectionError) -> (ShardMachine, any ReplicaProjection) in
             try old.close()
-            try store.switchToSealed(of: shard)
-            let projection = try platform.openProjection(of: shard)
+            switch source {
+            case .snapshot: try store.switchToSealed(of: shard)
+            case .salvage: try store.switchToSalvaged(of: shard)
+            }
+            let projection = try self.openProjection(of: shard)
             var machine = self.emptyMachine(of: shard)
             try projection.load(into: &machine)
+            machine.incarnation = configurations.incarnation(at: projection.appliedIndex)
+            try Self.replay(log, through: applied, on: &machine, projection)
             return (machine, projection)
         } _: { result in
             switch result {
-            case .failure(let error): self.stop(.projection("shard \(shard), snapshot \(point.index): \(error)"))
+            case .failure(let error): self.stop(.projection("shard \(shard), replacing its file: \(error)"))
             case .success(let (machine, projection)):
-                self.statistics.snapshotsInstalled += 1
-                self.logger.info("Snapshot installed", metadata: ["shard": "\(shard)", "raft.index": "\(point.index)"])
+                let index = projection.appliedIndex
                 replica.adopt(machine, projection)
-                self.snapshots.installed(shard, through: max(point.index, replica.raft.commitIndex))
+                if source == .snapshot {
+                    self.statistics.snapshotsInstalled += 1
+                    self.logger.info("Snapshot installed", metadata: ["shard": "\(shard)", "raft.index": "\(index)"])
+                    self.snapshots.installed(shard, through: max(index, replica.raft.commitIndex))
+                }
                 if shard == .directory { self.directoryMachineChanged() }
                 self.witness?.adopted(shard, at: replica.appliedIndex, stateHash: machine.stateHash)
             }
+        }
+    }
+
+    /// Brings a file that replaces a damaged one up to the entries that were applied before. It happens off the loop, so
+    /// that no listener hears an event twice and no revocation is undone for a moment.
+    private static func replay(
+        _ log: any ReplicaLog, through last: LogIndex, on machine: inout ShardMachine,
+        _ projection: any ReplicaProjection
+    ) throws(ProjectionError) {
+        let shard: ShardID = machine.shard
+        do {
+            while projection.appliedIndex < last {
+                let first: LogIndex = projection.appliedIndex.next()
+                let page = try log.read(shard, from: first, to: last.next(), bytesMax: 1 << 20).map { try $0.entry() }
+                guard let end = page.last?.index else {
+                    throw ProjectionError.storage(
+                        path: "the log of shard \(shard)", detail: "entry \(first) is missing")
+                }
+                var effects = ApplyEffects()
+                for entry in page { try machine.replay(entry, into: &effects) }
+                try projection.write(
+                    QueuedRows(effects.changes), after: nil, appliedIndex: end, stateHash: machine.stateHash)
+            }
+        } catch {
+            throw error as? ProjectionError ?? .storage(path: "the log of shard \(shard)", detail: "\(error)")
         }
     }
 
@@ -41,5 +81,21 @@ extension ReplicationHost {
         if replica.shard == .directory { self.directoryMachineChanged() }
         // Feeds and commands that found nobody here find somebody now.
         self.observer?.leaderChanged(replica.shard, leader: replica.leaderNode)
+    }
+}
+
+extension ShardMachine {
+    fileprivate mutating func replay(_ entry: Entry, into effects: inout ApplyEffects) throws(WireError) {
+        switch entry.payload {
+        case .noop: break
+        case .configuration(let configuration): self.incarnation = configuration.incarnation
+        case .command(let bytes):
+            var places = LoggedCommandPlaces(bytes)
+            while let place = try places.next() {
+                var own = ApplyEffects()
+                _ = try self.apply(encoded: bytes, in: place, at: entry.index, into: &own)
+                effects.changes += own.changes
+            }
+        }
     }
 }

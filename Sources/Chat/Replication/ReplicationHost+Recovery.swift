@@ -32,6 +32,10 @@ extension ReplicationHost {
                 if let replica = try self.recognise(shard, recovered) { known.append(replica) }
             }
             try self.bringBack(known)
+            // An existing directory says for itself which version is active.
+            if founding, known.isEmpty, self.settings.foundsWithChecksums {
+                self.makesChecksums.store(true, ordering: .relaxed)
+            }
             if founding { try self.found(Array(self.shardMap.shardsAndDirectory).filter { self.isUnknown($0) }) }
             return .success(())
         } catch {
@@ -110,7 +114,9 @@ extension ReplicationHost {
             }
             return self.refuse(
                 shard, replica.recovered,
-                "its projection is lost, its log starts after index \(disk.baseIndex), and no other replica exists")
+                (disk.damage.map { "its file is damaged (\($0.detail))" } ?? "its projection is lost")
+                    + ", its log starts after index \(disk.baseIndex), and no other replica exists; restore from a backup"
+            )
         }
         self.install(replica.own.id, of: shard, disk, disk.log(of: replica.recovered, replica.configurations))
     }
@@ -198,6 +204,9 @@ extension ReplicationHost {
             raft: RaftReplica(
                 id: id, node: self.node, settings: self.settings.raft, recovered: log, seed: self.seed(of: shard)),
             disk: disk)
+        if let replica = self.replicas[Int(shard.rawValue)], let note = disk.damage {
+            self.markDamaged(replica, note)
+        }
         if shard == .directory { self.directoryMachineChanged() }
     }
 

@@ -13,6 +13,7 @@ extension ReplicationHost {
         var begun = 0
         for case let replica? in self.replicas where replica.isCurrent && !replica.isLeaving {
             guard begun < self.settings.checkpointsPerSecondMax else { return }
+            guard replica.damage?.isWritable != false else { continue }
             guard replica.retention.isCheckpointDue(milliseconds: now, nodeBytes: self.disk.logBytes) else { continue }
             self.checkpoint(replica)
             begun += 1
@@ -36,7 +37,7 @@ extension ReplicationHost {
     private func checkpoint(_ replica: ShardReplica) {
         replica.retention.beginCheckpoint()
         let generation = replica.generation
-        replica.whenProjected(min(replica.appliedIndex, replica.syncedIndex)) {
+        replica.whenProjected(min(replica.appliedIndex, replica.syncedIndex), orElse: { self.fellShort(replica) }) {
             guard replica.generation == generation else { return self.fellShort(replica) }
             let projection = replica.projection
             self.run(on: self.bulkPool) { () throws(ProjectionError) in
@@ -92,13 +93,18 @@ extension ReplicationHost {
         case .failure(.noDescriptor):
             self.logger.warning(
                 "Checkpoint postponed: out of file descriptors", metadata: ["shard": "\(replica.shard)"])
+        case .failure(let error) where error.isDamage: self.noteFailure(error, of: replica, generation)
         case .failure(let error): self.stop(.projection("shard \(replica.shard), checkpoint: \(error)"))
         }
     }
 
     /// Lets the log go below what the projection holds durably, but for what lagging followers may want.
     private func release(_ replica: ShardReplica) {
-        let last = replica.retention.release(nodeBytes: self.disk.logBytes, milliseconds: self.milliseconds)
+        // The salvaged copy needs the entries after it.
+        guard replica.damage?.localRepair != .running else { return }
+        let last = replica.retention.release(
+            nodeBytes: self.disk.logBytes, milliseconds: self.milliseconds,
+            hold: self.disk.state == .full ? nil : self.snapshots.logHold(of: replica))
         guard let last, last > replica.raft.baseIndex, let note = replica.configurations.inForce(at: last)
         else { return }
         let bytes = note.encoded

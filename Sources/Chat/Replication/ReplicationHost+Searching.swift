@@ -33,14 +33,14 @@ extension ReplicationHost {
     /// Runs a shard's part of a search on the threads of searches, unless as many wait there as may, or nobody wants it
     /// any more when its turn has come.
     func search(
-        _ ticket: SearchTicket?, _ work: @escaping @Sendable () throws -> ReadOutcome,
+        in replica: ShardReplica, _ ticket: SearchTicket?, _ work: @escaping @Sendable () throws -> ReadOutcome,
         _ complete: ReadCompletion
     ) {
         self.indexPatience.noteSearch(at: self.milliseconds)
         guard self.searchesWaiting < self.settings.searchesWaitingMax else { return complete(.overloaded) }
         self.searchesWaiting += 1
         self.readProjection(
-            on: self.searchPool,
+            of: replica, on: self.searchPool,
             {
                 if let ticket, !ticket.isWanted { return .unavailable }
                 return try work()
@@ -113,7 +113,7 @@ extension ReplicationHost {
 extension ShardReplica {
     fileprivate func rebuildIndex() {
         let projection = self.projection
-        let shard = self.shard
+        let (shard, generation) = (self.shard, self.generation)
         self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
             try projection.rebuildIndex()
         } _: { [weak self] result in
@@ -122,6 +122,7 @@ extension ShardReplica {
             case .success: self.indexTexts()
             // Another file has taken its place, with an index that came with it.
             case .failure(.closed): break
+            case .failure(let error) where error.isDamage: self.host.noteFailure(error, of: self, generation)
             case .failure(let error):
                 self.host.logger.error(
                     "Cannot clear the search index", metadata: ["shard": "\(shard)", "error": "\(error)"])

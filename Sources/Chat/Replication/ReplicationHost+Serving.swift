@@ -235,6 +235,14 @@ package struct GroupStatus: Sendable, Hashable {
     package let replicas: [Member]
 }
 
+extension GroupStatus {
+    /// A group of which only the nodes that have a copy are known.
+    package init(stopped shard: ShardID, on nodes: [NodeID]) {
+        self.init(
+            shard: shard, leader: nil, term: .zero, replicas: nodes.map { Member(node: $0, isVoter: true, lag: nil) })
+    }
+}
+
 extension GroupStatus: Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.shard)

@@ -26,10 +26,11 @@ extension ReplicationHost {
         self.replicas.contains { $0.flatMap { self.successor(of: $0, isAvailable) } != nil }
     }
 
-    private func successor(of replica: ShardReplica, _ isAvailable: (NodeID) -> Bool) -> Replica? {
+    func successor(of replica: ShardReplica, _ isAvailable: (NodeID) -> Bool = { _ in true }) -> Replica? {
         guard replica.isLeader else { return nil }
         let candidates = replica.raft.configuration.voters.filter {
             $0.node != self.node && !self.stoppingNodes.contains($0.node) && isAvailable($0.node)
+                && !self.isDamaged($0.id, of: replica)
         }
         return candidates.max { left, right in
             (replica.raft.progress(of: left.id)?.match ?? .zero) < (replica.raft.progress(of: right.id)?.match ?? .zero)

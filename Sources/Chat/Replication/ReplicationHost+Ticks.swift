@@ -75,8 +75,10 @@ extension ReplicationHost {
     private func tickSlowly() {
         for case let replica? in self.replicas {
             self.tickRemoval(of: replica)
-            if replica.awaitsState { self.askForState(of: replica) }
+            if replica.awaitsState || replica.damage != nil { self.tickRepair(of: replica) }
         }
+        self.convertNextFile()
+        self.snapshots.endLogHolds()
         self.checkpointWhatIsDue()
         self.releaseWhatIsOld()
         self.dropIdleBases()

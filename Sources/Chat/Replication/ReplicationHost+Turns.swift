@@ -129,7 +129,8 @@ extension ReplicationHost {
         guard self.shardMap.contains(item.shard), let replica = self.replica(for: item) else { return }
         let message = item.message
         if message.isFromLeader { self.leaderHeard(by: replica) }
-        if message.body == .timeoutNow, !self.mayLead(replica) { return }
+        // A damaged replica may win an election, if its log is needed, but takes over from no living leader.
+        if message.body == .timeoutNow, !self.mayLead(replica) || replica.damage != nil { return }
         replica.step(.received(message))
     }
 
@@ -162,6 +163,9 @@ extension ReplicationHost {
         case .membershipAsked: self.membershipAsked(shard, by: message.from)
         case .leftOut(let index): self.provenLeftOut(shard, message.to.id, at: index)
         case .lost: self.peerLost(shard, message.from)
+        case .scrubAsked(let index): self.scrubbing.asked(about: index, by: message)
+        case .scrubReport(let index, let report): self.scrubbing.received(report, on: index, by: message)
+        case .stateDiffers: self.replicas[Int(shard.rawValue)]?.wantsScrub = true
         }
     }
 

@@ -39,13 +39,16 @@ extension ReplicationHost {
     }
 
     /// Writes rows, again and again while the disk is full: they are in the log, and nothing is lost by waiting.
+    ///
+    /// - Parameter complete: gets the error if the file is damaged, or has been replaced meanwhile.
     func writeProjection(
-        rows: Int, _ work: @escaping @Sendable () throws -> Void, _ complete: @escaping () -> Void
+        rows: Int, _ work: @escaping @Sendable () throws -> Void, _ complete: @escaping (ProjectionError?) -> Void
     ) {
         let done = LoopBox(complete)
         self.writerPool.submit {
+            var failure: ProjectionError?
             do {
-                try work()
+                try self.transactions.time(work)
             } catch ProjectionError.diskFull {
                 self.loop.execute {
                     guard !self.isStopped else { return }
@@ -53,13 +56,17 @@ extension ReplicationHost {
                     self.loop.scheduleTask(in: .seconds(1)) { self.writeProjection(rows: rows, work, done.value) }
                 }
                 return
+            } catch ProjectionError.closed(let path) {
+                failure = .closed(path: path)
+            } catch let error as ProjectionError where error.isDamage {
+                failure = error
             } catch {
                 self.stop(.projection("\(error)"))
                 return
             }
-            self.loop.execute {
+            self.loop.execute { [failure] in
                 self.projectionBacklogRows -= rows
-                done.value()
+                done.value(failure)
                 self.scheduleFlush()
             }
         }
@@ -67,20 +74,28 @@ extension ReplicationHost {
 
     /// - Parameter pool: that of readers, unless another one is named.
     func readProjection(
-        on pool: (any WorkPool)? = nil, _ work: @escaping @Sendable () throws -> ReadOutcome,
-        _ complete: ReadCompletion
+        of replica: ShardReplica, on pool: (any WorkPool)? = nil,
+        _ work: @escaping @Sendable () throws -> ReadOutcome, _ complete: ReadCompletion
     ) {
         // Peers stay connected during a shutdown, which waits until the pools are idle.
         guard !self.isStopped else { return complete(.unavailable) }
         let done = LoopBox(complete)
+        let (shard, generation, ifDamaged) = (replica.shard, replica.generation, replica.outcomeOfDamage)
         (pool ?? self.readerPool).submit {
             let outcome: ReadOutcome
             do {
-                outcome = try work()
+                outcome = try self.transactions.time(work)
             } catch ProjectionError.closed {
                 outcome = .unavailable  // Another state has taken its place; the asker tries again.
+            } catch let error as ProjectionError where error.isDamage {
+                outcome = ifDamaged
+                self.loop.execute {
+                    guard let replica = self.replicas[Int(shard.rawValue)] else { return }
+                    self.noteFailure(error, of: replica, generation)
+                }
             } catch {
-                self.logger.error("Cannot read a shard's SQLite database", metadata: ["error": "\(error)"])
+                self.logger.error(
+                    "Cannot read a shard's SQLite database", metadata: ["shard": "\(shard)", "error": "\(error)"])
                 outcome = .unavailable
             }
             switch done.value {

@@ -8,6 +8,7 @@ import NIOCore
 import Placement
 import Projections
 import Raft
+import Synchronization
 import WriteAheadLog
 
 /// All of a node's shard replicas, driven by one event loop.
@@ -55,6 +56,12 @@ package final class ReplicationHost: @unchecked Sendable {
     private(set) lazy var snapshots = SnapshotTransfers(host: self)
     private(set) lazy var quiescence = Quiescence(host: self)
     private(set) lazy var cutHold = CutHold(host: self)
+    private(set) lazy var scrubbing = Scrubbing(host: self)
+    /// Whether new files get page checksums. Read on any thread.
+    let makesChecksums = Atomic<Bool>(false)
+    /// The shard whose file is being given checksums.
+    var converting: ShardID?
+    let transactions = TransactionWatch()
     /// While a backup takes a cut, proposals stay in their queues.
     var holdsProposals = false
     var bases: [ShardID: BaseOnDisk] = [:]
@@ -170,10 +177,12 @@ package final class ReplicationHost: @unchecked Sendable {
     func outboxGrew(_ replica: ShardReplica) { self.observer?.outboxGrew(replica.shard) }
     /// Any of it may have changed: this state took another one's place.
     func directoryMachineChanged() {
+        if self.hasFifthVersion { self.makesChecksums.store(true, ordering: .relaxed) }
         self.observer?.directoryChanged(accounts: true)
         self.reconciling.wake(after: 10)
     }
     func directoryApplied(_ effects: ApplyEffects) {
+        if effects.registryChanged, self.hasFifthVersion { self.makesChecksums.store(true, ordering: .relaxed) }
         let isPlaced = effects.registryChanged || effects.directoryChanged
         guard isPlaced || effects.accountsChanged else { return }
         self.observer?.directoryChanged(accounts: effects.accountsChanged)
@@ -220,6 +229,9 @@ package struct ReplicationStatistics: Sendable {
     package var snapshotBytesReceived: UInt64 = 0
     /// Projections that were damaged, deleted and built again from the log or from another replica.
     package var projectionsRebuilt: UInt64 = 0
+    /// Times that a replica's file was found damaged.
+    package var damageFound: UInt64 = 0
+    package var scrubMismatches: UInt64 = 0
     package var replicasRepaired: UInt64 = 0
     package var replicasRemoved: UInt64 = 0
     /// Times that this node stepped back from its leaderships because of its disk.

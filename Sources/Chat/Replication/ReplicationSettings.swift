@@ -44,6 +44,10 @@ package struct ReplicationSettings: Sendable {
     package var checkpointsPerSecondMax = 16
     /// One page of a log that is read back into a machine.
     package var readBackBytesMax = 1 << 20
+    /// For all scrubs of a node together.
+    package var scrubBytesPerSecond = 8 << 20
+    /// A new cluster will begin with data version 5 or later, so its first files need no conversion.
+    package var foundsWithChecksums = false
     package var removal = RemovalSettings()
     package var watchdog = DiskWatchdog.Settings()
     /// Plain messages are decided in their commands' bytes (`LoggedPost`). Off on some of the simulator's nodes, whose states

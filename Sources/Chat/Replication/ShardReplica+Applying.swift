@@ -78,6 +78,8 @@ extension ShardReplica {
                     host.stop(.unknownCommand(shard: self.shard, index: entry.index, error))
                 }
             }
+            // The file must stop at this entry for a moment.
+            if entry.index == self.scrub?.index { self.markRows(at: host.milliseconds) }
             if entry.index == self.cutIndex { host.cutHold.applied(entry, by: self) }
             if let witness {
                 witness.applied(self.shard, entry, stateHash: self.machine.stateHash, events: applying.witnessed)
@@ -85,18 +87,25 @@ extension ShardReplica {
             }
         }
         let now = host.milliseconds
-        self.rowMarks.append(
-            RowMark(
-                index: self.appliedIndex, end: self.pendingRows.end, stateHash: self.machine.stateHash, appliedAt: now))
+        self.markRows(at: now)
         swap(&applying.effects, &self.applyEffects)
         swap(&applying.commandsRead, &host.commandsRead)
         host.didQueueRows(applying.rows)
+        if self.damage?.isWritable == false { self.discardRows() }
         self.retention.applied(
             self.appliedIndex, bytes: bytes, nodeBytes: host.disk.logBytes, milliseconds: now)
         host.didApply(entries: entries.count, commands: applying.commands)
         Failpoints.hit(.applyAfter)
         self.serveReadsAwaitingApply()
         if self.isTransactionFull { self.project() }
+        if let index = self.scrub?.index, index > self.projectedIndex { self.whenProjected(index) {} }
+    }
+
+    private func markRows(at now: UInt64) {
+        guard self.rowMarks.last?.index != self.appliedIndex else { return }
+        self.rowMarks.append(
+            RowMark(
+                index: self.appliedIndex, end: self.pendingRows.end, stateHash: self.machine.stateHash, appliedAt: now))
     }
 
     /// Applies the commands of one entry, each as by itself.
@@ -138,6 +147,7 @@ extension ShardReplica {
             }
             awaitsEffects = applying.effects.outboxAdded && kind.type.awaitsEffects
             if !kind.isOrdinary { self.pressingIndex = index }
+            if let step = applying.effects.scrub { host.scrubbing.applied(step, by: self) }
             // Duties may have work now, and an answer that waits has a deadline.
             if awaitsEffects || !kind.isOrdinary, self.isLeader { host.hurry() }
         }

@@ -22,15 +22,28 @@ extension ShardReplica {
         case awaitingState(above: LogIndex)
         /// A sealed file takes the projection's place; once `mark` is durable, when the core has cut its log for it.
         /// → catchingUp.
-        case installing(SnapshotPoint, after: PersistMark?)
+        case installing(after: PersistMark?)
+        /// A file is ready to replace a lost or damaged one, but must not be ahead of the durable log. → installing.
+        case syncing(through: LogIndex, StateSource)
     }
 
     var isCurrent: Bool { self.standing == .current }
     var awaitsState: Bool { if case .awaitingState = self.standing { true } else { false } }
+    var isSwitchingState: Bool {
+        switch self.standing {
+        case .installing, .syncing: true
+        case .current, .catchingUp, .awaitingState: false
+        }
+    }
 
     /// Entries that are committed: applied now, or remembered to be read back.
     func committed(_ entries: [Entry]) {
-        guard let last = entries.last else { return }
+        guard let last = entries.last, last.index > self.appliedIndex else { return }
+        // A snapshot that replaced a damaged file may be ahead of what the core knew to be committed.
+        let entries = entries[0].index > self.appliedIndex ? entries : entries.filter { $0.index > self.appliedIndex }
+        if self.isCurrent, self.isUndecidable(entries) {
+            self.host.markDamaged(self, DamageNote(self.gaps.summary, isDiverged: true))
+        }
         if self.isCurrent { self.apply(entries) } else { self.deferredThrough = max(self.deferredThrough, last.index) }
     }
 
@@ -44,18 +57,33 @@ extension ShardReplica {
                     index: point.index, term: point.term,
                     note: LogNote(index: point.index, configuration: point.configuration).encoded)))
         self.configurations.restart(at: point.index, point.configuration)
-        self.prepareForState(at: point, after: mark)
+        self.prepareForState(at: point.index, .installing(after: mark))
+    }
+
+    /// Another file takes the projection's place, and the log stays as it is.
+    ///
+    /// - Parameter index: where a snapshot stands. The log has that entry.
+    func replaceState(from source: StateSource, at index: LogIndex) {
+        self.prepareForState(at: index, .syncing(through: max(index, self.appliedIndex), source))
+        self.switchStateOnceSynced()
+    }
+
+    func switchStateOnceSynced() {
+        guard case .syncing(let index, let source) = self.standing, self.syncedIndex >= index else { return }
+        self.standing = .installing(after: nil)
+        self.host.switchState(of: self, from: source)
     }
 
     /// Nothing more reaches the old projection.
-    func prepareForState(at point: SnapshotPoint, after mark: PersistMark?) {
-        self.standing = .installing(point, after: mark)
-        self.deferredThrough = max(self.deferredThrough, point.index)
+    private func prepareForState(at index: LogIndex, _ standing: Standing) {
+        self.standing = standing
+        self.deferredThrough = max(self.deferredThrough, index)
         self.generation += 1
+        if self.scrub?.isRunning == true { self.scrub = nil }
         self.recentEvents = RecentEvents()
         self.dropRows()
         // Whether they are in the snapshot nobody here can say; their askers ask again, and the log recognises them.
-        while let first = self.acceptedProposals.first, first.index <= point.index {
+        while let first = self.acceptedProposals.first, first.index <= index {
             self.acceptedProposals.removeFirst()
             self.complete(first.proposals, .lost)
         }
@@ -73,6 +101,8 @@ extension ShardReplica {
         let old = self.machine
         self.machine = machine
         self.projection = projection
+        self.gaps = projection.gaps
+        self.host.stateReplaced(of: self)
         self.appliedIndex = projection.appliedIndex
         self.machine.incarnation = self.configurations.incarnation(at: self.appliedIndex)
         self.projectedIndex = projection.appliedIndex

@@ -18,6 +18,7 @@ extension ShardReplica {
     /// - Parameter giveUp: runs instead when this replica goes before that.
     func whenProjected(_ index: LogIndex, orElse giveUp: @escaping () -> Void = {}, _ work: @escaping () -> Void) {
         if self.projectedIndex >= index { return work() }
+        guard self.damage?.isWritable != false else { return giveUp() }
         self.projectionWaiters.append(ProjectionWaiter(index: index, run: work, giveUp: giveUp))
         self.project()
     }
@@ -34,6 +35,7 @@ extension ShardReplica {
         while let mark = self.rowMarks.first, mark.index <= synced {
             last = mark
             self.rowMarks.removeFirst()
+            if mark.index == self.scrub?.index { break }
         }
         guard let last else { return }
         let rows = self.pendingRows.takeFirst(through: last.end)
@@ -45,7 +47,16 @@ extension ShardReplica {
         self.host.writeProjection(
             rows: count,
             { try projection.write(rows, after: before, appliedIndex: last.index, stateHash: last.stateHash) },
-            { [weak self] in self?.projected(last.index, generation) })
+            { [weak self] error in
+                guard let error else { return self?.projected(last.index, generation) ?? () }
+                self?.failedToProject(rows, error, generation)
+            })
+    }
+
+    private func failedToProject(_ rows: QueuedRows, _ error: ProjectionError, _ generation: UInt64) {
+        self.isProjecting = false
+        guard generation == self.generation, let detail = error.damage else { return self.project() }
+        self.stopProjecting(after: rows.channels, detail)
     }
 
     private func projected(_ index: LogIndex, _ generation: UInt64) {
@@ -53,6 +64,7 @@ extension ShardReplica {
         // The rows went to a file that has been given up since.
         guard generation == self.generation else { return self.project() }
         self.projectedIndex = index
+        if index == self.scrub?.index { self.host.scrubbing.begin(self) }
         self.projectionReached(index)
         // What is less waits for the next turn of all shards: messages that are indexed together cost less.
         if self.projection.indexLag.rows >= Self.rowsToIndexMin { self.indexTexts() }
@@ -70,7 +82,7 @@ extension ShardReplica {
         // The host comes back to it every second.
         guard !self.host.defersIndexing(of: self) else { return }
         self.isIndexing = true
-        let shard = self.shard
+        let (shard, generation) = (self.shard, self.generation)
         self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
             try projection.index()
         } _: { [weak self] result in
@@ -80,6 +92,7 @@ extension ShardReplica {
             case .success(true): self.indexTexts()
             // Where the disk is full the next second tries again, and its writer says so.
             case .success(false), .failure(.closed), .failure(.diskFull): break
+            case .failure(let error) where error.isDamage: self.host.noteFailure(error, of: self, generation)
             case .failure(let error):
                 self.host.logger.error(
                     "Search indexing failed", metadata: ["shard": "\(shard)", "error": "\(error)"])

@@ -3,6 +3,7 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
+import Projections
 import Raft
 
 extension ShardReplica {
@@ -10,6 +11,7 @@ extension ShardReplica {
         guard self.isLeader else { return complete(.notLeader(self.leaderNode)) }
         let host = self.host
         if let refusal = host.refusalOfDisk(for: self) { return complete(refusal) }
+        if self.damage != nil, let refusal = self.refusalOfDamage(copy proposed) { return complete(refusal) }
         // Only a well-formed command is sure to decode from the log again, on every replica.
         guard proposed.isWellFormed else { return complete(.applied(.refused(.invalid))) }
         guard self.proposalsWaiting < self.pendingProposalsMax, !host.isProjectionBehind else {
@@ -18,6 +20,14 @@ extension ShardReplica {
         self.proposalsWaiting += 1
         self.queuedProposals.append(QueuedProposal(proposed, complete: complete))
         host.markDirty(self)
+    }
+
+    /// Without a file that takes rows the log could never be truncated.
+    private func refusalOfDamage(_ proposed: ProposedCommand) -> ProposeOutcome? {
+        guard let damage = self.damage else { return nil }
+        guard damage.isWritable else { return self.isBeyondRepair ? .damaged : .notLeader(nil) }
+        guard case .command(let logged) = proposed, self.gaps.concern(logged.command) else { return nil }
+        return .damaged
     }
 
     /// Hands the core what was queued in this turn, posts that follow each other as one entry.

@@ -39,13 +39,16 @@ extension ShardReplica {
         switch self.machine.answer(read.query) {
         case .answer(let answer):
             read.complete(.answer(answer))
+        case .needsHistory(let request) where self.damage?.mayAnswer(request) == false:
+            read.complete(self.outcomeOfDamage)
         case .needsHistory(.search(let search)):
             self.serve(search, read)
         case .needsHistory(let request):
             let answer = { [self] in
                 let projection = self.projection
-                self.host.readProjection({ .answer(try projection.answer(request)) }, read.complete)
+                self.host.readProjection(of: self, { .answer(try projection.answer(request)) }, read.complete)
             }
+            if self.damage?.isWritable == false { return answer() }
             // Rows that find no room may wait for long. Messages that have theirs are shown to who asks for no more.
             if mayBePast, self.host.diskState == .full, request.isOfMessages { return answer() }
             self.whenProjected(self.appliedIndex, orElse: { read.complete(.notLeader(nil)) }, answer)
@@ -60,7 +63,7 @@ extension ShardReplica {
         self.whenProjected(self.appliedIndex, orElse: { read.complete(.notLeader(nil)) }) { [self] in
             let projection = self.projection
             self.host.search(
-                read.search?.ticket,
+                in: self, read.search?.ticket,
                 {
                     guard request.step == .positions else { return .answer(try projection.answer(.search(request))) }
                     let found = try projection.positions(of: request)

@@ -56,6 +56,18 @@ final class ShardReplica {
     var membershipQuestions: [UInt64: Replica] = [:]
     /// How often somebody was asked for a state.
     var stateAsked = 0
+    /// Set from when its file is found damaged until another one has replaced it.
+    var damage: ReplicaDamage?
+    /// Of the projection, which would need a lock.
+    var gaps: [HistoryGap]
+    /// When other members last asked for a state, which they do while they have none to serve from.
+    var damagedPeers: [ReplicaID: UInt64] = [:]
+    var scrub: ReplicaScrub?
+    /// While this replica leads, it begins a scrub without waiting for the interval.
+    var wantsScrub = false
+    /// Its file had content when the replica was loaded.
+    let wasOnDisk: Bool
+    var conversionNotBefore: UInt64 = 0
     /// The ticket of a tombstone: no mark of the core, which counts from 1.
     static let removalTicket = UInt64.max
     /// The projection's rows stand for the state at this index.
@@ -147,6 +159,8 @@ final class ShardReplica {
         self.raft = raft
         self.machine = disk.machine
         self.projection = disk.projection
+        self.gaps = disk.projection.gaps
+        self.wasOnDisk = disk.appliedIndex > .zero
         self.appliedIndex = disk.appliedIndex
         self.projectedIndex = disk.appliedIndex
         self.deferredThrough = disk.appliedIndex
@@ -236,9 +250,10 @@ final class ShardReplica {
         guard mark > .zero else { return }
         self.step(.persisted(mark))
         switch self.standing {
-        case .installing(let point, let after?) where mark >= after:
-            self.standing = .installing(point, after: nil)
-            self.host.switchState(of: self, to: point)
+        case .installing(let after?) where mark >= after:
+            self.standing = .installing(after: nil)
+            self.host.switchState(of: self, from: .snapshot)
+        case .syncing: self.switchStateOnceSynced()
         case .catchingUp: self.readBack()
         case .current, .awaitingState, .installing: break
         }

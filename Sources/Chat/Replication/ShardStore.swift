@@ -30,6 +30,16 @@ package protocol ShardStore: Sendable {
     /// The sealed file takes the projection's place, which nobody has open.
     func switchToSealed(of shard: ShardID) throws(ProjectionError)
 
+    /// Copies the readable rows of a damaged projection, and returns the history that the copy lacks.
+    func salvage(_ shard: ShardID) throws(ProjectionError) -> [HistoryGap]
+    func removeSalvaged(of shard: ShardID) throws(ProjectionError)
+    /// Sets the projection aside. The salvaged copy takes its place, if there is one. Nobody has it open.
+    func switchToSalvaged(of shard: ShardID) throws(ProjectionError)
+    func damageNote(of shard: ShardID) throws(ProjectionError) -> DamageNote?
+    /// Nil also removes the projection that was set aside.
+    func setDamageNote(_ note: DamageNote?, of shard: ShardID) throws(ProjectionError)
+    func freeBytes() throws(ProjectionError) -> UInt64
+
     /// The projection is no good; what has arrived for it stays. Nobody has it open.
     func removeProjection(of shard: ShardID) throws(ProjectionError)
     /// Nothing of the shard is left. Nobody has its projection open.
@@ -76,6 +86,14 @@ struct DiskShardStore: ShardStore {
     func removeIncoming(of shard: ShardID) throws(ProjectionError) { try self.folder.removeIncoming(shard) }
     func sealedIndex(of shard: ShardID) throws(ProjectionError) -> LogIndex? { try self.folder.sealedIndex(of: shard) }
     func switchToSealed(of shard: ShardID) throws(ProjectionError) { try self.folder.switchToSealed(shard) }
+    func salvage(_ shard: ShardID) throws(ProjectionError) -> [HistoryGap] { try self.folder.salvage(shard) }
+    func removeSalvaged(of shard: ShardID) throws(ProjectionError) { try self.folder.removeSalvaged(shard) }
+    func switchToSalvaged(of shard: ShardID) throws(ProjectionError) { try self.folder.switchToSalvaged(shard) }
+    func damageNote(of shard: ShardID) throws(ProjectionError) -> DamageNote? { try self.folder.damageNote(of: shard) }
+    func setDamageNote(_ note: DamageNote?, of shard: ShardID) throws(ProjectionError) {
+        try self.folder.setDamageNote(note, of: shard)
+    }
+    func freeBytes() throws(ProjectionError) -> UInt64 { try self.folder.freeBytes() }
     func removeProjection(of shard: ShardID) throws(ProjectionError) { try self.folder.removeProjection(of: shard) }
     func removeAll(of shard: ShardID) throws(ProjectionError) { try self.folder.removeAll(of: shard) }
 }

@@ -72,6 +72,8 @@ package struct SnapshotReceiver: Sendable {
     package init(settings: SnapshotTransferSettings) { self.settings = settings }
 
     package var count: Int { self.arrivals.count }
+    /// Where the shard's arriving snapshot stands.
+    package func index(of shard: ShardID) -> LogIndex? { self.arrivals[shard]?.manifest.point.index }
 
     package mutating func step(_ input: Input, into effects: inout [Effect]) {
         switch input {
@@ -170,7 +172,7 @@ package struct SnapshotReceiver: Sendable {
             return
         }
         // A sender keeps to its window; one that does not must not fill our memory.
-        let window = UInt64(2 * self.settings.windowChunks * self.settings.chunkBytes)
+        let window = UInt64(2 * self.settings.windowChunksMax * self.settings.chunkBytes)
         guard bytes.count <= self.settings.chunkBytes, offset - arrival.written <= window,
             UInt64(bytes.count) <= arrival.manifest.file.bytes - offset
         else {

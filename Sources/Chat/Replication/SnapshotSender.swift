@@ -20,10 +20,11 @@ package struct SnapshotTransferSettings: Sendable {
     /// Out of this node, and into it.
     package var slots = 2
     package var chunkBytes = HostMessage.chunkBytesMax
-    /// Chunks under way to one recipient.
+    /// Chunks in flight to one recipient. On a slow link the window grows up to the second figure.
     package var windowChunks = 4
+    package var windowChunksMax = 48
     /// Of all that this node sends together.
-    package var bytesPerSecond = 16 << 20
+    package var bytesPerSecond = 64 << 20
     /// An offer or a chunk without an answer for this long is repeated.
     package var repeatMilliseconds: UInt64 = 1_000
     /// A recipient that says nothing for this long is given up; so is a sender.
@@ -94,6 +95,10 @@ package struct SnapshotSender: Sendable {
         var isReading = false
         var heardAt: UInt64
         var repeatedAt: UInt64
+        /// The shortest time from a chunk to its acknowledgement. Longer ones include the wait in the window.
+        var roundTrip: UInt64?
+        /// The chunk that is being timed.
+        var timed: (end: UInt64, sentAt: UInt64)?
 
         var holdsSlot: Bool {
             switch self.phase {
@@ -107,6 +112,8 @@ package struct SnapshotSender: Sendable {
     private var transfers: [Transfer] = []
     private var now: UInt64 = 0
     private var budget: Int
+    /// Releases before data version 5 refuse a larger window.
+    package var growsWindows = false
 
     package init(settings: SnapshotTransferSettings) {
         self.settings = settings
@@ -114,6 +121,7 @@ package struct SnapshotSender: Sendable {
     }
 
     package var isIdle: Bool { self.transfers.isEmpty }
+    package func isSending(to recipient: SnapshotRecipient) -> Bool { self.place(of: recipient) != nil }
     package var activeCount: Int { self.transfers.count { $0.holdsSlot } }
 
     package mutating func step(_ input: Input, into effects: inout [Effect]) {
@@ -170,9 +178,16 @@ package struct SnapshotSender: Sendable {
         guard let place = self.place(of: recipient), let manifest = self.transfers[place].manifest else { return }
         switch body {
         case .progress(manifest.id, let offset, let rewind) where offset <= manifest.file.bytes:
-            guard self.transfers[place].holdsSlot else { return }
+            let transfer = self.transfers[place]
+            guard transfer.holdsSlot else { return }
             self.transfers[place].heardAt = self.now
             self.transfers[place].repeatedAt = self.now
+            if let timed = transfer.timed, rewind || offset >= timed.end {
+                self.transfers[place].timed = nil
+                if !rewind {
+                    self.transfers[place].roundTrip = min(transfer.roundTrip ?? .max, self.now - timed.sentAt)
+                }
+            }
             if rewind {
                 self.transfers[place].acknowledged = offset
                 self.transfers[place].next = offset
@@ -187,7 +202,8 @@ package struct SnapshotSender: Sendable {
             self.transfers[place].phase = .pausing(until: self.now + self.settings.repeatMilliseconds)
         case .refused(manifest.id, let refusal):
             self.end(recipient, .failed(recipient, refusal), &effects)
-        case .offer, .chunk, .progress, .taken, .refused, .stateWanted, .membershipAsked, .leftOut, .lost:
+        case .offer, .chunk, .progress, .taken, .refused, .stateWanted, .membershipAsked, .leftOut, .lost,
+            .scrubAsked, .scrubReport, .stateDiffers:
             break  // Of an earlier transfer, or no answer at all.
         }
     }
@@ -205,6 +221,7 @@ package struct SnapshotSender: Sendable {
         // Rewound meanwhile: what was read is not what is wanted next.
         guard self.transfers[place].phase == .sending, self.transfers[place].next == offset else { return }
         self.transfers[place].next = offset + UInt64(bytes.count)
+        if self.transfers[place].timed == nil { self.transfers[place].timed = (self.transfers[place].next, self.now) }
         effects.append(.send(recipient, .chunk(id, offset: offset, bytes: bytes)))
     }
 
@@ -272,12 +289,20 @@ package struct SnapshotSender: Sendable {
             }
             let underWay = transfer.next - min(transfer.acknowledged, transfer.next)
             let count = Int(min(UInt64(self.settings.chunkBytes), manifest.file.bytes - transfer.next))
-            guard underWay < UInt64(self.settings.windowChunks * self.settings.chunkBytes), self.budget >= count
-            else { continue }
+            guard underWay < self.window(of: transfer), self.budget >= count else { continue }
             self.budget -= count
             self.transfers[place].isReading = true
             effects.append(.read(transfer.recipient, manifest.id, offset: transfer.next, count: count))
         }
+    }
+
+    /// What the rate sends in one round trip, on top of the basic window.
+    private func window(of transfer: Transfer) -> UInt64 {
+        let least = UInt64(self.settings.windowChunks * self.settings.chunkBytes)
+        guard self.growsWindows, let roundTrip = transfer.roundTrip else { return least }
+        return min(
+            least + roundTrip * UInt64(self.settings.bytesPerSecond) / 1_000,
+            UInt64(self.settings.windowChunksMax * self.settings.chunkBytes))
     }
 
     /// The copy that another recipient of the shard is being sent.

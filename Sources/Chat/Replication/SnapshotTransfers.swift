@@ -16,6 +16,10 @@ final class SnapshotTransfers {
     private var receiver: SnapshotReceiver
     /// The recipients that the core of their shard waits for.
     private var askedByCore: Set<SnapshotRecipient> = []
+    /// For each of those, and until it has caught up: the index after which it needs the log.
+    private var held: [SnapshotRecipient: LogIndex] = [:]
+    /// As of the last copy that was made here.
+    private var freeBytes = UInt64.max
     private var outgoing: [SnapshotSender.Effect] = []
     private var incoming: [SnapshotReceiver.Effect] = []
 
@@ -28,10 +32,39 @@ final class SnapshotTransfers {
     var sendingCount: Int { self.sender.activeCount }
     var receivingCount: Int { self.receiver.count }
 
+    func isReceiving(_ shard: ShardID) -> Bool { self.receiver.index(of: shard) != nil }
+
+    // MARK: Keeping the log
+
+    /// What the shard's log must keep for snapshots that leave this node, and for one that repairs its own file.
+    func logHold(of replica: ShardReplica) -> LogHold? {
+        let needed = self.held.filter { $0.key.shard == replica.shard }.map { recipient, index in
+            max(index, replica.raft.progress(of: recipient.replica.id)?.match ?? .zero)
+        }
+        return (needed + [self.receiver.index(of: replica.shard)].compactMap { $0 }).min().map {
+            LogHold(after: $0, nodeBytesMax: min(self.host.settings.retention.holdNodeBytes, self.freeBytes / 2))
+        }
+    }
+
+    /// Once a second. A hold ends when its receiver has caught up, or is gone.
+    func endLogHolds() {
+        let silentTicksMax = 4 * Int(self.host.settings.snapshots.silenceMilliseconds) / 50
+        self.held = self.held.filter { recipient, _ in
+            guard let progress = self.replica(of: recipient.shard)?.raft.progress(of: recipient.replica.id) else {
+                return false
+            }
+            return self.sender.isSending(to: recipient)
+                || progress.lag > self.host.settings.retention.keepEntries / 100
+                    && progress.ticksSinceHeard < silentTicksMax
+        }
+    }
+
     // MARK: Messages
 
     func offered(_ manifest: SnapshotManifest, by message: HostMessage) {
         let standing = self.standing(for: manifest, message)
+        // An idle receiver gets no ticks, and would take the new arrival for an old one.
+        self.receive(.tick(milliseconds: self.host.milliseconds))
         self.receive(.offered(message.shard, manifest, from: message.from, to: message.to, standing))
     }
 
@@ -45,9 +78,11 @@ final class SnapshotTransfers {
 
     /// A replica without a state asks for one that reaches to `index`.
     func asked(above index: LogIndex, by message: HostMessage) {
-        guard let replica = self.replica(of: message.shard), replica.isCurrent, !replica.isDetached,
-            replica.appliedIndex >= index
-        else { return }
+        guard let replica = self.replica(of: message.shard) else { return }
+        replica.damagedPeers[message.from.id] = self.host.milliseconds
+        guard replica.isCurrent, !replica.isDetached, replica.damage == nil, replica.appliedIndex >= index else {
+            return
+        }
         self.send(.wanted(SnapshotRecipient(shard: message.shard, replica: message.from), from: index))
     }
 
@@ -59,7 +94,9 @@ final class SnapshotTransfers {
         switch replica.standing {
         case .awaitingState(let index):
             return manifest.point.index >= index ? .wanting : .standing(replica.raft.commitIndex)
-        case .installing: return .wanting
+        case .installing, .syncing: return .wanting
+        case .current where replica.damage != nil, .catchingUp where replica.damage != nil:
+            return manifest.point.index >= replica.raft.baseIndex ? .wanting : .standing(replica.raft.commitIndex)
         case .current, .catchingUp:
             // Committed here is committed everywhere: the sender may go on behind it.
             return replica.raft.commitIndex >= manifest.point.index ? .standing(replica.raft.commitIndex) : .wanting
@@ -72,6 +109,7 @@ final class SnapshotTransfers {
     func send(stateOf replica: ShardReplica, to follower: Replica) {
         let recipient = SnapshotRecipient(shard: replica.shard, replica: follower)
         self.askedByCore.insert(recipient)
+        self.held[recipient] = replica.raft.baseIndex
         self.send(.wanted(recipient, from: replica.raft.baseIndex))
     }
 
@@ -83,16 +121,19 @@ final class SnapshotTransfers {
     var isIdle: Bool { self.sender.isIdle && self.receiver.count == 0 }
 
     func tick() {
-        if !self.sender.isIdle { self.send(.tick(milliseconds: self.host.milliseconds)) }
+        if !self.sender.isIdle { self.send(nil) }
         if self.receiver.count > 0 { self.receive(.tick(milliseconds: self.host.milliseconds)) }
     }
 
-    private func send(_ input: SnapshotSender.Input) {
+    private func send(_ input: SnapshotSender.Input?) {
         // An effect may step again; each call has a list of its own.
         var effects = self.outgoing
         self.outgoing = []
         effects.removeAll(keepingCapacity: true)
-        self.sender.step(input, into: &effects)
+        self.sender.growsWindows = self.host.hasFifthVersion
+        // Each input needs the time: for the round trip, and because an idle sender gets no ticks.
+        self.sender.step(.tick(milliseconds: self.host.milliseconds), into: &effects)
+        if let input { self.sender.step(input, into: &effects) }
         for effect in effects { self.perform(effect) }
         effects.removeAll(keepingCapacity: true)
         self.outgoing = effects
@@ -114,6 +155,9 @@ final class SnapshotTransfers {
                 self.host.statistics.snapshotBytesSent += UInt64(bytes.count)
             } else {
                 Failpoints.hit(.snapshotOfferSend)
+                if case .offer(let manifest) = body, self.held[recipient] != nil {
+                    self.held[recipient] = manifest.point.index
+                }
             }
             self.host.post(body, of: recipient.shard, from: self.ownReplica(of: recipient.shard), to: recipient.replica)
         case .delivered(let recipient, let index):
@@ -130,6 +174,7 @@ final class SnapshotTransfers {
                 metadata: [
                     "shard": "\(recipient.shard)", "raft.replica": "\(recipient.replica)", "reason": "\(refusal)",
                 ])
+            self.held[recipient] = nil
             self.answerCore(recipient, .snapshotFailed(to: recipient.replica.id))
         case .drop(let shard):
             self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
@@ -154,17 +199,19 @@ final class SnapshotTransfers {
     private func make(_ shard: ShardID) {
         let host = self.host
         let giveUp = { host.loop.execute { host.snapshots.send(.made(shard, nil)) } }
-        guard let replica = self.replica(of: shard), replica.isCurrent else { return giveUp() }
+        guard let replica = self.replica(of: shard), replica.isCurrent, replica.damage == nil else { return giveUp() }
         let index = min(replica.appliedIndex, replica.syncedIndex)
         replica.whenProjected(index, orElse: giveUp) {
-            let (store, projection) = (self.host.platform.shards, replica.projection)
+            let (store, projection, generation) = (self.host.platform.shards, replica.projection, replica.generation)
             self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
-                try store.makeOutgoing(of: shard, from: projection)
+                (try store.makeOutgoing(of: shard, from: projection), try store.freeBytes())
             } _: { result in
-                guard let file = self.logged(result, shard), !replica.isLeaving,
+                if case .failure(let error) = result { self.host.noteFailure(error, of: replica, generation) }
+                guard let (file, freeBytes) = self.logged(result, shard), !replica.isLeaving,
                     let term = replica.raft.term(at: file.appliedIndex),
                     let note = replica.configurations.inForce(at: file.appliedIndex)
                 else { return self.send(.made(shard, nil)) }
+                self.freeBytes = freeBytes
                 self.host.statistics.snapshotsMade += 1
                 let point = SnapshotPoint(index: file.appliedIndex, term: term, configuration: note.configuration)
                 self.send(.made(shard, SnapshotManifest(point: point, file: file)))
@@ -243,10 +290,9 @@ final class SnapshotTransfers {
     private func arrived(_ shard: ShardID, _ manifest: SnapshotManifest, from sender: Replica) {
         guard let replica = self.replica(of: shard), !replica.isLeaving else { return self.receive(.dropped(shard)) }
         let point = manifest.point
-        if replica.awaitsState, replica.raft.term(at: point.index) == point.term {
-            replica.prepareForState(at: point, after: nil)
-            self.host.switchState(of: replica, to: point)
-            return
+        guard !replica.isSwitchingState else { return self.settled(replica) }
+        if replica.awaitsState || replica.damage != nil, replica.raft.term(at: point.index) == point.term {
+            return replica.replaceState(from: .snapshot, at: point.index)
         }
         replica.step(.snapshotReady(point, from: sender.id))
         if case .installing = replica.standing { return }

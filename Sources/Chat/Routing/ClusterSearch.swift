@@ -140,7 +140,7 @@ private final class ServedSearch: @unchecked Sendable {
         case .answer(.hits(let hits, let isComplete)):
             self.reply.hits += hits
             self.reply.isComplete = self.reply.isComplete && isComplete
-        case .answer, .unavailable: self.reply.unanswered.append(.init(shard: shard, leader: nil))
+        case .answer, .unavailable, .damaged: self.reply.unanswered.append(.init(shard: shard, leader: nil))
         case .notLeader(let leader): self.reply.unanswered.append(.init(shard: shard, leader: leader))
         case .overloaded: self.reply.isOverloaded = true
         }

@@ -87,6 +87,9 @@ package distributed actor HostActor {
 
     package distributed func groups() async -> GroupList { GroupList(groups: await self.router.groupsLedHere()) }
     package distributed func usage() async -> UsageReply { UsageReply(usage: self.router.settings.usage()) }
+    package distributed func integrity() async -> IntegrityList {
+        IntegrityList(replicas: await self.router.integrityHere())
+    }
     package distributed func find(_ batch: SearchBatch) async -> SearchReply {
         await withCheckedContinuation { continuation in
             self.router.serve(batch) { continuation.resume(returning: $0) }
@@ -121,6 +124,16 @@ package struct UsageReply: Wire {
     init(usage: NodeUsage?) { self.usage = usage }
     package func encode(into writer: inout ByteWriter) { writer.write(self.usage) }
     package init(from reader: inout ByteReader) throws(WireError) { self.init(usage: try reader.readOptional()) }
+}
+
+package struct IntegrityList: Wire {
+    let replicas: [ReplicaIntegrity]
+
+    init(replicas: [ReplicaIntegrity]) { self.replicas = replicas }
+    package func encode(into writer: inout ByteWriter) { writer.write(self.replicas) }
+    package init(from reader: inout ByteReader) throws(WireError) {
+        self.init(replicas: try reader.readArray(bytesEach: 8))
+    }
 }
 
 package struct GroupList: Wire {
@@ -192,6 +205,7 @@ package struct NodeActors: Sendable {
         system.register(.presenceAsk, on: PresenceActor.self, sender: { $0.from }) { try await $0.ask($1) }
         system.register(.hostGroups, on: HostActor.self) { try await $0.groups() }
         system.register(.hostUsage, on: HostActor.self) { try await $0.usage() }
+        system.register(.hostIntegrity, on: HostActor.self) { try await $0.integrity() }
         system.register(.hostFind, on: HostActor.self) { try await $0.find($1) }
         system.register(.hostRebuildIndices, on: HostActor.self) { try await $0.rebuildIndices() }
         system.register(.membershipDead, on: MembershipActor.self) { try await $0.deadMembers() }

@@ -156,6 +156,15 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
         return reply?.usage
     }
 
+    package func integrity(of node: NodeID) async -> [ReplicaIntegrity]? {
+        let address = ActorAddress(node: node, kind: .host)
+        let reply: IntegrityList? = await withCheckedContinuation { continuation in
+            let resume: @Sendable (IntegrityList?) -> Void = { continuation.resume(returning: $0) }
+            self.ask(HostActor.self, at: address, resume) { try await $0.integrity() }
+        }
+        return reply?.replicas
+    }
+
     package func deadMembers(seenBy node: NodeID, completion: @escaping @Sendable (Set<NodeID>?) -> Void) {
         self.ask(MembershipActor.self, at: ActorAddress(node: node, kind: .membership), completion) {
             Set(try await $0.deadMembers().nodes)

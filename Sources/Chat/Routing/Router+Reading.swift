@@ -51,11 +51,16 @@ extension Router: ChatService {
         let complete: @Sendable (Result<QueryAnswer, ServiceError>) -> Void
         /// Before the next attempt.
         var pause = TimeAmount.milliseconds(10)
+        var isRetry = false
     }
 
     private func attempt(_ read: PendingQuery) {
         let shard = read.shard
-        if read.consistency == .local, self.host.holdsReplica(of: shard) {
+        // A damaged replica gets one try: it may be the only one that this node can reach.
+        let avoidsReplica = self.host.isImpaired(shard) && (read.isRetry || self.host.diskState == .stalled)
+        if read.consistency == .local, self.host.holdsReplica(of: shard),
+            !avoidsReplica || self.host.leader(of: shard) == nil
+        {
             self.attempt(read) { self.host.readLocally(shard, read.query, $0) }
         } else if self.host.isLeader(of: shard) {
             self.attempt(read) { self.host.read(shard, read.query, $0) }
@@ -88,6 +93,7 @@ extension Router: ChatService {
                 guard let read = attempt.end() else { return }
                 // Whoever waits for it need not wait for the loop too.
                 if case .answer(let answer) = outcome { return read.complete(.success(answer)) }
+                if case .damaged = outcome { return read.complete(.failure(.damaged)) }
                 self.onLoop { self.attempted(read, ReadReply(outcome)) }
             })
         // Not taken back, since that would wake the loop for each answer: it holds next to nothing.
@@ -101,6 +107,7 @@ extension Router: ChatService {
         if case .overloaded = reply { return read.complete(.failure(.overloaded)) }
         guard self.loop.now < read.deadline else { return read.complete(.failure(.unavailable(retryAfterSeconds: 1))) }
         var next = read
+        next.isRetry = true
         next.pause = min(read.pause * 2, .milliseconds(100))
         let attempt = next
         self.loop.scheduleTask(in: read.pause) { self.attempt(attempt) }
@@ -138,63 +145,6 @@ extension Router: ChatService {
     package var readiness: Readiness {
         self.health.withLock { $0 }
     }
-
-    package func clusterStatus() async -> ClusterStatus {
-        let here: (own: [GroupStatus], all: [GroupStatus])? = try? await self.loop.submit {
-            (self.host.groups(ledOnly: true), self.host.groups(ledOnly: false))
-        }.get()
-        let directory = self.directory
-        async let asked = self.usages(of: directory.registry.nodes.map { $0.id })
-        var shards: [ShardID: GroupStatus] = [:]
-        for group in here?.all ?? [] { shards[group.shard] = group }
-        // A leader knows best; a newer term wins over an older leader's belief.
-        func take(_ groups: [GroupStatus]) {
-            for group in groups where group.term >= shards[group.shard]?.term ?? .zero { shards[group.shard] = group }
-        }
-        await withTaskGroup(of: [GroupStatus].self) { tasks in
-            for node in directory.registry.nodes where node.id != self.nodeID && self.links.isConnected(node.id) {
-                tasks.addTask { await self.links.groups(ledBy: node.id) }
-            }
-            for await groups in tasks { take(groups) }
-        }
-        take(here?.own ?? [])
-        let usages = await asked
-        let ring = Ring(directory.registry, shardCount: self.shardMap.shardCount)
-        return ClusterStatus(
-            cluster: self.host.cluster, epoch: directory.registry.epoch,
-            versions: ClusterStatus.Versions(
-                active: directory.registry.activeVersion, supported: directory.registry.supportedVersion),
-            nodes: directory.registry.nodes.map { node in
-                ClusterStatus.Node(
-                    record: node, gossip: node.id == self.nodeID ? "alive" : self.links.gossip(about: node.id),
-                    usage: usages[node.id])
-            },
-            shards: shards.values.sorted { $0.shard < $1.shard }.map { group in
-                ClusterStatus.Shard(
-                    id: group.shard, leader: group.leader, term: group.term,
-                    replicas: group.replicas.map {
-                        ClusterStatus.ReplicaStatus(node: $0.node, isVoter: $0.isVoter, lag: $0.lag)
-                    },
-                    ideal: ring.replicas(of: group.shard))
-            })
-    }
-
-    private func usages(of nodes: [NodeID]) async -> [NodeID: NodeUsage] {
-        await withTaskGroup(of: (NodeID, NodeUsage?).self) { tasks in
-            for node in nodes where node != self.nodeID && self.links.isConnected(node) {
-                tasks.addTask { (node, await self.links.usage(of: node)) }
-            }
-            var usages: [NodeID: NodeUsage] = [:]
-            usages[self.nodeID] = self.settings.usage()
-            for await (node, usage) in tasks { usages[node] = usage }
-            return usages
-        }
-    }
-
-    /// Any thread: the groups that this node leads, for another node's status.
-    package func groupsLedHere() async -> [GroupStatus] {
-        (try? await self.loop.submit { self.host.groups(ledOnly: true) }.get()) ?? []
-    }
 }
 
 extension Router {
@@ -221,7 +171,7 @@ extension ReadReply {
         case .notLeader(let leader): self = .notLeader(leader)
         case .overloaded: self = .overloaded
         // Only a search by steps is answered so, and none is asked for here.
-        case .unavailable, .positions: self = .unavailable
+        case .unavailable, .damaged, .positions: self = .unavailable
         }
     }
 }

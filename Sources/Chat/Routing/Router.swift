@@ -113,7 +113,7 @@ package final class Router: @unchecked Sendable {
             host: host, links: links, leaders: self.leaders, readDeadline: settings.readDeadline)
         self.snapshot = Mutex(
             DirectorySnapshot(secrets: nil, registration: .closed, revokedSessions: [], registry: .empty))
-        self.duties.add([StewardDuty(), TimerDuty(), OutboxDuty(), ReservationDuty()])
+        self.duties.add([StewardDuty(), TimerDuty(), OutboxDuty(), ReservationDuty(), ScrubDuty()])
         self.duties.add(duties(self))
     }
 
@@ -230,6 +230,7 @@ package final class Router: @unchecked Sendable {
         case .overloaded: self.overloaded(request, entry)
         case .tooLarge: self.finish(request, .success(.refused(.invalid)))
         case .storageFull: self.storageFull(request, entry)
+        case .damaged: self.finish(request, .failure(entry.isUncertain ? .outcomeUnknown : .damaged))
         }
     }
 

@@ -17,6 +17,8 @@ package protocol RouterLinks: Sendable {
     func groups(ledBy node: NodeID) async -> [GroupStatus]
     /// nil when the node does not answer in time, or is too old to know the question.
     func usage(of node: NodeID) async -> NodeUsage?
+    /// The same.
+    func integrity(of node: NodeID) async -> [ReplicaIntegrity]?
     /// What gossip says of a node: alive, suspect, dead; empty when nothing.
     func gossip(about node: NodeID) -> String
     /// The members that another node's gossip believes gone; nil when it does not answer. Completes on any thread.
@@ -62,6 +64,7 @@ extension RouterLinks {
         completion(nil)
     }
     package func usage(of node: NodeID) async -> NodeUsage? { nil }
+    package func integrity(of node: NodeID) async -> [ReplicaIntegrity]? { nil }
 }
 
 extension RouterLinks {

@@ -19,6 +19,8 @@ package struct RouterSettings: Sendable {
     package var pendingMax = 100_000
     /// A creation whose name stayed reserved for longer is resolved by the leader of the directory.
     package var staleReservationMilliseconds: Int64 = 30_000
+    /// Between two scrubs of a shard.
+    package var scrubMilliseconds: Int64 = 168 * 3_600_000
     package var presence = PresenceSettings()
     /// What this node does while it leads the directory.
     package var steward = StewardSettings()

@@ -71,6 +71,7 @@ package enum ForwardedOutcome: Sendable {
         case .overloaded: self = .overloaded
         case .tooLarge: self = .applied(.refused(.invalid))
         case .storageFull: self = .storageFull
+        case .damaged: self = .notLeader(nil)
         }
     }
 }

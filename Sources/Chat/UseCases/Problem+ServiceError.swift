@@ -10,6 +10,9 @@ extension Problem {
         case .outcomeUnknown: self.init(ProblemCode.outcomeUnknown)
         case .overloaded: self.init(ProblemCode.overloaded)
         case .storageFull: self.init(ProblemCode.diskFull)
+        case .damaged:
+            self.init(
+                .unavailable, detail: "The stored data is damaged. An administrator must restore it from a backup.")
         case .refused(let refusal): self.init(refusal)
         case .foreignAnswer: self.init(ProblemCode.internal)
         }
@@ -36,7 +39,8 @@ extension Problem {
                 errors: [
                     FieldError(field: key, detail: "was already used for a different message in the last 24 hours")
                 ])
-        case .refused, .unavailable, .outcomeUnknown, .overloaded, .storageFull, .foreignAnswer: self.init(error)
+        case .refused, .unavailable, .outcomeUnknown, .overloaded, .storageFull, .damaged, .foreignAnswer:
+            self.init(error)
         }
     }
 

@@ -44,6 +44,10 @@ extension CallTarget {
     package static let hostUsage = CallTarget(
         number: 10, kind: .host, name: "Routing.HostActor.usage()", delivery: .concurrentCall)
 
+    /// Damage, checksums and scrubs of the receiver's replicas, for the cluster's status.
+    package static let hostIntegrity = CallTarget(
+        number: 11, kind: .host, name: "Routing.HostActor.integrity()", delivery: .concurrentCall)
+
     // MARK: Backup
 
     /// A step of a consistent cut. Writes are paused meanwhile, so it does not queue behind bulk data.
@@ -185,7 +189,7 @@ extension CallTarget {
 extension CallTable {
     package static let roost = CallTable([
         .raftControl, .raftAppend, .raftBulk, .persistenceRead, .hostGroups, .hostRebuildIndices, .hostFind,
-        .nodeHeartbeat, .hostUsage,
+        .nodeHeartbeat, .hostUsage, .hostIntegrity,
         .backupCut, .backupEntries, .backupMakeBase, .backupReadBase, .backupDropBase,
         .routingSubmit, .routingResults,
         .connectionDeliver, .connectionInterest,

@@ -32,7 +32,8 @@ package struct PeerTransportSettings: Sendable {
         switch kind {
         case .control: 4 << 20
         case .append: 32 << 20
-        case .bulk: 8 << 20
+        // Two snapshots at their largest window, and file chunks.
+        case .bulk: 32 << 20
         // More than the longest result, and what others wait for.
         case .calls: 48 << 20
         }

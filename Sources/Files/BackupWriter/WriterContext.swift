@@ -46,6 +46,7 @@ enum WriterError: Error, Hashable, CustomStringConvertible {
         switch error as? ServiceError {
         case .storageFull?: "the disk of the directory's leader is full"
         case .unavailable?, .outcomeUnknown?, .overloaded?: "a shard's leader did not respond"
+        case .damaged?: "a shard's file is damaged"
         case .refused?, .foreignAnswer?, nil: "\(error)"
         }
     }

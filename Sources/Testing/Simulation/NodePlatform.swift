@@ -82,7 +82,7 @@ final class NodePlatform: HostPlatform, @unchecked Sendable {
         return (log, opened.recovery)
     }
 
-    func openProjection(of shard: ShardID) throws(ProjectionError) -> any ReplicaProjection {
+    func openProjection(of shard: ShardID, checksums: Bool) throws(ProjectionError) -> any ReplicaProjection {
         self.storage.shards.openProjection(of: shard)
     }
 

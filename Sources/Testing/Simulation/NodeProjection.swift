@@ -79,6 +79,15 @@ final class NodeProjection: ReplicaProjection, @unchecked Sendable {
     var indexLag: IndexLag { IndexLag() }
     func rebuildIndex() throws(ProjectionError) {}
 
+    // Memory has no pages to check.
+    var hasChecksums: Bool { true }
+    func addChecksums() {}
+    var gaps: [HistoryGap] { [] }
+    var fileBytes: UInt64 { 0 }
+    func beginScrub() -> any ProjectionScrub {
+        NodeScrub(digest: NodeShards.digest(of: self.snapshot(withoutKeys: false)))
+    }
+
     private func take(_ batch: Batch) {
         self.rows.take(batch.changes)
         self.journal.append(batch)

@@ -13,6 +13,7 @@ final class NodeShards: ShardStore, @unchecked Sendable {
         var base: [UInt8]?
         var incoming: [UInt8]?
         var sealed: [UInt8]?
+        var damage: DamageNote?
     }
     private var files: [ShardID: Files] = [:]
     private let forgetsKeys: Bool
@@ -141,11 +142,20 @@ final class NodeShards: ShardStore, @unchecked Sendable {
         }
     }
 
+    func salvage(_ shard: ShardID) throws(ProjectionError) -> [HistoryGap] {
+        throw .corrupt(path: "shard \(shard)", detail: "a projection in memory has no sound pages to copy")
+    }
+    func removeSalvaged(of shard: ShardID) {}
+    func switchToSalvaged(of shard: ShardID) { self.files[shard]?.projection = nil }
+    func damageNote(of shard: ShardID) -> DamageNote? { self.files[shard]?.damage }
+    func setDamageNote(_ note: DamageNote?, of shard: ShardID) { self.files[shard]?.damage = note }
+    func freeBytes() -> UInt64 { .max }
+
     func removeProjection(of shard: ShardID) throws(ProjectionError) { self.files[shard]?.projection = nil }
     func removeAll(of shard: ShardID) throws(ProjectionError) { self.files[shard] = nil }
 
     /// 256 bits that tell one file from another; nobody is out to deceive.
-    private static func digest(of bytes: [UInt8]) -> [UInt8] {
+    static func digest(of bytes: [UInt8]) -> [UInt8] {
         var writer = ByteWriter()
         let hash = StableHash.of(bytes)
         for salt in 0..<4 { writer.write(StableHash.combined(hash, UInt64(salt))) }

@@ -127,6 +127,18 @@ private struct TransferWorld {
 }
 
 @Suite struct `A snapshot on its way` {
+    @Test func `fills a slow link once every node accepts a larger window`() {
+        let times = [false, true].map { grows in
+            var world = TransferWorld(bytes: 40_000, seed: 1)
+            world.sender.growsWindows = grows
+            world.send(.wanted(TransferWorld.recipient, from: .zero))
+            world.run(milliseconds: 60_000)
+            #expect(world.arrived == world.file)
+            return world.now
+        }
+        #expect(times[1] * 5 < times[0])
+    }
+
     @Test func `arrives whole and is reported once the replica stands there`() {
         var world = TransferWorld(bytes: 1_234, seed: 1)
         world.send(.wanted(TransferWorld.recipient, from: .zero))

@@ -25,8 +25,8 @@ extension ForwardingPlatform {
         try self.base.openLog(settings: settings, logger: logger, onSynced: onSynced, onFatal: onFatal)
     }
 
-    func openProjection(of shard: ShardID) throws(ProjectionError) -> any ReplicaProjection {
-        try self.base.openProjection(of: shard)
+    func openProjection(of shard: ShardID, checksums: Bool) throws(ProjectionError) -> any ReplicaProjection {
+        try self.base.openProjection(of: shard, checksums: checksums)
     }
 
     func forEach(below count: Int, _ work: @Sendable (Int) -> Void) { self.base.forEach(below: count, work) }
@@ -67,4 +67,9 @@ extension ForwardingProjection {
     func index() throws(ProjectionError) -> Bool { try self.base.index() }
     var indexLag: IndexLag { self.base.indexLag }
     func rebuildIndex() throws(ProjectionError) { try self.base.rebuildIndex() }
+    var hasChecksums: Bool { self.base.hasChecksums }
+    func addChecksums() throws(ProjectionError) { try self.base.addChecksums() }
+    var gaps: [HistoryGap] { self.base.gaps }
+    var fileBytes: UInt64 { self.base.fileBytes }
+    func beginScrub() throws(ProjectionError) -> any ProjectionScrub { try self.base.beginScrub() }
 }

@@ -98,8 +98,8 @@ private struct FullDiskPlatform: ForwardingPlatform {
         self.disk = disk
     }
 
-    func openProjection(of shard: ShardID) throws(ProjectionError) -> any ReplicaProjection {
-        FullDiskProjection(try self.base.openProjection(of: shard), "shard \(shard)", self.disk)
+    func openProjection(of shard: ShardID, checksums: Bool) throws(ProjectionError) -> any ReplicaProjection {
+        FullDiskProjection(try self.base.openProjection(of: shard, checksums: checksums), "shard \(shard)", self.disk)
     }
 }
 

@@ -66,15 +66,18 @@ final class InProcessCluster: @unchecked Sendable {
 
     @discardableResult
     func start(
-        _ number: Int, founding: Bool = false, from folder: String? = nil, on platform: (any HostPlatform)? = nil
+        _ number: Int, founding: Bool = false, from folder: String? = nil, on platform: (any HostPlatform)? = nil,
+        changing change: (inout ReplicationSettings) -> Void = { _ in }
     ) async throws -> Member {
         let node = Self.id(number)
         let folder = folder ?? self.folder(number)
         let links = TableLinks(cluster: self, node: node)
+        var settings = self.settings
+        change(&settings)
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         let host = ReplicationHost(
             loop: self.group.next(), identity: (self.cluster, node), shardMap: self.shardMap,
-            platform: platform ?? CalmPlatform(base: DiskPlatform(directory: folder)), settings: self.settings,
+            platform: platform ?? CalmPlatform(base: DiskPlatform(directory: folder)), settings: settings,
             links: links, logger: Self.logger("node\(number)"),
             fatal: { preconditionFailure("node \(number): \($0)") })
         var routerSettings = RouterSettings()

@@ -163,6 +163,33 @@ extension ReplicationSettings {
         try await cluster.finish()
     }
 
+    @Test func `a busy shard reaches a new node with one snapshot, however long that takes`() async throws {
+        var settings = ReplicationSettings.forgetful
+        settings.snapshots.bytesPerSecond = 512 << 10
+        let cluster = try await self.founded(settings)
+        let first = try #require(cluster.member(InProcessCluster.id(1)))
+        let channel = self.channels(cluster)[0]
+        let shard = cluster.shardMap.shard(of: .channel(channel))
+        try await self.create([channel], first.router)
+        for number in 1...100 {
+            try await self.post("\(number) " + String(repeating: "x", count: 10_000), to: channel, first.router)
+        }
+        #expect(await cluster.eventually { await cluster.standings(of: shard).first??.baseIndex ?? .zero > .zero })
+        try await self.join(2...2, cluster)
+        // The transfer takes seconds, and the log's usual window has eight entries.
+        var number = 0
+        let isVoter = await cluster.eventually(60) {
+            number += 1
+            _ = try? await self.post("busy \(number)", to: channel, first.router)
+            return await cluster.standings(of: shard).last??.isVoter == true
+        }
+        #expect(isVoter)
+        let received = try await self.statistics(try #require(cluster.member(InProcessCluster.id(2))))
+        let fileBytes = try await first.host.loop.submit { first.host.fileBytes(of: shard) }.get()
+        #expect(received.snapshotBytesReceived > 1_000_000 && received.snapshotBytesReceived < fileBytes * 3 / 2)
+        try await cluster.finish()
+    }
+
     @Test func `a follower that was away for long is brought back by a snapshot, and its listeners miss nothing`()
         async throws
     {

@@ -11,7 +11,7 @@ import Testing
             try await host.loop.flatSubmit {
                 let served = host.loop.makePromise(of: Bool.self)
                 host.readProjection(
-                    { .positions([], isComplete: true) },
+                    of: host.replicas[0]!, { .positions([], isComplete: true) },
                     .onLoop { outcome in
                         if case .unavailable = outcome { served.succeed(false) } else { served.succeed(true) }
                     })

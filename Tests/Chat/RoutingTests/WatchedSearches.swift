@@ -59,8 +59,8 @@ struct WatchedSearchPlatform: ForwardingPlatform {
 
     var searchPool: any WorkPool { WatchedPool(base: self.base.searchPool, watch: self.watch) }
 
-    func openProjection(of shard: ShardID) throws(ProjectionError) -> any ReplicaProjection {
-        WatchedProjection(try self.base.openProjection(of: shard), self.watch)
+    func openProjection(of shard: ShardID, checksums: Bool) throws(ProjectionError) -> any ReplicaProjection {
+        WatchedProjection(try self.base.openProjection(of: shard, checksums: checksums), self.watch)
     }
 }
 

@@ -17,6 +17,7 @@ import Testing
         8 kind HOST concurrentCall calls Routing.HostActor.find(_:)
         9 kind 3 direct control replication.heartbeat
         10 kind HOST concurrentCall calls Routing.HostActor.usage()
+        11 kind HOST concurrentCall calls Routing.HostActor.integrity()
         20 kind 3 concurrentCall calls Persistence.PersistenceActor.cut(_:)
         21 kind 3 concurrentCall bulk Persistence.PersistenceActor.readEntries(_:)
         22 kind 3 concurrentCall bulk Persistence.PersistenceActor.makeBase(_:)

@@ -234,7 +234,7 @@ extension ValueGenerator {
         .registerDevice, .removeDevice, .reportPushes, .reportPushTest,
         .requestMail, .confirmAddress, .resetPasswordByLink, .claimAddress, .mailInvite, .reportMails,
         .importAccounts, .importChannel, .importMessages, .importMembers, .finishImport,
-        .claimBackupLease, .recordBackupPoint,
+        .claimBackupLease, .recordBackupPoint, .scrub,
         .putBotApp, .removeBotApp,
         .setSCIMToken, .putSCIMUser, .putSCIMGroup, .deleteSCIMUser, .deleteSCIMGroup,
         .putCertificate,
@@ -491,6 +491,7 @@ extension ValueGenerator {
         samples += Self.mailSamples
         samples += ImportSamples.all
         samples += Self.backupLeaseSamples
+        samples.append(Sample("scrub", Scrub(.repair(outliers: [NodeID(high: 1, low: 2)]), of: ShardID(7))))
         samples += SCIMSamples.all
         samples += BotAppSamples.all
         samples += Self.certificateSamples

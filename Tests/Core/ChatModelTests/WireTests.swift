@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [FeatureVersion.first, .second, .third, .fourth])
+    @Test(arguments: [FeatureVersion.first, .second, .third, .fourth, .fifth])
     func `a command keeps the version that it is decided by`(rules: FeatureVersion) throws {
         var values = ValueGenerator(seed: 15)
         let logged = LoggedCommand(at: values.time(), command: values.command(.joinChannel), rules: rules)

@@ -243,6 +243,8 @@ def test_upgrade_and_index(desk):
         answer = desk.ada.get("/v1/search/messages", params={"q": "message"})
         return answer.status_code == 200 and [i["message"]["text"] for i in answer.json()["items"]]
     until(lambda: found() == desk.said, 60, "the message in the index")
+    assert "conflict 0  pending 0" in desk.run("roost ctl scrub --wait")
+    assert "scrubbing 17 shards" in desk.run("roost ctl scrub")
     assert desk.run("roost ctl search rebuild").count("not reached") == 0
     until(lambda: found() == desk.said, 60, "the message in the new index")
 

@@ -10,6 +10,17 @@ ALL_FETCHED = """
 const fetched = new Set(window.fetched)
 return [...document.querySelectorAll("link[rel=later]")].every(({ href }) => fetched.has(href))
 """
+# A young shard would be rebuilt from its log before the page could show the damage.
+DAMAGE = """
+const real = window.fetch
+window.fetch = async (...request) => {
+  const response = await real(...request)
+  if (!response.url.endsWith("/v1/cluster")) return response
+  const status = await response.json()
+  status.shards[3].replicas[0].damage = "page 7 is damaged"
+  return Response.json(status)
+}
+"""
 RECORD = """
 window.fetched = []
 new PerformanceObserver((list) => fetched.push(...list.getEntries().map(({ name }) => name))).observe({ type: "resource" })
@@ -59,3 +70,17 @@ def test_a_drain_shows_its_progress():
             page.until(lambda: page.find(".nodes li", last.peer).find_element("tag name", "button").click() or True)
             page.click("Drain", "dialog button")
             page.sees("left to move", ".nodes .gauge")
+
+
+def test_an_administrator_checks_the_data_and_sees_damage():
+    with Cluster(1) as cluster:
+        node = cluster.start().nodes[0]
+        admin = register(node)
+        with Browser(f"{node.http}/#/admin/cluster") as page:
+            page.sign_in(admin.name)
+            page.sees("Not all stored data has been checked yet.", ".integrity")
+            page.click("Check now")
+            page.sees("All shards were last checked on", ".integrity")
+            page.execute_script(DAMAGE)
+            page.sees("1 shard is damaged.", ".summary")
+            page.sees("No copy is whole. Restore from a backup.", ".integrity .caution")

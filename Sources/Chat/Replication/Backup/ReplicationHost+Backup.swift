@@ -42,10 +42,13 @@ extension ReplicationHost {
             return complete(.failure(.notLeader))
         }
         guard self.diskState != .full else { return complete(.failure(.diskFull)) }
+        // A damaged leader is about to hand over.
+        guard replica.damage == nil else { return complete(.failure(replica.isBeyondRepair ? .failed : .notLeader)) }
         // The leader has applied the entry that began its incarnation.
         let incarnation = replica.raft.incarnation
         replica.whenProjected(replica.appliedIndex, orElse: { complete(.failure(.noReplica)) }) {
             let (store, projection, id) = (self.platform.shards, replica.projection, self.platform.chance())
+            let generation = replica.generation
             self.bases[shard] = BaseOnDisk(id: id)
             self.run(on: self.bulkPool) { () throws(ProjectionError) in
                 try store.makeBase(of: shard, from: projection)
@@ -62,6 +65,7 @@ extension ReplicationHost {
                     complete(.failure(.baseGone))
                 case .failure(let error):
                     self.removeBase(of: shard)
+                    self.noteFailure(error, of: replica, generation)
                     complete(.failure(self.fault(error, of: shard)))
                 }
             }

@@ -142,6 +142,7 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
     case applyEffect = 96
     case outboxDelivered = 97
     case timersDue = 98
+    case scrub = 58
     case hooksDelivered = 99
     case createFile = 100
     case putFilePiece = 101
@@ -293,6 +294,7 @@ package enum CommandKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
         case .applyEffect: ApplyEffect.self
         case .outboxDelivered: OutboxDelivered.self
         case .timersDue: TimersDue.self
+        case .scrub: Scrub.self
         case .hooksDelivered: HooksDelivered.self
         case .createFile: CreateFile.self
         case .putFilePiece: PutFilePiece.self

@@ -82,6 +82,7 @@ package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
     case workspaceCopy = 45
     case workspaceOptions = 130
     case secondRules = 46
+    case scrub = 56
     case hook = 48
     // Outgoing webhooks: the directory's own, then what other shards have of them.
     case outgoingHook = 49
@@ -179,6 +180,8 @@ package struct ApplyEffects: Sendable {
     package var directoryChanged = false
     /// The directory's accounts or the workspace's settings changed.
     package var accountsChanged = false
+    /// The step of a scrub that the replica must carry out.
+    package var scrub: Scrub.Step?
 
     package init() {}
 
@@ -194,5 +197,6 @@ package struct ApplyEffects: Sendable {
         self.registryChanged = false
         self.directoryChanged = false
         self.accountsChanged = false
+        self.scrub = nil
     }
 }

@@ -222,6 +222,7 @@ extension ShardMachine {
         case .fileHold: return try self.restoreFileHold(key, value)
         case .emojiNames: self.emojiNames = try EmojiNames(encoded: value)
         case .secondRules: self.secondRulesSince = try Timestamp(encoded: value)
+        case .scrub: self.scrub = try ScrubState(encoded: value)
         case .activeVersion: self.registry.activeVersion = try FeatureVersion(encoded: value)
         }
         return true

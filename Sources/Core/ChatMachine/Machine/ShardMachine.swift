@@ -74,6 +74,7 @@ package struct ShardMachine: Sendable, Equatable {
     var userGroupMembers: [UserGroupID: [UserID]] = [:]
 
     var files = FileTable()
+    package internal(set) var scrub = ScrubState()
 
     // Between shards.
     /// Effects that other shards have not confirmed yet, in the order of the log.

@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
@@ -68,8 +69,21 @@ extension Component {
                     .init(
                         "lag",
                         .nullable(.described(.count, "The number of log entries behind the leader. Null if unknown."))),
+                    .init(
+                        "checksums",
+                        .nullable(.described(.bool, "Whether its file has checksums. Null if its node is silent."))),
+                    .init("damage", .nullable(.described(.text, "What is wrong with its file or its log."))),
                 ]))),
         .init("ideal", .described(.array(.text), "The nodes that the shard should be placed on.")),
+        .init(
+            "scrub",
+            .described(
+                .nullable(
+                    .object([
+                        .init("at", .time), .init("result", .choice { (result: ScrubState.Result) in result.name }),
+                    ])
+                ), "The last scrub that has ended.")),
+        .init("scrub_pending", .described(.bool, "A scrub has been requested or is running.")),
     ])
 
     static let readinessSchema = Schema.object([

@@ -26,8 +26,10 @@ struct ClusterReport: Codable, Sendable {
         let role: String
         /// Entries behind the leader; absent when the asked node does not know.
         let lag: UInt64?
+        let checksums: Bool?
+        let damage: String?
         enum CodingKeys: String, CodingKey {
-            case role, lag
+            case role, lag, checksums, damage
             case nodeID = "node_id"
         }
     }
@@ -38,6 +40,12 @@ struct ClusterReport: Codable, Sendable {
         let replicas: [Replica]
         /// The nodes that should vote, the preferred leader first.
         let ideal: [String]?
+        let scrub: ScrubOutcome?
+        let scrubPending: Bool?
+        enum CodingKeys: String, CodingKey {
+            case id, leader, term, replicas, ideal, scrub
+            case scrubPending = "scrub_pending"
+        }
 
         var voters: [String] { self.replicas.filter { $0.role == "voter" }.map(\.nodeID) }
         /// Do other nodes vote than should?
@@ -59,8 +67,10 @@ struct ClusterReport: Codable, Sendable {
         let ledElsewhere: Int
         /// The largest distance of a replica from its leader, in entries.
         let lagMax: UInt64
+        /// Shards with a damaged replica, or whose last scrub ended in a conflict.
+        let damaged: Int
         enum CodingKeys: String, CodingKey {
-            case shards, leaders, misplaced
+            case shards, leaders, misplaced, damaged
             case ledElsewhere = "led_elsewhere"
             case lagMax = "lag_max"
             case underReplicated = "under_replicated"
@@ -88,7 +98,8 @@ struct ClusterReport: Codable, Sendable {
             withoutLeader: self.shards.count { $0.leader == nil },
             misplaced: self.shards.count(where: \.isMisplaced),
             ledElsewhere: self.shards.count(where: \.isLedElsewhere),
-            lagMax: self.shards.map(\.lagMax).max() ?? 0)
+            lagMax: self.shards.map(\.lagMax).max() ?? 0,
+            damaged: self.shards.count { $0.scrub?.result == "conflict" || $0.replicas.contains { $0.damage != nil } })
     }
 }
 
@@ -109,13 +120,15 @@ extension ClusterReport {
     /// A shard that is not as it should be says so in the last column.
     var shardTable: TextTable {
         TextTable(
-            header: ["SHARD", "LEADER", "TERM", "REPLICAS", "LAG", "PLACE"],
+            header: ["SHARD", "LEADER", "TERM", "REPLICAS", "LAG", "SCRUB", "PLACE"],
             rows: self.shards.map { shard in
                 [
                     String(shard.id), shard.leader.map(Self.short) ?? "none", String(shard.term),
                     shard.replicas.map { Self.short($0.nodeID) + ($0.role == "voter" ? "" : "(\($0.role))") }
                         .joined(separator: " "),
                     shard.replicas.map { $0.lag.map(String.init) ?? "?" }.joined(separator: " "),
+                    shard.replicas.contains { $0.damage != nil }
+                        ? "damaged" : shard.scrubPending == true ? "pending" : shard.scrub?.result ?? "-",
                     shard.isMisplaced
                         ? "wanted " + (shard.ideal ?? []).map(Self.short).joined(separator: " ")
                         : shard.isLedElsewhere ? "led elsewhere" : "",

@@ -13,6 +13,7 @@ struct CtlCommand: AsyncParsableCommand {
             shards            List each shard's leader, term, replicas, lag and target.
             drain NODE        Move all shards off a node, then remove and stop it.
             remove NODE       Remove a permanently lost node. It must be unreachable.
+            scrub             Check all shard files, and repair damaged replicas.
             upgrade status    Show the active and the supported data versions.
             upgrade finalize  Activate the newest common data version. Irreversible.
             backup status     Show the backup's state, last restore point and lag.
@@ -29,7 +30,7 @@ struct CtlCommand: AsyncParsableCommand {
             """)
 
     enum Verb: String, CaseIterable, ExpressibleByArgument {
-        case status, nodes, shards, drain, remove, upgrade, backup, search, hooks, `import`, export
+        case status, nodes, shards, drain, remove, scrub, upgrade, backup, search, hooks, `import`, export
     }
 
     @Argument(help: "The command to run.")
@@ -39,10 +40,15 @@ struct CtlCommand: AsyncParsableCommand {
     @Argument(
         help: ArgumentHelp("The webhook id for 'hooks tail', or the export for 'import'.", valueName: "id-or-path"))
     var operand: String?
-    @Flag(help: "With 'drain': wait until the node has been removed.")
+    @Flag(help: "With 'drain': wait until the node has been removed. With 'scrub': wait for the result.")
     var wait = false
-    @Option(help: ArgumentHelp("With --wait or 'backup now': the maximum time to wait.", valueName: "seconds"))
-    var waitSeconds = 600
+    @Option(
+        name: .customLong("wait-seconds"),
+        help: ArgumentHelp(
+            "With --wait or 'backup now': the maximum time to wait (default: 600, or a week with 'scrub').",
+            valueName: "seconds"))
+    var waitLimit: Int?
+    private var waitSeconds: Int { self.waitLimit ?? (self.verb == .scrub ? 7 * 86_400 : 600) }
 
     @OptionGroup var options: CtlOptions
     @OptionGroup(title: "Import") var importing: ImportOptions
@@ -53,7 +59,7 @@ struct CtlCommand: AsyncParsableCommand {
             throw ValidationError("'\(self.verb)' takes at most one argument.")
         }
         switch self.verb {
-        case .status, .nodes, .shards:
+        case .status, .nodes, .shards, .scrub:
             guard self.object == nil else { throw ValidationError("'\(self.verb)' takes no arguments.") }
         case .drain, .remove:
             guard self.object != nil else { throw ValidationError("'\(self.verb)' requires a node.") }
@@ -80,7 +86,9 @@ struct CtlCommand: AsyncParsableCommand {
         guard !self.importing.isGiven || self.verb == .import else {
             throw ValidationError("--report, --dry-run, --map, --links and --fetch-files are valid only with 'import'.")
         }
-        guard !self.wait || self.verb == .drain else { throw ValidationError("--wait is valid only with 'drain'.") }
+        guard !self.wait || [.drain, .scrub].contains(self.verb) else {
+            throw ValidationError("--wait is valid only with 'drain' and 'scrub'.")
+        }
     }
 
     private struct Status: Encodable {
@@ -105,6 +113,9 @@ struct CtlCommand: AsyncParsableCommand {
             case .nodes, .shards: try self.show(try await session.report(), backup: nil)
             case .drain: try await self.drain(session)
             case .remove: try await self.remove(session)
+            case .scrub:
+                try await ScrubCommand(options: self.options, waitSeconds: self.wait ? self.waitSeconds : nil).run(
+                    session)
             case .upgrade: try await self.upgrade(session)
             case .backup: try await self.backup(session)
             case .search: try await self.rebuildSearch(session)
@@ -240,7 +251,7 @@ struct CtlCommand: AsyncParsableCommand {
         switch self.verb {
         case .nodes: try self.options.print(report.nodes)
         case .shards: try self.options.print(report.shards)
-        case .status, .drain, .remove, .upgrade, .backup, .search, .hooks, .import, .export:
+        case .status, .drain, .remove, .scrub, .upgrade, .backup, .search, .hooks, .import, .export:
             try self.options.print(
                 Status(
                     clusterID: report.clusterID, epoch: report.epoch, nodes: report.nodes, shards: report.summary,
@@ -252,7 +263,7 @@ struct CtlCommand: AsyncParsableCommand {
         switch self.verb {
         case .nodes: print(report.nodeTable.text)
         case .shards: print(report.shardTable.text)
-        case .status, .drain, .remove, .upgrade, .backup, .search, .hooks, .import, .export:
+        case .status, .drain, .remove, .scrub, .upgrade, .backup, .search, .hooks, .import, .export:
             let summary = report.summary
             print(
                 """
@@ -264,7 +275,9 @@ struct CtlCommand: AsyncParsableCommand {
                 without leader \(summary.withoutLeader)  misplaced \(summary.misplaced)  \
                 led elsewhere \(summary.ledElsewhere)  largest lag \(summary.lagMax)
                 """)
+            if let scrub = report.scrubSummary { print(scrub) }
             if let backup { print(backup.summary) }
+            for warning in report.integrityWarnings { complain("warning: \(warning)") }
             let degraded = report.shardsWithDeadVoter
             if degraded > 0 {
                 complain("warning: \(degraded) of \(summary.shards) shards have a voter on a node that is down")

@@ -233,7 +233,8 @@ struct Enlistment {
             bucket: self.settings.bucket, backup: self.settings.backup.settings, system: system,
             transport: self.transport, peers: self.peers,
             loopGroup: self.loopGroup, executor: executor,
-            advertised: self.advertised, steward: self.settings.steward, posts: self.service.posts,
+            advertised: self.advertised, steward: self.settings.steward, upkeep: self.settings.upkeep,
+            versions: self.settings.versions, posts: self.service.posts,
             mailer: self.service.mailer,
             push: self.push, apps: self.apps, nodeURL: self.nodeURL, syncs: self.syncs, inspector: self.inspector,
             logger: self.logger)

@@ -108,7 +108,7 @@ extension Member {
         ) {
             Double($0.condition.shardsRefused.count)
         }
-        onLoop("roost_shards_damaged", "Replicas with lost log entries that have not been repaired yet.") {
+        onLoop("roost_shards_damaged", "Replicas with a damaged file or lost log entries that are not repaired yet.") {
             Double($0.condition.shardsDamaged)
         }
         onLoop("roost_shards_behind", "Replicas waiting for a snapshot.") {
@@ -122,6 +122,15 @@ extension Member {
         }
         onLoop("roost_projections_rebuilt_total", "Damaged projections that were deleted and rebuilt.") {
             Double($0.statistics.projectionsRebuilt)
+        }
+        onLoop("roost_shard_damage_total", "Times that a shard's file on this node was found damaged.") {
+            Double($0.statistics.damageFound)
+        }
+        onLoop("roost_scrub_mismatches_total", "Replicas that a scrub found damaged or different from the others.") {
+            Double($0.statistics.scrubMismatches)
+        }
+        onLoop("roost_shards_without_checksums", "Shard files on this node that have no page checksums yet.") {
+            Double($0.uncheckedFileCount)
         }
         metrics.readings(of: "replication") { [gauges] in
             // None once the loop has ended.

@@ -50,7 +50,8 @@ final class Member: Sendable {
         identity: NodeIdentity, identityFile: IdentityFile, dataDirectory: String, bucket: BucketSettings?,
         backup: BackupSettings?, system: ClusterActorSystem,
         transport: PeerTransport, peers: PeerKeeper, loopGroup: MultiThreadedEventLoopGroup, executor: LoopExecutor,
-        advertised: PeerAddress, steward: StewardSettings, posts: any OutgoingPosts, mailer: Mailer?,
+        advertised: PeerAddress, steward: StewardSettings, upkeep: UpkeepSettings, versions: FeatureRange,
+        posts: any OutgoingPosts, mailer: Mailer?,
         push: PushDuty, apps: AppSender, nodeURL: String, syncs: [LDAPSyncDuty], inspector: any FileInspecting,
         logger: Logger
     ) async throws {
@@ -62,10 +63,13 @@ final class Member: Sendable {
         self.logger = logger
         let loop = loopGroup.next()
         let links = NodeLinks(system: system)
+        var replication = ReplicationSettings()
+        replication.snapshots.bytesPerSecond = Int(upkeep.moveRate.bytes)
+        replication.foundsWithChecksums = versions.highest >= .fifth
         let host = ReplicationHost(
             loop: loop, identity: (identity.cluster, identity.node),
             shardMap: ShardMap(shardCount: identity.shardCount),
-            dataDirectory: dataDirectory, settings: ReplicationSettings(), links: links,
+            dataDirectory: dataDirectory, settings: replication, links: links,
             logger: Logger(label: "roost.replication"),
             fatal: { failure in
                 #if DEBUG || ROOST_CHAOS
@@ -82,6 +86,7 @@ final class Member: Sendable {
             })
         var routing = RouterSettings()
         routing.steward = steward
+        routing.scrubMilliseconds = Int64(upkeep.scrubHours) * 3_600_000
         routing.usage = { NodeUsage.measure(dataDirectory: dataDirectory) }
         let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) {
             router in

@@ -83,6 +83,14 @@ struct ServeOptions: ParsableArguments {
     var deadAfter: String?
     @Option(
         help: ArgumentHelp(
+            "Read each shard's files and compare its replicas this often (default: 168).", valueName: "hours"))
+    var scrubInterval: String?
+    @Option(
+        help: ArgumentHelp(
+            "The most that this node sends in a second to move or repair shards (default: 64M).", valueName: "size"))
+    var moveRate: String?
+    @Option(
+        help: ArgumentHelp(
             "Serve the web client from this directory instead of the built-in copy. Files are read on every request.",
             valueName: "dir"))
     var web: String?

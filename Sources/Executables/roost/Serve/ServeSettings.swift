@@ -38,6 +38,7 @@ struct ServeSettings: Sendable {
     var accessLog: String?
     var shardCount = ShardMap.defaultShardCount
     var steward = StewardSettings()
+    var upkeep = UpkeepSettings()
     var versions = FeatureRange.current
     /// About the environment; for a person to read.
     var warnings: [String] = []
@@ -157,6 +158,7 @@ struct ServeSettings: Sendable {
             }
             settings.steward.deadAfterMilliseconds = seconds * 1_000
         }
+        settings.upkeep = try UpkeepSettings(source, options)
         if let url = source[.publicURL, options.publicUrl] {
             guard WebAddress.isOrigin(url) else {
                 throw UsageError("--public-url: '\(url)' is not http(s)://HOST[:PORT]")
@@ -302,6 +304,7 @@ struct ServeSettings: Sendable {
             ("log-level", self.logLevel.rawValue), ("log-format", self.logsJSON ? "json" : "text"),
             ("access-log", self.accessLog ?? "off"),
             ("shards", "\(self.shardCount)"), ("dead-after", "\(self.steward.deadAfterMilliseconds / 1_000)"),
+            ("scrub-interval", "\(self.upkeep.scrubHours)"), ("move-rate", "\(self.upkeep.moveRate)"),
             ("public-url", self.publicURL ?? ""), ("web", self.webFolder ?? ""),
             ("trusted-proxies", self.trustedProxies.networks.map(\.description).joined(separator: ",")),
             ("webhook-allow", self.webhookAllow.map(\.description).joined(separator: ",")),

@@ -22,6 +22,8 @@ enum SettingName: String, CaseIterable {
     case accessLog = "access-log"
     case shards
     case deadAfter = "dead-after"
+    case scrubInterval = "scrub-interval"
+    case moveRate = "move-rate"
     case web
     case publicURL = "public-url"
     case trustedProxies = "trusted-proxies"

@@ -24,7 +24,9 @@ export function troubles(members, shards) {
   })
   const stuck = groups.filter(({ isStuck }) => isStuck).length
   const isDegraded = !stuck && groups.some(({ isThin }) => isThin)
+  const damaged = shards.filter(isDamaged).length
   return [
+    damaged && phrases.integrity.shardsDamaged(damaged),
     down && phrases.nodesDown(down),
     stuck && phrases.leaderless(stuck),
     isDegraded && phrases.newCopies(Math.min(...groups.map(({ copies }) => copies))),
@@ -33,5 +35,7 @@ export function troubles(members, shards) {
 }
 
 export const copiesOfEach = (shards) => Math.min(...shards.map((shard) => voters(shard).length))
+
+const isDamaged = ({ replicas, scrub }) => scrub?.result === "conflict" || replicas.some(({ damage }) => damage)
 
 const voters = ({ replicas }) => replicas.filter(({ role }) => role === "voter")

@@ -12,6 +12,7 @@ import { drawn, markPaths } from "../icons.js"
 import { say } from "../notice.js"
 import { backupPart } from "./backup.js"
 import { conditionOf, copiesOfEach, isDown, troubles } from "./cluster-health.js"
+import { integrityPart } from "./integrity.js"
 
 const period = 2_000
 const lagMax = 1_000
@@ -28,6 +29,7 @@ export function clusterPart() {
   const summary = element("p.summary", { role: "status" })
   const cards = element("ul.nodes")
   const backup = backupPart()
+  const integrity = integrityPart()
   const made = element(
     "section.cluster",
     {},
@@ -36,6 +38,7 @@ export function clusterPart() {
     summary,
     cards,
     element("p.quiet.legend", {}, phrases.clusterLegend),
+    integrity.element,
     backup.element,
   )
 
@@ -43,6 +46,7 @@ export function clusterPart() {
     const status = document.hidden ? null : await get("/v1/cluster").catch((problem) => say(problem.message))
     if (status) {
       draw(status)
+      integrity.draw(status)
       await backup.refresh(status.nodes)
     }
     if (made.isConnected) setTimeout(look, period)

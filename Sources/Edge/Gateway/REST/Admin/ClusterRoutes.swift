@@ -5,6 +5,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import UseCases
 
 // What an admin sees of the machine.
 
@@ -26,7 +27,25 @@ extension RestService {
             RestRoute(.post, "/v1/cluster/upgrade/finalize", .admin, doc: .finalizeUpgrade) {
                 try await self.finalizeUpgrade($0)
             },
+            RestRoute(.post, "/v1/cluster/scrub", .admin, doc: .scrubCluster) { _ in try await self.requestScrub() },
         ]
+    }
+
+    private func requestScrub() async throws -> RestAnswer {
+        let chat = self.chat
+        try await withThrowingDiscardingTaskGroup { tasks in
+            for shard in [.directory] + chat.channelShards {
+                tasks.addTask {
+                    do throws(ServiceError) {
+                        try await chat.perform(Scrub(.request, of: shard))
+                    } catch {
+                        // The status already reports a shard whose file refuses writes.
+                        guard error == .damaged else { throw Problem(error) }
+                    }
+                }
+            }
+        }
+        return .noContent
     }
 
     private func node(_ call: RestCall) throws(Problem) -> NodeID {
@@ -167,6 +186,9 @@ extension JSONWriter {
             self.field("role", replica.isVoter ? "voter" : "learner")
             self.key("lag")
             if let lag = replica.lag { self.value(lag) } else { self.null() }
+            self.key("checksums")
+            if let hasChecksums = replica.hasChecksums { self.value(hasChecksums) } else { self.null() }
+            self.field("damage", replica.damage)
             self.endObject()
         }
         self.endArray()
@@ -174,6 +196,16 @@ extension JSONWriter {
         self.beginArray()
         for node in shard.ideal { self.value(node.description) }
         self.endArray()
+        self.key("scrub")
+        if let last = shard.scrub.last { self.scrub(last) } else { self.null() }
+        self.field("scrub_pending", shard.scrub.isPending)
+        self.endObject()
+    }
+
+    private mutating func scrub(_ outcome: ScrubState.Outcome) {
+        self.beginObject()
+        self.field("at", outcome.at)
+        self.field("result", outcome.result.name)
         self.endObject()
     }
 }

@@ -42,6 +42,10 @@ extension RouteDoc {
         "removeNode", .cluster, "Remove a permanently lost node.", [Self.node],
         answers: [.noContent], refusals: [.conflict])
 
+    static let scrubCluster = RouteDoc(
+        "scrubCluster", .cluster, "Start a scrub: the replicas of every shard read their files and compare them.",
+        answers: [.noContent], refusals: [.unsupportedVersion])
+
     static let finalizeUpgrade = RouteDoc(
         "finalizeUpgrade", .cluster, "Finalize an upgrade: activate the newest data version once all nodes support it.",
         answers: [.noContent], refusals: [.conflict, .unsupportedVersion])

@@ -46,8 +46,9 @@ struct NodeCheck: DoctorCheck {
             guard let count = body["shards"]?.asObject?[state]?.asInteger, count > 0 else { continue }
             findings.append(
                 Finding(
-                    status: state == "refused" ? .failure : .warning, message: "Replicas that are \(state): \(count).",
-                    advice: "See \"Nodes and shards\" in the runbook."))
+                    status: state == "behind" ? .warning : .failure, message: "Replicas that are \(state): \(count).",
+                    advice: "See \"\(state == "damaged" ? "A shard is damaged" : "Nodes and shards")\" in the runbook.")
+            )
         }
         for (service, page) in [("mail", "mail"), ("push", "push"), ("bucket", "files")] {
             guard let state = body[service]?.asString, !["ok", "off"].contains(state) else { continue }

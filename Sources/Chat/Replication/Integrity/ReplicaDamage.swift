@@ -1,0 +1,52 @@
+import ChatMachine
+import ChatModel
+import ClusterModel
+import Projections
+
+/// What is wrong with a replica's file, and what has been tried.
+///
+/// The machine in memory is still right, so the replica goes on applying entries until another file takes this one's place.
+struct ReplicaDamage: Sendable {
+    enum LocalRepair: Sendable {
+        case untried
+        case running
+        /// Only a whole replica or a backup can help.
+        case failed
+    }
+
+    var note: DamageNote
+    var localRepair: LocalRepair = .untried
+    /// Set once the file refuses writes: the channels whose rows it lacks since.
+    var staleChannels: Set<ChannelID>?
+
+    var isWritable: Bool { self.staleChannels == nil }
+
+    /// Whether the file's answer would be current.
+    func mayAnswer(_ request: HistoryRequest) -> Bool {
+        guard let stale = self.staleChannels else { return true }
+        switch request {
+        case .messages(let channel, _, _, _), .scatteredMessages(let channel, _, _), .message(let channel, _, _),
+            .events(let channel, _, _, _), .views(let channel, _, _):
+            return !stale.contains(channel)
+        case .thread(let message, _, _, _), .edits(let message, _): return !stale.contains(message.channel)
+        case .lostThread(let root, _, _, _): return !stale.contains(root.id.channel)
+        case .items, .search: return false
+        }
+    }
+}
+
+extension [HistoryGap] {
+    /// Whether the command is about a lost message. A replica that lacks it could decide differently from the others.
+    func concern(_ command: any Command) -> Bool {
+        guard let message = (command as? any MessageCommand)?.message ?? command.post?.content.thread else {
+            return false
+        }
+        return self.contains { $0.channel == message.channel && $0.seqs.contains(message.seq) }
+    }
+
+    /// For the status and the log.
+    var summary: String {
+        let named: String = self.prefix(10).map(\.description).joined(separator: ", ")
+        return "cannot read " + named + (self.count > 10 ? ", and \(self.count - 10) more ranges" : "")
+    }
+}

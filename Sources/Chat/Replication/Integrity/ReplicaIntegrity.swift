@@ -1,0 +1,62 @@
+import ChatMachine
+import ChatModel
+import ClusterModel
+import Projections
+import Raft
+
+/// What one node knows about the soundness of its replica of a shard. Travels between nodes for the cluster's status.
+package struct ReplicaIntegrity: Hashable, Sendable {
+    package let shard: ShardID
+    package let appliedIndex: LogIndex
+    package let scrub: ScrubState
+    package let hasChecksums: Bool
+    /// Nil unless the replica is damaged.
+    package let damage: String?
+}
+
+extension ReplicaIntegrity: Wire {
+    package func encode(into writer: inout ByteWriter) {
+        writer.write(self.shard)
+        writer.write(self.appliedIndex)
+        writer.write(self.scrub)
+        writer.write(self.hasChecksums)
+        writer.write(Array((self.damage ?? "").utf8.prefix(2_000)))
+    }
+
+    package init(from reader: inout ByteReader) throws(WireError) {
+        (self.shard, self.appliedIndex, self.scrub) = (try reader.read(), try reader.read(), try reader.read())
+        self.hasChecksums = try reader.read(Bool.self)
+        let damage: [UInt8] = try reader.readBytes(max: 2_000)
+        self.damage = damage.isEmpty ? nil : String(decoding: damage, as: UTF8.self)
+    }
+}
+
+extension ReplicationHost {
+    /// On the loop. Includes the shards that are refused here.
+    package var integrity: [ReplicaIntegrity] {
+        let held: [ReplicaIntegrity] = self.replicas.compactMap { $0 }.filter { !$0.isDetached }.map { replica in
+            let readOnly: String = replica.damage?.isWritable == false ? "; the file refuses writes" : ""
+            let lost: String? = replica.raft.isDamaged ? "its log has lost entries" : nil
+            return ReplicaIntegrity(
+                shard: replica.shard, appliedIndex: replica.appliedIndex, scrub: replica.machine.scrub,
+                hasChecksums: replica.projection.hasChecksums,
+                damage: replica.damage.map { $0.note.detail + readOnly } ?? lost)
+        }
+        return held
+            + self.refused.sorted { $0.key < $1.key }.map { shard, refused in
+                ReplicaIntegrity(
+                    shard: shard, appliedIndex: .zero, scrub: ScrubState(), hasChecksums: false,
+                    damage: refused.description)
+            }
+    }
+
+    /// Whether a read that has failed here should go to the leader instead.
+    package func isImpaired(_ shard: ShardID) -> Bool {
+        self.disk.state == .stalled || self.replicas[Int(shard.rawValue)]?.damage != nil
+    }
+
+    /// Replicas whose file still lacks page checksums.
+    package var uncheckedFileCount: Int {
+        self.replicas.count { $0.map { $0.isCurrent && !$0.projection.hasChecksums } ?? false }
+    }
+}

@@ -1,0 +1,49 @@
+// What the status says about damage, checksums and scrubs.
+
+extension ClusterReport {
+    struct ScrubOutcome: Codable, Sendable {
+        let at: String
+        let result: String
+    }
+
+    /// One line for `ctl status`; nil for a release without scrubs.
+    var scrubSummary: String? {
+        guard self.shards.contains(where: { $0.scrubPending != nil }) else { return nil }
+        let done: [ScrubOutcome] = self.shards.compactMap(\.scrub)
+        let unchecked: Int = self.shards.flatMap(\.replicas).count { $0.checksums == false && $0.damage == nil }
+        let parts: [String?] = [
+            "scrubbed \(done.count) of \(self.shards.count)", done.map(\.at).min().map { "oldest \($0)" },
+            "pending \(self.shards.count { $0.scrubPending == true })", "damaged \(self.summary.damaged)",
+            unchecked > 0 ? "files without checksums \(unchecked)" : nil,
+        ]
+        return parts.compactMap { $0 }.joined(separator: "  ")
+    }
+
+    var integrityWarnings: [String] {
+        self.shards.flatMap { shard -> [String] in
+            let isLost: Bool = shard.replicas.allSatisfy { $0.role != "voter" || $0.damage != nil }
+            let remedy: String = isLost ? "No replica is whole; restore from a backup." : "Another replica repairs it."
+            let damage: [String] = shard.replicas.compactMap { replica in
+                replica.damage.map {
+                    "shard \(shard.id) is damaged on \(self.name(of: replica.nodeID)): \($0). \(remedy)"
+                }
+            }
+            guard damage.isEmpty, shard.scrub?.result == "conflict" else { return damage }
+            return [
+                "shard \(shard.id) has replicas that do not agree. See \"A scrub reports a conflict\" in the runbook."
+            ]
+        }
+    }
+
+    /// Why the shard's scrub cannot end as things stand.
+    func obstacle(to shard: Shard) -> String? {
+        let voters: [Replica] = shard.replicas.filter { $0.role == "voter" }
+        if let silent = voters.first(where: { $0.checksums == nil }) {
+            return "\(self.name(of: silent.nodeID)) does not respond"
+        }
+        if voters.allSatisfy({ $0.damage != nil }) { return "no replica is whole" }
+        return shard.leader == nil ? "it has no leader" : nil
+    }
+
+    private func name(of node: String) -> String { self.nodes.first { $0.id == node }?.name ?? node }
+}

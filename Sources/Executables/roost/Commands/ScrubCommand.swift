@@ -1,0 +1,65 @@
+import ArgumentParser
+
+/// `roost ctl scrub`: has every shard's replicas read their files and compare them.
+struct ScrubCommand {
+    private struct Summary: Encodable {
+        let ok: Int
+        let repaired: Int
+        let conflict: Int
+        let pending: Int
+    }
+
+    let options: CtlOptions
+    /// Nil to return as soon as the scrub is requested.
+    let waitSeconds: Int?
+
+    func run(_ session: CtlSession) async throws {
+        var session: CtlSession = session
+        try await session.api.act("/v1/cluster/scrub", token: session.token)
+        var report: ClusterReport = try await session.report()
+        guard let seconds = self.waitSeconds else {
+            guard !self.options.json else { return try self.options.print(Self.summary(of: report)) }
+            return print("scrubbing \(report.shards.count) shards; 'roost ctl status' shows the result")
+        }
+        let deadline: ContinuousClock.Instant = .now + .seconds(seconds)
+        var (told, stuckSince): (Int, ContinuousClock.Instant?) = (0, nil)
+        while true {
+            let pending: [ClusterReport.Shard] = report.shards.filter { $0.scrubPending == true }
+            // A node may be restarting, and a repair passes through states that look stuck.
+            stuckSince = pending.allSatisfy { report.obstacle(to: $0) != nil } ? stuckSince ?? .now : nil
+            let isStuck: Bool = stuckSince.map { .now - $0 > .seconds(15) } ?? false
+            guard !pending.isEmpty, !isStuck, .now < deadline else { break }
+            if pending.count != told, !self.options.json { complain("(\(pending.count) shards to scrub)") }
+            told = pending.count
+            try await Task.sleep(for: .milliseconds(500))
+            report = try await session.getRenewing("/v1/cluster")
+        }
+        try self.finish(report)
+    }
+
+    private func finish(_ report: ClusterReport) throws {
+        let summary: Summary = Self.summary(of: report)
+        if self.options.json {
+            try self.options.print(summary)
+        } else {
+            print(
+                "ok \(summary.ok)  repaired \(summary.repaired)  conflict \(summary.conflict)  pending \(summary.pending)"
+            )
+        }
+        var faults: [String] = report.integrityWarnings
+        for shard in report.shards where shard.scrubPending == true || shard.scrub == nil || shard.leader == nil {
+            faults.append(
+                "shard \(shard.id) is not checked yet: \(report.obstacle(to: shard) ?? "its scrub continues")")
+        }
+        guard !faults.isEmpty else { return }
+        for fault in faults { complain(fault) }
+        throw ExitCode.failure
+    }
+
+    private static func summary(of report: ClusterReport) -> Summary {
+        let results: [String] = report.shards.map { $0.scrubPending == true ? "" : $0.scrub?.result ?? "" }
+        return Summary(
+            ok: results.count { $0 == "ok" }, repaired: results.count { $0 == "repaired" },
+            conflict: results.count { $0 == "conflict" }, pending: results.count { $0.isEmpty })
+    }
+}

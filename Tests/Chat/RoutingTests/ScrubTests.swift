@@ -1,0 +1,102 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClusterModel
+import NIOCore
+import Placement
+import Replication
+import Testing
+
+@testable import Routing
+
+@Suite(.serialized) struct ScrubTests {
+    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let channel = ChannelID(high: 77, low: 1)
+
+    /// Three nodes at data version 5. On the faulty ones, the order of a dictionary enters the state.
+    private func cluster(faulty: Set<Int>) async throws -> (InProcessCluster, Router) {
+        let cluster = try InProcessCluster()
+        var router: Router?
+        for number in 1...3 {
+            let member = try await cluster.start(number, founding: number == 1) { settings in
+                settings.foundsWithChecksums = true
+                if faulty.contains(number) { settings.faults = .unorderedApply }
+            }
+            let first = router ?? member.router
+            router = first
+            #expect(
+                await cluster.eventually { (try? await first.result(RegisterNode(cluster.record(number)))) == .done })
+            let start = NodeStart(
+                node: InProcessCluster.id(number), boot: BootCounter(1), nonce: 7,
+                address: cluster.record(number).address,
+                clientAddress: "", versions: .current)
+            _ = try await first.result(StartNode(start))
+            #expect(try await first.result(ActivateNodes([InProcessCluster.id(number)])) == .done)
+        }
+        let first = try #require(router)
+        #expect(try await first.result(SetActiveVersion(.fifth)) == .done)
+        #expect(await cluster.eventually(30) { await cluster.isAlike(3) })
+        return (cluster, first)
+    }
+
+    private func fill(_ cluster: InProcessCluster, _ router: Router) async throws -> ShardID {
+        let shard = cluster.shardMap.shard(of: .channel(self.channel))
+        let channels = (1...400).map { ChannelID(high: 77, low: $0) }.filter {
+            cluster.shardMap.shard(of: .channel($0)) == shard
+        }
+        for id in channels.prefix(40) {
+            let channel = NewChannel(id: id, name: "c\(id.low)", folded: "c\(id.low)", type: .public, topic: "")
+            _ = try await router.perform(CreateNamedChannel(channel, by: self.alice))
+        }
+        return shard
+    }
+
+    private func result(of shard: ShardID, _ router: Router) async -> ScrubState.Result? {
+        await router.integrityHere().first { $0.shard == shard }?.scrub.last?.result
+    }
+
+    private func statistics(_ number: Int, _ cluster: InProcessCluster) async throws -> ReplicationStatistics {
+        let host = try #require(cluster.member(InProcessCluster.id(number))).host
+        return try await host.loop.submit { host.statistics }.get()
+    }
+
+    @Test(arguments: [1, 3])
+    func `a rule that is nondeterministic on one node is found without a request, and repaired`(node: Int) async throws
+    {
+        let (cluster, router) = try await self.cluster(faulty: [node])
+        let shard = try await self.fill(cluster, router)
+        // The rule strikes again at the scrub's own entries, so the repair is repeated.
+        let isFound = await cluster.eventually(60) {
+            ((try? await self.statistics(node, cluster))?.snapshotsInstalled ?? 0) > 0
+        }
+        #expect(isFound)
+        #expect(try await self.statistics(node, cluster).scrubMismatches > 0)
+        #expect(try await self.statistics(2, cluster).projectionsRebuilt == 0)
+        // A replica that differs every time is not rebuilt without end.
+        #expect(await cluster.eventually(60) { await self.result(of: shard, router) == .conflict })
+        #expect(try await self.statistics(node, cluster).projectionsRebuilt <= 3)
+        try await cluster.finish()
+    }
+
+    @Test func `if no two replicas agree, nothing is changed`() async throws {
+        let (cluster, router) = try await self.cluster(faulty: [1, 2])
+        let shard = try await self.fill(cluster, router)
+        try await router.perform(Scrub(.request, of: shard))
+        #expect(await cluster.eventually(30) { await self.result(of: shard, router) == .conflict })
+        for number in 1...3 { #expect(try await self.statistics(number, cluster).projectionsRebuilt == 0) }
+        try await cluster.finish()
+    }
+
+    @Test func `a scrub is due after its interval`() async throws {
+        let (cluster, router) = try await self.cluster(faulty: [])
+        let shard = try await self.fill(cluster, router)
+        try await router.perform(Scrub(.request, of: shard))
+        #expect(await cluster.eventually(30) { await self.result(of: shard, router) == .ok })
+        func time() async -> Timestamp? { await router.integrityHere().first { $0.shard == shard }?.scrub.last?.at }
+        let first = try #require(await time())
+        cluster.leap(milliseconds: RouterSettings().scrubMilliseconds)
+        #expect(await cluster.eventually(30) { await time() ?? first > first })
+        #expect(await self.result(of: shard, router) == .ok)
+        try await cluster.finish()
+    }
+}

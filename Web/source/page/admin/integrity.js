@@ -1,0 +1,45 @@
+// The part of the cluster page about damage and scrubs.
+
+import { post } from "../../log/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { element } from "../element.js"
+import { form } from "../form.js"
+import { exactTime } from "../times.js"
+
+const texts = phrases.integrity
+
+export function integrityPart() {
+  const state = element("div", { role: "status" })
+  const button = form([], [element("button.secondary", {}, texts.checkNow)], () => post("/v1/cluster/scrub"))
+  const made = element("section.integrity", { hidden: true }, element("h2", {}, texts.title), state, button)
+
+  function draw({ versions, nodes, shards }) {
+    // A node of an older release does not report scrubs.
+    made.hidden = !shards.some((shard) => "scrub" in shard)
+    button.hidden = versions.active < 5
+    const lines = [
+      element("p", {}, button.hidden ? texts.needsUpgrade : progress(shards)),
+      ...shards.flatMap((shard) => faults(shard, nodes)).map((text) => element("p.caution", { dir: "auto" }, text)),
+    ]
+    // A screen reader repeats a status whenever it is replaced.
+    if (state.textContent !== lines.map(({ textContent }) => textContent).join("")) state.replaceChildren(...lines)
+  }
+
+  return { element: made, draw }
+}
+
+function progress(shards) {
+  const pending = shards.filter((shard) => shard.scrub_pending).length
+  if (pending) return texts.running(pending)
+  if (shards.some((shard) => !shard.scrub)) return texts.notYet
+  return texts.checkedSince(exactTime(shards.map((shard) => shard.scrub.at).sort()[0]))
+}
+
+function faults({ id, replicas, scrub }, nodes) {
+  const isLost = replicas.every(({ role, damage }) => role !== "voter" || damage)
+  const damaged = replicas.filter(({ damage }) => damage).map(({ node_id, damage }) => {
+    const name = nodes.find((node) => node.id === node_id)?.name ?? node_id
+    return `${texts.damaged(id, name)} (${damage}) ${isLost ? texts.restore : texts.repairing}`
+  })
+  return damaged.length || scrub?.result !== "conflict" ? damaged : [texts.conflict(id)]
+}
