@@ -1,4 +1,4 @@
-"""Damaged shard files: no wrong byte is served or copied, a cluster heals itself, and a single node says what it lost."""
+"""Damaged shard files: no wrong byte is served or copied, a cluster heals, and a single node says what it lost."""
 
 import re
 import shutil
@@ -159,7 +159,7 @@ def test_a_single_node_serves_no_wrong_byte_of_any_table(aged, name, is_stopped)
             rot.ctl(ada, "scrub", "--wait", "--wait-seconds", "60", status=None)
         if name in DERIVED:
             until(lambda: not rot.damage(ada, shard), 30, "the repair")
-            until(lambda: ada.get("/v1/search/messages", params={"q": "euros"}).status_code == 200, 60, "the search index")
+            rot.wait_for_search(ada)
             assert rot.scrub(ada)["ok"] == 17
             check_whole(aged, cluster, ada)
         elif rot.damage(ada, shard):
@@ -210,7 +210,8 @@ def test_files_gain_checksums_at_finalize_and_the_scrub_finds_older_damage():
         def results():
             ada.say(channel, "Sent during the conversion")
             shards = ada.get("/v1/cluster").json()["shards"]
-            return all(shard["scrub"] for shard in shards) and {shard["id"]: shard["scrub"]["result"] for shard in shards}
+            found = {shard["id"]: shard["scrub"]["result"] for shard in shards if shard["scrub"]}
+            return len(found) == len(shards) and found
 
         found = until(results, 90, "the first scrub")
         assert found == {shard: "repaired" if shard == int(file.stem) else "ok" for shard in range(17)}

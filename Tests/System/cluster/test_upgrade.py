@@ -9,11 +9,12 @@ from unittest import mock
 from urllib.parse import quote
 
 import pytest
-from roostkit import factors, mail, sample_fourth
+from roostkit import factors, mail, rot, sample_fourth
 from roostkit.archives import Archive, take_point
 from roostkit.browser import DRIVER
 from roostkit.lived_in import lived_in
 from roostkit.load import Writers, until
+from roostkit.metrics import metric
 from roostkit.nodes import ROOT, Cluster
 from roostkit.push import Phone, PushService
 from roostkit.rest import PASSWORD, Person, login, register, unique
@@ -272,7 +273,15 @@ def use_mixed_cluster(workspace, rolled_back=None):
     use_other_features(workspace, new, old)
     take_point(workspace.ada.on(old))
     assert workspace.ada.on(new).post("/v1/cluster/upgrade/finalize").status_code == 409
+    assert workspace.ada.on(new).post("/v1/cluster/scrub").json()["code"] == "unsupported_version"
+    assert not any(has_checksums(file) for node in nodes for file in (node.data / "shards").glob("*.sqlite"))
     check_nodes(workspace.cluster)
+
+
+def has_checksums(file):
+    """By the reserved bytes in SQLite's header."""
+    with open(file, "rb") as opened:
+        return opened.read(21)[20] != 0
 
 
 def use_other_features(workspace, node, other):
@@ -338,6 +347,11 @@ def test_a_rolling_upgrade_from_the_previous_release():
             workspace.restart(node, None)
         with workspace.under_load("Finalizing"):
             until(lambda: workspace.ada.post("/v1/cluster/upgrade/finalize").status_code == 204, what="finalizing")
+            # Replicas that both releases have written must have the same content.
+            scrub = rot.scrub(workspace.ada)
+            assert scrub["ok"] > 0 and scrub["repaired"] == scrub["conflict"] == scrub["pending"] == 0, scrub
+        assert all(has_checksums(file) for node in cluster.nodes for file in (node.data / "shards").glob("*.sqlite"))
+        assert sum(metric(node, "roost_scrub_mismatches_total") for node in cluster.nodes) == 0
         use_other_features(workspace, first, last)
         for node in cluster.nodes:
             workspace.check_messages(workspace.ada.on(node))

@@ -44,7 +44,7 @@ class Aged:
             cluster.start()
             ada = login(cluster.nodes[0], "ada")
             cluster.wait_replicated(ada.token, voters=size)
-            until(lambda: ada.get("/v1/search/messages", params={"q": "euros"}).status_code == 200, 60, "the search index")
+            wait_for_search(ada)
             yield cluster, ada
 
     def shard(self, node):
@@ -52,6 +52,10 @@ class Aged:
         files = [file for file in sorted((node.data / "shards").glob("*.sqlite")) if query(
             file, "SELECT 1 FROM run WHERE instr(body, CAST(? AS BLOB))", SECRET)]
         return int(files[0].stem)
+
+
+def wait_for_search(person):
+    until(lambda: person.get("/v1/search/messages", params={"q": "euros"}).status_code == 200, 60, "the search index")
 
 
 def history(person, channel):
