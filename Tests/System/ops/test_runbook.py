@@ -34,7 +34,7 @@ ELSEWHERE = {
     "scripts/build release": ("scripts/simulate", "scripts/build release roost-simulate"),
     "scripts/chaos --mix crash": ("Tests/System/cluster/test_chaos.py", '"--faults", "F1,F4,F5"'),
     "roost ctl backup status": ("Tests/System/backup/test_backup_manual.py", "shell.run(status, admin=ada)"),
-    "roost ctl backup now": ("Tests/System/cluster/test_upgrade.py", 'ctl_backup(ada, "now"'),
+    "roost ctl backup now": ("Tests/System/roostkit/archives.py", 'ctl_backup(admin, "now"'),
     "scripts/package deb dist": ("Tests/System/ops/test_package.py", '"scripts/package", "deb"'),
     "scripts/test --long": ("scripts/test", "--long)"),
     "roost doctor": ("Tests/System/ops/test_doctor.py", 'roost("doctor", *options_of(node))'),

@@ -16,8 +16,11 @@ struct NodeCommand: AsyncParsableCommand {
                 Run this on ONE surviving node's machine, while that node is running, and only if the other nodes \
                 and their disks are permanently lost. This node's replicas become the only voters of their groups \
                 and keep everything in their logs. The groups then grow again. Writes that only the lost nodes had \
-                stored are lost, and a lost node cannot rejoin with its old data. Never run this on two nodes, or \
-                while the other nodes might return: the cluster would split in two.
+                stored are lost, and a lost node cannot rejoin with its old data. Never force one shard on two \
+                nodes, or while the other nodes might return: the cluster would split in two.
+
+                With more than three nodes, do not use '--shards all': it also forces groups that have a majority, \
+                and loses their newest writes. See "Recover from a lost majority" in the runbook.
 
                 Afterwards, remove the lost nodes with 'roost ctl remove' and add new ones.
 
