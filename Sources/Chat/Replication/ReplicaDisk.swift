@@ -154,16 +154,17 @@ extension ReplicationHost {
     private func salvage(_ shard: ShardID, _ unreadable: ReplicaDisk) throws(ProjectionError) -> ReplicaDisk {
         let store = self.platform.shards
         do throws(ProjectionError) {
-            let gaps = try store.salvage(shard)
+            _ = try store.salvage(shard, live: nil)
             try store.switchToSalvaged(of: shard)
-            if gaps.isEmpty { try store.setDamageNote(nil, of: shard) }
         } catch {
             var disk = unreadable
             disk.damage = DamageNote(error.damage ?? "\(error)")
             return disk
         }
         var disk = try self.open(shard)
-        disk.wasRebuilt = disk.damage == nil
+        guard !disk.isStateLost, disk.projection.gaps.isEmpty else { return disk }
+        try store.setDamageNote(nil, of: shard)
+        (disk.damage, disk.wasRebuilt) = (nil, true)
         return disk
     }
 

@@ -21,6 +21,8 @@ extension ReplicationHost {
         Failpoints.hit(.snapshotRecordAfter)
         let (store, shard, log) = (self.platform.shards, replica.shard, self.currentLog)
         let (old, applied, configurations) = (replica.projection, replica.appliedIndex, replica.configurations)
+        // A salvaged file must lead to the state that was acknowledged.
+        let expectedHash: UInt64? = source == .salvage && applied > .zero ? replica.machine.stateHash : nil
         // On the writer: what was being written to the old file ends before it is closed.
         self.run(on: self.writerPool) { () throws(ProjectionError) -> (ShardMachine, any ReplicaProjection) in
             try old.close()
@@ -29,14 +31,22 @@ extension ReplicationHost {
             case .salvage: try store.switchToSalvaged(of: shard)
             }
             let projection = try self.openProjection(of: shard)
-            var machine = self.emptyMachine(of: shard)
-            try projection.load(into: &machine)
-            machine.incarnation = configurations.incarnation(at: projection.appliedIndex)
-            try Self.replay(log, through: applied, on: &machine, projection)
-            return (machine, projection)
+            do throws(ProjectionError) {
+                var machine = self.emptyMachine(of: shard)
+                try projection.load(into: &machine)
+                machine.incarnation = configurations.incarnation(at: projection.appliedIndex)
+                try Self.replay(log, through: applied, on: &machine, projection)
+                guard expectedHash ?? machine.stateHash == machine.stateHash else {
+                    throw .corrupt(path: "shard \(shard)", detail: Self.replayDiffers)
+                }
+                return (machine, projection)
+            } catch {
+                try projection.close()
+                throw error
+            }
         } _: { result in
             switch result {
-            case .failure(let error): self.stop(.projection("shard \(shard), replacing its file: \(error)"))
+            case .failure(let error): self.switchFailed(error, of: replica)
             case .success(let (machine, projection)):
                 let index = projection.appliedIndex
                 replica.adopt(machine, projection)
@@ -49,6 +59,23 @@ extension ReplicationHost {
                 self.witness?.adopted(shard, at: replica.appliedIndex, stateHash: machine.stateHash)
             }
         }
+    }
+
+    private static let replayDiffers: String = "its salvaged state differs from the one that was acknowledged"
+
+    /// The old file is closed, so the replica serves nothing until another attempt succeeds.
+    private func switchFailed(_ error: ProjectionError, of replica: ShardReplica) {
+        if case .diskFull = error {
+            self.disk.projectionFoundNoRoom(at: self.milliseconds)
+        } else if !error.isDamage {
+            return self.stop(.projection("shard \(replica.shard), replacing its file: \(error)"))
+        }
+        replica.projection = UnreadableProjection()
+        replica.awaitState()
+        self.snapshots.forgetArrival(of: replica.shard)
+        self.repairFailed(error, of: replica)
+        // Its rows are wrong now, so a restart must not serve them.
+        if error.damage == Self.replayDiffers { self.markDamaged(replica, DamageNote(Self.replayDiffers, isDiverged: true)) }
     }
 
     /// Brings a file that replaces a damaged one up to the entries that were applied before. It happens off the loop, so

@@ -93,7 +93,8 @@ extension ReplicationHost {
         case .failure(.noDescriptor):
             self.logger.warning(
                 "Checkpoint postponed: out of file descriptors", metadata: ["shard": "\(replica.shard)"])
-        case .failure(let error) where error.isDamage: self.noteFailure(error, of: replica, generation)
+        // A file that cannot be checkpointed would keep the log, and erased text, for good.
+        case .failure(let error) where error.isDamage: replica.stopProjecting(after: [], error.damage ?? "")
         case .failure(let error): self.stop(.projection("shard \(replica.shard), checkpoint: \(error)"))
         }
     }

@@ -41,10 +41,8 @@ extension ShardReplica {
         guard let last = entries.last, last.index > self.appliedIndex else { return }
         // A snapshot that replaced a damaged file may be ahead of what the core knew to be committed.
         let entries = entries[0].index > self.appliedIndex ? entries : entries.filter { $0.index > self.appliedIndex }
-        if self.isCurrent, self.isUndecidable(entries) {
-            self.host.markDamaged(self, DamageNote(self.gaps.summary, isDiverged: true))
-        }
-        if self.isCurrent { self.apply(entries) } else { self.deferredThrough = max(self.deferredThrough, last.index) }
+        if self.isCurrent, self.canDecide(entries) { return self.apply(entries) }
+        self.deferredThrough = max(self.deferredThrough, last.index)
     }
 
     /// The core's log begins behind this snapshot from now on. The machine follows when the disk says the same.
@@ -148,7 +146,7 @@ extension ShardReplica {
             guard let self, self.generation == generation else { return }
             self.isReadingBack = false
             // None: the log could not be read; the next second asks again.
-            guard !entries.isEmpty else { return }
+            guard !entries.isEmpty, self.canDecide(entries) else { return }
             self.apply(entries)
             self.readBack()
             self.host.scheduleFlush()

@@ -26,8 +26,11 @@ extension ShardReplica {
     private func refusalOfDamage(_ proposed: ProposedCommand) -> ProposeOutcome? {
         guard let damage = self.damage else { return nil }
         guard damage.isWritable else { return self.isBeyondRepair ? .damaged : .notLeader(nil) }
-        guard case .command(let logged) = proposed, self.gaps.concern(logged.command) else { return nil }
-        return .damaged
+        guard case .command(let logged) = proposed else { return nil }
+        // The other voters may have gaps that this replica does not know.
+        let needsHistory = logged.command.earlierMessage != nil || logged.command is TimersDue
+        let isUnsafe = needsHistory && self.hasOtherVoters && !self.host.mayHaveWholePeer(self)
+        return isUnsafe || self.gaps.concern(logged.command, in: self.machine) ? .damaged : nil
     }
 
     /// Hands the core what was queued in this turn, posts that follow each other as one entry.

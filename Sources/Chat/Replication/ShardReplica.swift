@@ -62,6 +62,8 @@ final class ShardReplica {
     var gaps: [HistoryGap]
     /// When other members last asked for a state, which they do while they have none to serve from.
     var damagedPeers: [ReplicaID: UInt64] = [:]
+    /// When salvaged files have replaced its file.
+    var salvagedAt: [UInt64] = []
     var scrub: ReplicaScrub?
     /// While this replica leads, it begins a scrub without waiting for the interval.
     var wantsScrub = false

@@ -1,5 +1,6 @@
 // A node's files beside the log: projections, and snapshots on their way out and in.
 
+import ChatMachine
 import ClusterModel
 import Projections
 
@@ -31,7 +32,9 @@ package protocol ShardStore: Sendable {
     func switchToSealed(of shard: ShardID) throws(ProjectionError)
 
     /// Copies the readable rows of a damaged projection, and returns the history that the copy lacks.
-    func salvage(_ shard: ShardID) throws(ProjectionError) -> [HistoryGap]
+    ///
+    /// - Parameter live: the shard's machine, if it is loaded.
+    func salvage(_ shard: ShardID, live: ShardMachine?) throws(ProjectionError) -> [HistoryGap]
     func removeSalvaged(of shard: ShardID) throws(ProjectionError)
     /// Sets the projection aside. The salvaged copy takes its place, if there is one. Nobody has it open.
     func switchToSalvaged(of shard: ShardID) throws(ProjectionError)
@@ -86,7 +89,9 @@ struct DiskShardStore: ShardStore {
     func removeIncoming(of shard: ShardID) throws(ProjectionError) { try self.folder.removeIncoming(shard) }
     func sealedIndex(of shard: ShardID) throws(ProjectionError) -> LogIndex? { try self.folder.sealedIndex(of: shard) }
     func switchToSealed(of shard: ShardID) throws(ProjectionError) { try self.folder.switchToSealed(shard) }
-    func salvage(_ shard: ShardID) throws(ProjectionError) -> [HistoryGap] { try self.folder.salvage(shard) }
+    func salvage(_ shard: ShardID, live: ShardMachine?) throws(ProjectionError) -> [HistoryGap] {
+        try self.folder.salvage(shard, live: live)
+    }
     func removeSalvaged(of shard: ShardID) throws(ProjectionError) { try self.folder.removeSalvaged(shard) }
     func switchToSalvaged(of shard: ShardID) throws(ProjectionError) { try self.folder.switchToSalvaged(shard) }
     func damageNote(of shard: ShardID) throws(ProjectionError) -> DamageNote? { try self.folder.damageNote(of: shard) }

@@ -41,7 +41,9 @@ final class SnapshotTransfers {
         let needed = self.held.filter { $0.key.shard == replica.shard }.map { recipient, index in
             max(index, replica.raft.progress(of: recipient.replica.id)?.match ?? .zero)
         }
-        return (needed + [self.receiver.index(of: replica.shard)].compactMap { $0 }).min().map {
+        // The snapshot that a peer is still making for this replica must not be older than its log.
+        let awaited = replica.damage != nil && self.host.mayHaveWholePeer(replica) ? [replica.raft.baseIndex] : []
+        return (needed + awaited).min().map {
             LogHold(after: $0, nodeBytesMax: min(self.host.settings.retention.holdNodeBytes, self.freeBytes / 2))
         }
     }

@@ -34,6 +34,8 @@ typedef struct checked_file {
     /// The frame header that was written last. It names the page that follows it.
     sqlite3_int64 frame_offset;
     uint32_t frame_page;
+    /// The page that was last read from the WAL. A checkpoint writes it next, and must not put it elsewhere.
+    uint32_t wal_page;
 } checked_file;
 
 static sqlite3_vfs *system_vfs;
@@ -71,23 +73,35 @@ static int is_frame_page(int amount, sqlite3_int64 offset) {
     return amount == PAGE && (offset - WAL_HEADER) % (FRAME_HEADER + PAGE) == FRAME_HEADER;
 }
 
+static int read_page(checked_file *file, unsigned char *page, sqlite3_int64 offset) {
+    int code = file->real->pMethods->xRead(file->real, page, PAGE, offset);
+    if (code != SQLITE_OK) return code == SQLITE_IOERR_SHORT_READ ? SQLITE_CORRUPT : code;
+    int is_wal = file->database != file;
+    uint32_t expected[4];
+    make_trailer(page, is_wal ? stored_number(page) : (uint32_t)(offset / PAGE + 1), expected);
+    if (memcmp(page + CONTENT, expected, TRAILER) != 0) return SQLITE_CORRUPT;
+    if (is_wal) file->database->wal_page = expected[0];
+    memset(page + CONTENT, 0, TRAILER);
+    return SQLITE_OK;
+}
+
 static int checked_read(sqlite3_file *base, void *buffer, int amount, sqlite3_int64 offset) {
     checked_file *file = (checked_file *)base;
     int code = detect_format(file->database);
     if (code != SQLITE_OK) return code;
-    code = file->real->pMethods->xRead(file->real, buffer, amount, offset);
-    if (file->database->format != FORMAT_CHECKED) return code;
-    int is_wal = file->database != file;
-    if (is_wal ? !is_frame_page(amount, offset) : offset + amount <= DATABASE_HEADER) return code;
-    // A truncated file, or a damaged page size in the header.
-    if (code == SQLITE_IOERR_SHORT_READ || amount != PAGE) return SQLITE_CORRUPT;
-    if (code != SQLITE_OK) return code;
-    unsigned char *page = buffer;
-    uint32_t expected[4];
-    make_trailer(page, is_wal ? stored_number(page) : (uint32_t)(offset / PAGE + 1), expected);
-    if (memcmp(page + CONTENT, expected, TRAILER) != 0) return SQLITE_CORRUPT;
-    memset(page + CONTENT, 0, TRAILER);
-    return SQLITE_OK;
+    // SQLite reads the database header before it knows of the WAL, and reads it again as part of page 1.
+    int is_unchecked = file->database != file ? !is_frame_page(amount, offset) : offset + amount <= DATABASE_HEADER;
+    if (file->database->format != FORMAT_CHECKED || is_unchecked) {
+        return file->real->pMethods->xRead(file->real, buffer, amount, offset);
+    }
+    if (amount == PAGE) return read_page(file, buffer, offset);
+    // From 3.45 on, SQLite reads parts of overflow pages. Only a damaged page size makes a read cross a page's end.
+    int start = (int)(offset % PAGE);
+    if (start + amount > PAGE) return SQLITE_CORRUPT;
+    unsigned char page[PAGE];
+    code = read_page(file, page, offset - start);
+    if (code == SQLITE_OK) memcpy(buffer, page + start, (size_t)amount);
+    return code;
 }
 
 static int write_page(checked_file *file, const unsigned char *page, uint32_t number, sqlite3_int64 offset) {
@@ -123,7 +137,11 @@ static int checked_write(sqlite3_file *base, const void *buffer, int amount, sql
         file->format = bytes[RESERVED_BYTES_OFFSET] != 0 ? FORMAT_CHECKED : FORMAT_PLAIN;
     }
     if (file->database->format == FORMAT_CHECKED) {
-        if (!is_wal && amount == PAGE) return write_page(file, bytes, (uint32_t)(offset / PAGE + 1), offset);
+        if (!is_wal && amount == PAGE) {
+            uint32_t number = (uint32_t)(offset / PAGE + 1);
+            if (file->wal_page != 0 && file->wal_page != number) return SQLITE_CORRUPT;
+            return write_page(file, bytes, number, offset);
+        }
         if (is_wal && is_frame_page(amount, offset)) return write_frame_page(file, bytes, offset);
         if (is_wal && amount == FRAME_HEADER) {
             file->frame_offset = offset;
@@ -136,7 +154,11 @@ static int checked_write(sqlite3_file *base, const void *buffer, int amount, sql
 #define REAL(file) (((checked_file *)(file))->real)
 #define FORWARD(file, method, ...) REAL(file)->pMethods->method(REAL(file), ##__VA_ARGS__)
 
-static int forward_close(sqlite3_file *file) { return FORWARD(file, xClose); }
+static int checked_close(sqlite3_file *file) {
+    ((checked_file *)file)->database->wal_page = 0;
+    return FORWARD(file, xClose);
+}
+
 static int forward_truncate(sqlite3_file *file, sqlite3_int64 size) { return FORWARD(file, xTruncate, size); }
 static int forward_sync(sqlite3_file *file, int flags) { return FORWARD(file, xSync, flags); }
 static int forward_size(sqlite3_file *file, sqlite3_int64 *size) { return FORWARD(file, xFileSize, size); }
@@ -145,6 +167,7 @@ static int forward_unlock(sqlite3_file *file, int level) { return FORWARD(file, 
 static int forward_reserved(sqlite3_file *file, int *result) { return FORWARD(file, xCheckReservedLock, result); }
 static int forward_control(sqlite3_file *file, int op, void *value) { return FORWARD(file, xFileControl, op, value); }
 static int forward_sector(sqlite3_file *file) { return FORWARD(file, xSectorSize); }
+static int forward_characteristics(sqlite3_file *file) { return FORWARD(file, xDeviceCharacteristics); }
 static void forward_barrier(sqlite3_file *file) { FORWARD(file, xShmBarrier); }
 static int forward_unmap(sqlite3_file *file, int removes) { return FORWARD(file, xShmUnmap, removes); }
 static int forward_map(sqlite3_file *file, int region, int size, int extends, void volatile **memory) {
@@ -154,19 +177,10 @@ static int forward_shared_lock(sqlite3_file *file, int offset, int count, int fl
     return FORWARD(file, xShmLock, offset, count, flags);
 }
 
-static int checked_characteristics(sqlite3_file *file) {
-    int flags = FORWARD(file, xDeviceCharacteristics);
-#ifdef SQLITE_IOCAP_SUBPAGE_READ
-    // Newer versions would read parts of overflow pages, which cannot be verified.
-    flags &= ~SQLITE_IOCAP_SUBPAGE_READ;
-#endif
-    return flags;
-}
-
 // Version 2 has no memory-mapped reads, which would bypass the checks.
 static const sqlite3_io_methods checked_methods = {
     .iVersion = 2,
-    .xClose = forward_close,
+    .xClose = checked_close,
     .xRead = checked_read,
     .xWrite = checked_write,
     .xTruncate = forward_truncate,
@@ -177,7 +191,7 @@ static const sqlite3_io_methods checked_methods = {
     .xCheckReservedLock = forward_reserved,
     .xFileControl = forward_control,
     .xSectorSize = forward_sector,
-    .xDeviceCharacteristics = checked_characteristics,
+    .xDeviceCharacteristics = forward_characteristics,
     .xShmMap = forward_map,
     .xShmLock = forward_shared_lock,
     .xShmBarrier = forward_barrier,

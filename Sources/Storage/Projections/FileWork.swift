@@ -90,6 +90,11 @@ enum FileWork {
         return UInt64(facts.f_bavail) * UInt64(facts.f_frsize)
     }
 
+    /// A copy must not take the space that the log needs.
+    static func requireRoom(forCopyOf path: String) throws(ProjectionError) {
+        guard try Self.freeBytes(on: path) > Self.length(path) * 3 / 2 + (4 << 20) else { throw .diskFull(path: path) }
+    }
+
     static func names(in folder: String) throws(ProjectionError) -> [String] {
         guard let stream = opendir(folder) else { throw Self.failure(folder, "list") }
         defer { closedir(stream) }

@@ -44,7 +44,6 @@ extension RowBatch {
             guard let number = self.channelNumbers[channel] else { return }
             try Self.trim(channel, number, through: through, db)
             try Self.removeItems(of: channel, 0...through, db)
-            try Self.removeRecords(of: channel, through: through, db)
             try SearchTodo.note(.logHoldsErased, db)
         case .clear(let kind, let prefix):
             try db.cachedStatement(sql: "DELETE FROM item WHERE kind = ? AND key >= ? AND key < ?")
@@ -63,18 +62,24 @@ extension RowBatch {
     /// Runs below the border go; the one at the border is written again from there.
     private static func trim(_ channel: ChannelID, _ number: Int64, through: UInt64, _ db: Database) throws {
         guard through > 0, through < UInt64(UInt32.max) else { return }
-        // A gap at the border begins after it from now on.
-        try db.cachedStatement(
-            sql: """
-                UPDATE run SET count = id + count - ?2, id = ?2
-                WHERE id = (SELECT max(id) FROM run WHERE id >= ?1 AND id < ?2) AND length(head) = 0 AND id + count > ?2
-                """
-        ).execute(arguments: [EventRow.id(number, 0), EventRow.id(number, through + 1)])
+        try Self.trimGap(number, through: through, db)
         try Self.rewriteRun(holding: through, of: channel, number, db) { rows in
             rows.filter { $0.event.seq > through }
         }
         try db.cachedStatement(sql: "DELETE FROM run WHERE id BETWEEN ? AND ?")
             .execute(arguments: [EventRow.id(number, 0), EventRow.id(number, through)])
+    }
+
+    /// A gap at the border begins after it from now on.
+    private static func trimGap(_ number: Int64, through: UInt64, _ db: Database) throws {
+        let select = try db.cachedStatement(
+            sql: "SELECT id, count, head, body FROM run WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1")
+        guard let row = try Row.fetchOne(select, arguments: [EventRow.id(number, 0), EventRow.id(number, through)]),
+            try HistoryGap.isGap(row)
+        else { return }
+        let first = EventRow.seq(row[0])
+        let entries = try EventRun.entries(ShardProjection.bytes(row, 2), first: first, count: row[1])
+        try HistoryGap.write(entries.dropFirst(Int(through + 1 - first)).map(\.mark), from: through + 1, of: number, db)
     }
 
     private typealias RunRow = (event: DurableEvent, key: StoredKey?)
@@ -115,9 +120,11 @@ extension RowBatch {
         }
     }
 
-    private static func removeRecords(of channel: ChannelID, through: UInt64, _ db: Database) throws {
+    static let trimmedRecords: [RecordKind] = [.messageState, .reaction, .thread, .follow]
+
+    static func removeRecords(of channel: ChannelID, through: UInt64, _ db: Database) throws {
         let delete = try db.cachedStatement(sql: "DELETE FROM record WHERE kind = ? AND key >= ? AND key < ?")
-        for kind in [RecordKind.messageState, .reaction, .thread, .follow] {
+        for kind in Self.trimmedRecords {
             try delete.execute(
                 arguments: [
                     Int64(kind.rawValue), Data(ItemKey.of(MessageID(channel: channel, seq: 0))),

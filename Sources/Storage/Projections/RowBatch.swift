@@ -39,7 +39,17 @@ struct RowBatch {
                 lastChange[Place(kind: kind, key: key)] = number
             case .keep(let kind, let key, _), .drop(let kind, let key):
                 lastItem[ItemPlace(kind: kind, key: key)] = number
-            case .clear, .erase, .eraseFile, .trim:
+            case .trim(let channel, let through):
+                // Records go in the log's order: a later reply to a trimmed root writes its thread's records again.
+                lastChange = lastChange.filter { place, _ in
+                    guard Self.trimmedRecords.contains(place.kind), let message = ItemKey.message(place.key) else {
+                        return true
+                    }
+                    return message.channel != channel || message.seq > through
+                }
+                try Self.removeRecords(of: channel, through: through, db)
+                removals.append(number)
+            case .clear, .erase, .eraseFile:
                 removals.append(number)
             case .event: break  // Never here: events wait as bytes.
             }

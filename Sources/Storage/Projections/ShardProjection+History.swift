@@ -192,7 +192,7 @@ extension ShardProjection {
             db.cachedStatement(sql: "SELECT id, count, head, body FROM run \(sql)"), arguments: arguments)
     }
 
-    private static func events(_ row: Row, _ channel: ChannelID) throws -> [DurableEvent] {
+    static func events(_ row: Row, _ channel: ChannelID) throws -> [DurableEvent] {
         let (id, count): (Int64, Int64) = (row[0], row[1])
         return try EventRun.events(
             channel, first: EventRow.seq(id), count: count, head: Self.bytes(row, 2), body: Self.bytes(row, 3))

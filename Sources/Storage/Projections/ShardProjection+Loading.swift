@@ -23,18 +23,13 @@ extension ShardProjection {
             for (channel, number) in numbers {
                 let runs = try Row.fetchCursor(
                     db.cachedStatement(
-                        sql: "SELECT id, count, head FROM run WHERE id BETWEEN ? AND ? ORDER BY id"),
+                        sql: "SELECT id, count, head, length(body) FROM run WHERE id BETWEEN ? AND ? ORDER BY id"),
                     arguments: [EventRow.id(number, 0), EventRow.id(number, .max)])
                 while let row = try runs.next() {
                     let (id, count): (Int64, Int64) = (row[0], row[1])
                     let first = EventRow.seq(id)
-                    let head = try Self.bytes(row, 2)
-                    guard !head.isEmpty else {
-                        try loaded.restore(.run(channel, first: first, HistoryGap.marks(ofRun: id, count: count, db)))
-                        gaps.append(HistoryGap(channel: channel, seqs: first...first + UInt64(count) - 1))
-                        continue
-                    }
-                    let entries = try EventRun.entries(head, first: first, count: count)
+                    let entries = try EventRun.entries(Self.bytes(row, 2), first: first, count: count)
+                    if row[3] as Int64? == 0 { HistoryGap.add(entries.map(\.mark), from: first, of: channel, to: &gaps) }
                     try loaded.restore(.run(channel, first: first, entries.map(\.mark)))
                     for (place, entry) in entries.enumerated() where entry.mark.at > horizon {
                         guard let key = entry.key else { continue }

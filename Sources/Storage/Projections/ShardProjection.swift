@@ -63,7 +63,7 @@ package final class ShardProjection: Sendable {
         do {
             let vocabulary = SearchVocabulary()
             let isNew = try !FileWork.exists(path) || FileWork.length(path) == 0
-            if !isNew { try Self.checkWAL(of: path) }
+            if !isNew { try Self.dropStaleWAL(of: path) }
             let writer = try DatabaseQueue(
                 path: path,
                 configuration: Self.configuration(isReader: false, checksums: checksums && isNew, vocabulary))
@@ -87,14 +87,16 @@ package final class ShardProjection: Sendable {
 
     /// SQLite silently drops its WAL from the first damaged frame on. If later frames were already checkpointed, the older
     /// ones would then hide some of the file's newer pages, each with a valid checksum.
-    private static func checkWAL(of path: String) throws {
+    private static func dropStaleWAL(of path: String) throws {
         guard FileWork.exists(path + "-wal"), try FileWork.length(path + "-wal") > 0 else { return }
-        let escaped = path.utf8.map { String(format: "%%%02X", $0) }.joined()
+        let withoutWAL = "file:" + path.utf8.map { String(format: "%%%02X", $0) }.joined() + "?immutable=1"
         // The file alone is unreadable after a crash in the middle of a checkpoint. The WAL repairs that.
-        guard let alone = try? Self.appliedIndex(ofFileAt: "file:\(escaped)?immutable=1") else { return }
-        guard try Self.appliedIndex(ofFileAt: path) >= alone else {
-            throw ProjectionError.corrupt(path: path, detail: "SQLite's WAL has lost transactions that the file has")
-        }
+        guard let alone = try? Self.appliedIndex(ofFileAt: withoutWAL), try Self.appliedIndex(ofFileAt: path) < alone
+        else { return }
+        for suffix in ["-wal", "-shm"] { try FileWork.remove(path + suffix) }
+        let verdict = try DatabaseQueue(path: withoutWAL, configuration: Self.configuration(isReader: true))
+            .read { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }
+        guard verdict == "ok" else { throw ProjectionError.corrupt(path: path, detail: "SQLite's WAL is damaged") }
     }
 
     /// - Parameter vocabulary: of the file's index, where several connections search and write it.

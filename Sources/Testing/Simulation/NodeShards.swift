@@ -1,3 +1,4 @@
+import ChatMachine
 import ClusterModel
 import Projections
 import Replication
@@ -142,7 +143,7 @@ final class NodeShards: ShardStore, @unchecked Sendable {
         }
     }
 
-    func salvage(_ shard: ShardID) throws(ProjectionError) -> [HistoryGap] {
+    func salvage(_ shard: ShardID, live: ShardMachine?) throws(ProjectionError) -> [HistoryGap] {
         throw .corrupt(path: "shard \(shard)", detail: "a projection in memory has no sound pages to copy")
     }
     func removeSalvaged(of shard: ShardID) {}

@@ -194,6 +194,47 @@ import Testing
         #expect(self.isCorrupt { _ = try files.makeBase(shard.projection) })
     }
 
+    @Test func `a salvage with the running machine restores that machine's rules`() throws {
+        let folder = try Folder()
+        var live = try self.filled(folder)
+        try self.damageRun(of: 150, in: live)
+        let files = ShardFolder(directory: folder.path)
+        #expect(try files.salvage(ShardID(1)).map(\.isExact) == [false])
+        #expect(try files.salvage(ShardID(1), live: live.machine).map(\.isExact) == [true])
+        try files.switchToSalvaged(ShardID(1))
+        var salvaged = try Shard(folder.file)
+        salvaged.now = live.now
+        let deletion = DeleteMessage(MessageID(channel: general, seq: 150), asModerator: false, by: actor(1), nil)
+        live.apply(deletion)
+        salvaged.apply(deletion)
+        try salvaged.write()
+        #expect(salvaged.machine.stateHash == live.machine.stateHash && salvaged.machine.head(of: general) == 302)
+    }
+
+    @Test(arguments: [false, true])
+    func `a salvage does not copy a run that cannot be decoded`(checksums: Bool) throws {
+        let folder = try Folder()
+        let shard = try self.filled(folder, checksums: checksums, batch: 10)
+        try shard.projection.damage("UPDATE run SET body = substr(body, 2) WHERE id = \(EventRow.id(1, 12))")
+        var gaps: [HistoryGap] = []
+        let isRefused = self.isCorrupt { gaps = try ShardFolder(directory: folder.path).salvage(ShardID(1)) }
+        #expect(isRefused != checksums && gaps.map(\.seqs) == (checksums ? [12...21] : []))
+    }
+
+    @Test func `records that follow a trim stay, whatever the batches are`() throws {
+        let key = ItemKey.of(MessageID(channel: general, seq: 5))
+        let changes: [RowChange] = [
+            .put(kind: .reaction, key: key, value: [1]), .trim(general, through: 9), .put(kind: .thread, key: key, value: [2]),
+        ]
+        let (one, other) = (try Folder(), try Folder())
+        let (together, apart) = (try Shard.withHistory(one.file), try Shard.withHistory(other.file))
+        try together.projection.write(changes, appliedIndex: LogIndex(102), stateHash: 1)
+        for (index, change) in zip(UInt64(100)..., changes) {
+            try apart.projection.write([change], appliedIndex: LogIndex(index), stateHash: 1)
+        }
+        #expect(try self.digest(together.projection) == self.digest(apart.projection))
+    }
+
     @Test func `retention shortens a gap`() throws {
         let folder = try Folder()
         try self.damageRun(of: 150, in: try self.filled(folder))

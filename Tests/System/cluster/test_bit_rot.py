@@ -143,6 +143,28 @@ def test_a_single_node_refuses_only_the_damaged_rows(aged):
 
 
 @pytest.mark.long
+def test_a_change_to_a_damaged_message_renumbers_nothing(aged):
+    with aged.cluster(1) as (cluster, ada):
+        node = cluster.nodes[0]
+        ben = login(node, "ben")
+        mine = ben.say(aged.channel, "Please pay 1000 dollars")
+        for number in range(60):
+            ben.say(aged.channel, f"Filler {number}. " + "It fills the page. " * 10)
+        rot.history(ben, aged.channel)
+        shard = aged.shard(node)
+        rot.flip_secret(rot.shard_file(node, shard), "Please pay 1000 dollars")
+        assert ben.delete(f"/v1/messages/{mine['id']}").status_code == 204
+        until(lambda: any("cannot read events" in text for text in rot.damage(ada, shard)), 30, "the salvage")
+        later = [ben.say(aged.channel, f"Afterwards {number}") for number in range(3)]
+        for _ in range(2):
+            assert [ben.get(f"/v1/messages/{sent['id']}").json()["text"] for sent in later] == [
+                sent["text"] for sent in later]
+            assert later[0]["seq"] == mine["seq"] + 62
+            node.terminate()
+            node.start().wait_ready()
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("is_stopped", [False, True], ids=["running", "stopped"])
 @pytest.mark.parametrize("name", STATE + DERIVED)
 def test_a_single_node_serves_no_wrong_byte_of_any_table(aged, name, is_stopped):
@@ -239,7 +261,7 @@ def test_a_damaged_wal_does_not_bring_back_older_pages():
         rot.flip(wal, wal.stat().st_size // 2)
         node.start().wait_ready()
         assert rot.readable(ada, channel, expected) == []
-        assert metric(node, "roost_projections_rebuilt_total") == 1
+        assert metric(node, "roost_projections_rebuilt_total") == 0, "the file alone is whole"
 
 
 @pytest.mark.long

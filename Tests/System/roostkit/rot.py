@@ -90,13 +90,13 @@ def flip(file, offset, bit=3):
         opened.write(bytes([byte ^ 1 << bit]))
 
 
-def flip_secret(file):
+def flip_secret(file, text=SECRET):
     """Turns 1000 into 9000 in the message's row."""
     checkpoint(file)
     data = file.read_bytes()
     for (page,) in query(file, "SELECT pageno FROM dbstat WHERE name = 'run'"):
-        if (offset := data.find(SECRET.encode(), (page - 1) * PAGE, page * PAGE)) >= 0:
-            return flip(file, offset + SECRET.index("1000"))
+        if (offset := data.find(text.encode(), (page - 1) * PAGE, page * PAGE)) >= 0:
+            return flip(file, offset + text.index("1000"))
     raise AssertionError(f"{file} lacks the message")
 
 

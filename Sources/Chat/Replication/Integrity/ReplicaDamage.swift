@@ -7,15 +7,16 @@ import Projections
 ///
 /// The machine in memory is still right, so the replica goes on applying entries until another file takes this one's place.
 struct ReplicaDamage: Sendable {
-    enum LocalRepair: Sendable {
-        case untried
+    enum LocalRepair: Equatable, Sendable {
+        /// Not before this time of the loop's clock.
+        case due(UInt64)
         case running
         /// Only a whole replica or a backup can help.
         case failed
     }
 
     var note: DamageNote
-    var localRepair: LocalRepair = .untried
+    var localRepair: LocalRepair = .due(0)
     /// Set once the file refuses writes: the channels whose rows it lacks since.
     var staleChannels: Set<ChannelID>?
 
@@ -35,13 +36,20 @@ struct ReplicaDamage: Sendable {
     }
 }
 
+extension Command {
+    /// The message that it changes or replies to.
+    var earlierMessage: MessageID? { (self as? any MessageCommand)?.message ?? self.post?.content.thread }
+}
+
 extension [HistoryGap] {
-    /// Whether the command is about a lost message. A replica that lacks it could decide differently from the others.
-    func concern(_ command: any Command) -> Bool {
-        guard let message = (command as? any MessageCommand)?.message ?? command.post?.content.thread else {
-            return false
+    /// Whether the command's result may depend on a lost event whose author, thread or time is unknown.
+    func concern(_ command: any Command, in machine: ShardMachine) -> Bool {
+        let message: MessageID? = command.earlierMessage
+        return self.contains { gap in
+            guard !gap.isExact else { return false }
+            guard let message else { return command is TimersDue && machine.erasesHistory(of: gap.channel) }
+            return gap.channel == message.channel && gap.seqs.contains(message.seq)
         }
-        return self.contains { $0.channel == message.channel && $0.seqs.contains(message.seq) }
     }
 
     /// For the status and the log.

@@ -12,6 +12,9 @@ import Raft
 extension ReplicationHost {
     /// A damaged replica asks for a state every few seconds. After this long without a request it counts as whole.
     private static var damageHeardMillisecondsMax: UInt64 { 3_500 }
+    private static var repairRetryMilliseconds: UInt64 { 10_000 }
+    /// Damage that returns after so many salvages within an hour is in the rows that they copy.
+    private static var salvagesMax: Int { 3 }
 
     /// Every operation on a projection reports its failure here. Errors other than damage are ignored.
     ///
@@ -29,7 +32,7 @@ extension ReplicationHost {
         replica.damage = ReplicaDamage(note: note, staleChannels: replica.damage?.staleChannels)
         if replica.scrub?.isRunning == true { replica.scrub?.phase = .foundDamage }
         self.store(note, of: replica.shard)
-        if note.isDiverged { replica.awaitState() }
+        if note.isDiverged, !replica.isSwitchingState { replica.awaitState() }
         // Not at once: the caller may be in the middle of a Raft step.
         self.loop.execute { [shard = replica.shard] in
             guard !self.isStopped, let replica = self.replicas[Int(shard.rawValue)], replica.damage != nil else {
@@ -60,7 +63,9 @@ extension ReplicationHost {
         let active: [NodeID] = replica.raft.configuration.voters
             .filter { replica.raft.progress(of: $0.id)?.isActive == true }.map(\.node)
         if let heir = self.successor(of: replica, active.contains) { replica.step(.transferLeadership(to: heir.id)) }
-        if damage.localRepair == .untried, !damage.note.isDiverged, !self.mayHaveWholePeer(replica) {
+        if case .due(let time) = damage.localRepair, time <= self.milliseconds, !damage.note.isDiverged,
+            !self.mayHaveWholePeer(replica)
+        {
             self.repairLocally(replica)
         }
     }
@@ -71,7 +76,10 @@ extension ReplicationHost {
         let others: [Replica] = configuration.members.filter { $0.node != self.node }
         guard !others.isEmpty else { return }
         replica.stateAsked += 1
-        let source: Replica = others[(replica.stateAsked / 2) % others.count]
+        // A copy of a large file takes minutes, so the leader, which is known to run, gets that long.
+        let leader: Replica? = others.first { $0 == replica.raft.leader && !self.isDamaged($0.id, of: replica) }
+        let next: Replica? = replica.stateAsked > 2 ? others[(replica.stateAsked / 2) % others.count] : nil
+        let source: Replica? = (replica.stateAsked / 600).isMultiple(of: 2) ? leader ?? next : next
         let isReceiving: Bool = self.snapshots.isReceiving(replica.shard)
         for other in others where other == source || configuration.isVoter(other.id) {
             // No replica has applied the highest index, so only one of them copies its file.
@@ -98,10 +106,15 @@ extension ReplicationHost {
             // The log still has every entry.
             return replica.replaceState(from: .salvage, at: .zero)
         }
+        replica.salvagedAt.removeAll { self.milliseconds - $0 > 3_600_000 }
+        guard replica.salvagedAt.count < Self.salvagesMax else {
+            return self.giveUpRepair(of: replica, replica.damage?.note.detail ?? "")
+        }
         replica.damage?.localRepair = .running
+        let live: ShardMachine = replica.machine
         let (store, shard, generation) = (self.platform.shards, replica.shard, replica.generation)
         self.run(on: self.bulkPool) { () throws(ProjectionError) in
-            try store.salvage(shard)
+            try store.salvage(shard, live: live)
         } _: { result in
             guard replica.generation == generation, replica.damage?.localRepair == .running else {
                 return self.removeSalvaged(shard)
@@ -113,13 +126,22 @@ extension ReplicationHost {
     private func salvaged(_ result: Result<[HistoryGap], ProjectionError>, of replica: ShardReplica) {
         switch result {
         case .success(let gaps) where gaps.isEmpty || replica.awaitsState || replica.damage?.isWritable == false:
+            replica.salvagedAt.append(self.milliseconds)
             replica.replaceState(from: .salvage, at: .zero)
         case .success(let gaps):
             // The damaged file still works, and the machine knows more than a file with gaps would tell it.
             self.removeSalvaged(replica.shard)
             self.giveUpRepair(of: replica, gaps.summary)
-        case .failure(let error): self.giveUpRepair(of: replica, error.damage ?? "\(error)")
+        case .failure(let error): self.repairFailed(error, of: replica)
         }
+    }
+
+    /// A full disk, for example, is no reason to give up.
+    func repairFailed(_ error: ProjectionError, of replica: ShardReplica) {
+        if let detail = error.damage { return self.giveUpRepair(of: replica, detail) }
+        self.logger.error("Cannot repair a shard's file", metadata: ["shard": "\(replica.shard)", "error": "\(error)"])
+        if replica.damage == nil { replica.damage = ReplicaDamage(note: DamageNote("its new file cannot be written")) }
+        replica.damage?.localRepair = .due(self.milliseconds + Self.repairRetryMilliseconds)
     }
 
     private func removeSalvaged(_ shard: ShardID) {
@@ -143,6 +165,7 @@ extension ReplicationHost {
 
     /// The replica has a new file.
     func stateReplaced(of replica: ShardReplica) {
+        replica.stateAsked = 0
         guard replica.damage != nil else { return }
         replica.damage = nil
         guard replica.gaps.isEmpty else { return self.giveUpRepair(of: replica, replica.gaps.summary) }
@@ -153,7 +176,10 @@ extension ReplicationHost {
 }
 
 extension ShardReplica {
-    var isBeyondRepair: Bool { self.damage?.localRepair == .failed && !self.host.mayHaveWholePeer(self) }
+    var isBeyondRepair: Bool {
+        guard let damage = self.damage else { return false }
+        return (damage.localRepair == .failed || damage.note.isDiverged) && !self.host.mayHaveWholePeer(self)
+    }
 
     /// What a read that meets damage is told. Unless this is the last copy and beyond repair, a retry may succeed.
     var outcomeOfDamage: ReadOutcome { self.isBeyondRepair && !self.hasOtherVoters ? .damaged : .unavailable }
@@ -161,9 +187,10 @@ extension ShardReplica {
     /// The file refused these rows. They are in the log, from which its successor gets them.
     func stopProjecting(after channels: Set<ChannelID>, _ detail: String) {
         if self.damage == nil { self.host.markDamaged(self, DamageNote(detail)) }
-        self.damage?.staleChannels = channels
+        let known: Set<ChannelID> = self.damage?.staleChannels ?? []
+        self.damage?.staleChannels = known.union(channels)
         // A salvage that was not worth its gaps is now.
-        if self.damage?.localRepair == .failed { self.damage?.localRepair = .untried }
+        if self.damage?.localRepair == .failed { self.damage?.localRepair = .due(0) }
         self.discardRows()
         let waiters: [ProjectionWaiter] = self.projectionWaiters
         self.projectionWaiters = []
@@ -178,7 +205,6 @@ extension ShardReplica {
 
     /// The machine cannot be trusted. The replica keeps its log and vote, and serves nothing until a snapshot arrives.
     func awaitState() {
-        guard !self.isSwitchingState else { return }
         self.standing = .awaitingState(above: self.raft.baseIndex)
         self.deferredThrough = max(self.deferredThrough, self.appliedIndex)
         self.generation += 1
@@ -187,15 +213,22 @@ extension ShardReplica {
         self.host.observer?.replicaDetached(self.shard)
     }
 
-    /// Whether another leader has logged a command that this replica cannot decide, because it lacks the message.
-    func isUndecidable(_ entries: [Entry]) -> Bool {
-        guard !self.gaps.isEmpty, self.hasOtherVoters else { return false }
-        return entries.contains { entry in
-            guard case .command(let bytes) = entry.payload, let logged = try? LoggedCommand(encoded: bytes) else {
-                // A batch has only posts, and `apply` reports an unknown command.
-                return false
+    /// A command about a gap could get another result than the one that was acknowledged, and all later events other
+    /// numbers. The replica stops instead.
+    func canDecide(_ entries: [Entry]) -> Bool {
+        guard self.gaps.contains(where: { !$0.isExact }) else { return true }
+        let isUndecidable: Bool = entries.contains { entry in
+            guard case .command(let bytes) = entry.payload else { return false }
+            var places = LoggedCommandPlaces(bytes)
+            // `apply` reports a command that cannot be decoded.
+            while let place = try? places.next(), let logged = try? LoggedCommand(encoded: Array(bytes[place])) {
+                if self.gaps.concern(logged.command, in: self.machine) { return true }
             }
-            return logged.command.post == nil && self.gaps.concern(logged.command)
+            return false
         }
+        guard isUndecidable else { return true }
+        self.awaitState()
+        self.host.giveUpRepair(of: self, self.gaps.summary + "; the shard is offline, because its log changes them")
+        return false
     }
 }

@@ -87,6 +87,13 @@ extension ShardMachine {
     /// When an event happened; nil for one that is not there or was trimmed.
     package func time(of event: MessageID) -> Timestamp? { self.channels[event.channel]?.index.time(event.seq) }
 
+    package func mark(of event: MessageID) -> MessageIndex.Mark? { self.channels[event.channel]?.index[event.seq] }
+    /// Whether a timer may erase some of the channel's messages, by their times or their authors.
+    package func erasesHistory(of channel: ChannelID) -> Bool {
+        guard let index = self.channels.index(forKey: channel) else { return false }
+        return self.retentionDue(in: index) != nil || !self.channels.values[index].content.redactions.isEmpty
+    }
+
     /// Who is in the channel, without asking for whom: for the shell's own use.
     package func isMember(_ user: UserID, of channel: ChannelID) -> Bool {
         self.channels[channel]?.member(user) != nil

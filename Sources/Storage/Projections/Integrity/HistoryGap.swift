@@ -5,30 +5,48 @@ import GRDB
 
 /// Events of a channel that were on damaged pages of a shard's last copy.
 ///
-/// A salvaged file has a run with an empty head in their place, so that reading them fails. Its body is a time.
+/// A salvaged file has runs with an empty body in their place, so that reading them fails.
 package struct HistoryGap: Hashable, Sendable, CustomStringConvertible {
     package let channel: ChannelID
-    package let seqs: ClosedRange<UInt64>
+    package private(set) var seqs: ClosedRange<UInt64>
+    /// Their authors, threads and times are known. Otherwise the machine cannot decide commands about them as it did before.
+    package private(set) var isExact: Bool
 
     package var description: String {
         "events \(self.seqs.lowerBound) to \(self.seqs.upperBound) of channel \(self.channel)"
     }
 
-    /// For a row with the columns id, count and head.
-    static func isGap(_ row: Row) throws -> Bool { try ShardProjection.bytes(row, 2).isEmpty }
+    private static let nobody: UserID = UserID(high: 0, low: 0)
 
-    static func insert(_ seqs: ClosedRange<UInt64>, of number: Int64, at time: Timestamp, _ db: Database) throws {
-        try db.execute(
-            sql: "INSERT INTO run (id, count, head, body) VALUES (?, ?, X'', CAST(? AS BLOB))",
-            arguments: [EventRow.id(number, seqs.lowerBound), seqs.count, String(time.milliseconds)])
+    /// An unknown event counts as a message, so that a page of history that needs it fails instead of omitting it.
+    static func unknownEvent(at time: Timestamp) -> MessageIndex.Mark {
+        MessageIndex.Mark(author: Self.nobody, at: time, root: nil)
     }
 
-    /// The lost events count as messages of nobody, so that a page of history that needs one fails instead of omitting it.
-    static func marks(ofRun id: Int64, count: Int64, _ db: Database) throws -> [MessageIndex.Mark] {
-        let time: Int64? = try Int64.fetchOne(
-            db, sql: "SELECT CAST(body AS INTEGER) FROM run WHERE id = ?", arguments: [id])
-        guard let time, count > 0, db.hasChecksums else { throw WireError.invalid("a run without a head") }
-        let mark = MessageIndex.Mark(author: UserID(high: 0, low: 0), at: Timestamp(milliseconds: time), root: nil)
-        return Array(repeating: mark, count: Int(count))
+    /// For a row with the columns id, count, head and body.
+    static func isGap(_ row: Row) throws -> Bool { try ShardProjection.bytes(row, 3).isEmpty }
+
+    /// Writes the runs of lost events from `first` on.
+    static func write(_ marks: [MessageIndex.Mark], from first: UInt64, of number: Int64, _ db: Database) throws {
+        let insert: Statement = try db.cachedStatement(sql: "INSERT INTO run (id, count, head, body) VALUES (?, ?, ?, X'')")
+        for start in stride(from: 0, to: marks.count, by: EventRun.countMax) {
+            var run = EventRun()
+            for (seq, mark) in zip((first + UInt64(start))..., marks[start...].prefix(EventRun.countMax)) {
+                run.append(seq, mark, nil, body: UnsafeRawBufferPointer(start: nil, count: 0))
+            }
+            try insert.execute(arguments: [EventRow.id(number, run.first), run.count, ColumnBytes(run.headBytes)])
+        }
+    }
+
+    /// Adds a run of lost events, and joins it with the gap that it continues.
+    static func add(_ marks: [MessageIndex.Mark], from first: UInt64, of channel: ChannelID, to gaps: inout [HistoryGap]) {
+        var gap = HistoryGap(
+            channel: channel, seqs: first...first + UInt64(marks.count) - 1,
+            isExact: !marks.contains { $0.author == Self.nobody })
+        if let last = gaps.last, last.channel == channel, last.seqs.upperBound + 1 == first {
+            (gap.seqs, gap.isExact) = (last.seqs.lowerBound...gap.seqs.upperBound, gap.isExact && last.isExact)
+            gaps.removeLast()
+        }
+        gaps.append(gap)
     }
 }

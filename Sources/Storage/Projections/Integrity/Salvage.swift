@@ -9,13 +9,18 @@ import GRDB
 /// row there, a removed member or the old text of an edited message could return.
 struct Salvage {
     private let copy: ShardCopy
+    /// The running machine, which still knows the authors and times of damaged events.
+    private let live: ShardMachine?
     private var gaps: [HistoryGap] = []
 
     /// - Returns: the history that the new file lacks.
-    static func run(_ shard: ShardID, from path: String, to copyPath: String) throws(ProjectionError) -> [HistoryGap] {
+    static func run(
+        _ shard: ShardID, from path: String, to copyPath: String, live: ShardMachine?
+    ) throws(ProjectionError) -> [HistoryGap] {
         do {
+            try FileWork.requireRoom(forCopyOf: path)
             let gaps: [HistoryGap] = try ShardCopy.make(of: path, at: copyPath) { copy in
-                var salvage = Salvage(copy: copy)
+                var salvage = Salvage(copy: copy, live: live)
                 try salvage.copyState(of: shard)
                 return salvage.gaps
             }
@@ -32,16 +37,25 @@ struct Salvage {
         try self.copy.copy(ShardCopy.stateTables.filter { $0 != "run" || !findsGaps })
         var machine = ShardMachine(shard: shard)
         try ShardProjection.loadRecords(self.copy.target, into: &machine)
-        if findsGaps {
-            for row in try Row.fetchAll(self.copy.target, sql: "SELECT number, id, last_seq FROM channel") {
-                let channel = try ChannelID(encoded: ShardProjection.bytes(row, 1))
-                // Before any run is loaded, a channel's head is the last event that retention has removed.
-                guard let floor = machine.head(of: channel), let last = UInt64(exactly: row[2] as Int64), floor < last
-                else { continue }
-                try self.copyRuns(floor + 1...last, of: channel, number: row[0], now: machine.clock)
+        for (channel, number) in try ShardProjection.readChannelNumbers(self.copy.target).sorted(by: { $0.value < $1.value }) {
+            guard findsGaps else {
+                try self.decodeRuns(of: channel, number)
+                continue
             }
+            let last: UInt64? = try UInt64.fetchOne(
+                self.copy.target, sql: "SELECT last_seq FROM channel WHERE number = ?", arguments: [number])
+            // Before any run is loaded, a channel's head is the last event that retention has removed.
+            guard let floor = machine.head(of: channel), let last, floor < last else { continue }
+            try self.copyRuns(floor + 1...last, of: channel, number: number, now: machine.clock)
         }
         try SearchTodo.noteEverything(self.copy.target)
+    }
+
+    private func decodeRuns(of channel: ChannelID, _ number: Int64) throws {
+        let rows: RowCursor = try Row.fetchCursor(
+            self.copy.target, sql: "SELECT id, count, head, body FROM run WHERE id BETWEEN ? AND ?",
+            arguments: [EventRow.id(number, 0), EventRow.id(number, .max)])
+        while let row = try rows.next() { _ = try ShardProjection.events(row, channel) }
     }
 
     private mutating func copyRuns(
@@ -49,40 +63,53 @@ struct Salvage {
     ) throws {
         let insert: Statement = try self.copy.target.cachedStatement(
             sql: "INSERT INTO run (id, count, head, body) VALUES (?, ?, ?, ?)")
-        var (seq, gapStart): (UInt64, UInt64?) = (seqs.lowerBound, nil)
+        var (seq, unknown): (UInt64, UInt64) = (seqs.lowerBound, 0)
         var time: Timestamp?
         while seq <= seqs.upperBound {
-            guard let run = try self.readableRun(at: seq, number) else {
-                gapStart = gapStart ?? seq
-                seq += 1
+            guard let (run, marks) = try self.readableRun(at: seq, number) else {
+                (seq, unknown) = (seq + 1, unknown + 1)
                 continue
             }
-            let marks: [MessageIndex.Mark] = try EventRun.entries(
-                ShardProjection.bytes(run, 2), first: seq, count: run[1]
-            ).map(\.mark)
-            if let start = gapStart { try self.addGap(start...seq - 1, channel, number, at: time ?? marks[0].at) }
-            try insert.execute(arguments: StatementArguments(run.databaseValues))
-            (gapStart, time) = (nil, marks.last?.at)
-            seq += UInt64(marks.count)
+            try self.addUnknown(seq - unknown..<seq, channel, number, at: time ?? marks[0].at)
+            // Damage from before the checksums may leave a body that cannot be decoded.
+            if (try? ShardProjection.events(run, channel)) != nil {
+                try insert.execute(arguments: StatementArguments(run.databaseValues))
+            } else {
+                try self.addGap(marks, from: seq, channel, number)
+            }
+            (seq, unknown, time) = (seq + UInt64(marks.count), 0, marks.last?.at)
         }
-        if let start = gapStart { try self.addGap(start...seqs.upperBound, channel, number, at: time ?? now) }
+        try self.addUnknown(seq - unknown..<seq, channel, number, at: time ?? now)
     }
 
     /// A lookup by key reads only the pages on its path, so damage next to the row does not hide it.
-    private func readableRun(at seq: UInt64, _ number: Int64) throws -> Row? {
+    private func readableRun(at seq: UInt64, _ number: Int64) throws -> (Row, [MessageIndex.Mark])? {
         do {
             let select: Statement = try self.copy.source.cachedStatement(
-                sql: "SELECT id, count, head, body FROM run WHERE id = ? AND length(head) > 0")
-            return try Row.fetchOne(select, arguments: [EventRow.id(number, seq)])
+                sql: "SELECT id, count, head, body FROM run WHERE id = ?")
+            guard let row = try Row.fetchOne(select, arguments: [EventRow.id(number, seq)]) else { return nil }
+            return (row, try EventRun.entries(ShardProjection.bytes(row, 2), first: seq, count: row[1]).map(\.mark))
         } catch let error as DatabaseError where error.isDamage {
+            return nil
+        } catch is WireError {
             return nil
         }
     }
 
-    private mutating func addGap(
-        _ seqs: ClosedRange<UInt64>, _ channel: ChannelID, _ number: Int64, at time: Timestamp
+    private mutating func addUnknown(
+        _ seqs: Range<UInt64>, _ channel: ChannelID, _ number: Int64, at time: Timestamp
     ) throws {
-        try HistoryGap.insert(seqs, of: number, at: time, self.copy.target)
-        self.gaps.append(HistoryGap(channel: channel, seqs: seqs))
+        guard !seqs.isEmpty else { return }
+        let marks: [MessageIndex.Mark] = seqs.map {
+            self.live?.mark(of: MessageID(channel: channel, seq: $0)) ?? HistoryGap.unknownEvent(at: time)
+        }
+        try self.addGap(marks, from: seqs.lowerBound, channel, number)
+    }
+
+    private mutating func addGap(
+        _ marks: [MessageIndex.Mark], from first: UInt64, _ channel: ChannelID, _ number: Int64
+    ) throws {
+        try HistoryGap.write(marks, from: first, of: number, self.copy.target)
+        HistoryGap.add(marks, from: first, of: channel, to: &self.gaps)
     }
 }

@@ -1,3 +1,4 @@
+import ChatMachine
 import ClusterModel
 import Glibc
 
@@ -45,8 +46,8 @@ extension ShardFolder {
     /// Copies what is readable of the shard's file, for `switchToSalvaged`.
     ///
     /// - Returns: the history that the copy lacks.
-    package func salvage(_ shard: ShardID) throws(ProjectionError) -> [HistoryGap] {
-        try Salvage.run(shard, from: self.projection(of: shard), to: self.path(shard, "salvaged"))
+    package func salvage(_ shard: ShardID, live: ShardMachine? = nil) throws(ProjectionError) -> [HistoryGap] {
+        try Salvage.run(shard, from: self.projection(of: shard), to: self.path(shard, "salvaged"), live: live)
     }
 
     package func removeSalvaged(_ shard: ShardID) throws(ProjectionError) {

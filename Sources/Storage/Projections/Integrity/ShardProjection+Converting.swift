@@ -32,10 +32,7 @@ extension ShardProjection {
         let copyPath: String = self.path + ".converting"
         do {
             guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
-            // The copy must not take the space that the log needs.
-            guard try FileWork.freeBytes(on: self.path) > self.fileBytes * 3 / 2 + (4 << 20) else {
-                throw ProjectionError.diskFull(path: copyPath)
-            }
+            try FileWork.requireRoom(forCopyOf: self.path)
             _ = self.takeBacklog()
             defer { self.state.withLock { $0.backlog = nil } }
             try self.copyWithChecksums(to: copyPath)
