@@ -195,8 +195,8 @@ let package = Package(
         module(
             "Files", "BackupWriter",
             [
-                "BackupArchive", "ChatMachine", "ChatModel", "ChatService", "ClusterActors", "ClusterModel",
-                "Persistence", "Placement", "Raft", "Replication", "Routing", "Telemetry", log,
+                "BackupArchive", "ChatMachine", "ChatModel", "ChatService", "ClientProtocol", "ClusterActors",
+                "ClusterModel", "Persistence", "Placement", "Raft", "Replication", "Routing", "Telemetry", log,
             ]),
         module(
             "Files", "BackupRestore",

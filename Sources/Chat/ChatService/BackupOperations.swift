@@ -5,6 +5,14 @@ package protocol BackupOperations: Sendable {
     func backupStatus() async -> BackupStatus
     /// Asks the writer for a point with everything that was acknowledged before this call.
     func backUpNow() async -> BackupOutcome
+    func orderBackup(_ order: BackupOrder) async -> BackupOutcome
+}
+
+package enum BackupOrder: Hashable, Sendable {
+    /// Goes on with an archive that was lost, or that another copy of the cluster wrote. Waits for a point.
+    case accept
+    /// Rereads the archive now. Does not wait.
+    case scrub
 }
 
 package struct BackupStatus: Hashable, Sendable {
@@ -18,6 +26,31 @@ package struct BackupStatus: Hashable, Sendable {
         case failing
     }
 
+    /// A state that needs an operator.
+    package struct Problem: Hashable, Sendable {
+        package let code: String
+        /// Whether the backup is `failing` because of it.
+        package let isFailure: Bool
+        package let message: String
+
+        package init(code: String, isFailure: Bool, message: String) {
+            self.code = code
+            self.isFailure = isFailure
+            self.message = message
+        }
+    }
+
+    /// The last time that the writer reread the whole archive.
+    package struct Scrub: Hashable, Sendable {
+        package var finishedAt: Timestamp?
+        package var objects: UInt64 = 0
+        package var bytes: UInt64 = 0
+        /// Since the archive began.
+        package var repaired: UInt64 = 0
+
+        package init() {}
+    }
+
     package var state: State
     /// The last restore point.
     package var point: Timestamp?
@@ -28,6 +61,9 @@ package struct BackupStatus: Hashable, Sendable {
     /// The age of the oldest write that is in no point. nil if no writer responds.
     package var lagSeconds: UInt64?
     package var error: String?
+    package var problems: [Problem] = []
+    /// nil if no writer responds.
+    package var scrub: Scrub?
 
     package init(_ state: State, point: Timestamp? = nil, node: NodeID? = nil, error: String? = nil) {
         self.state = state

@@ -184,6 +184,12 @@ extension CallTarget {
     /// Asks the writer for a new restore point, and waits for it.
     package static let backupPoint = CallTarget(
         number: 431, kind: .backup, name: "BackupWriter.BackupActor.point(_:)", delivery: .concurrentCall)
+    /// The writer's problems and its last scrub. From data version 5.
+    package static let backupDetails = CallTarget(
+        number: 432, kind: .backup, name: "BackupWriter.BackupActor.details()", delivery: .concurrentCall)
+    /// Tells the writer to accept its archive as it is, or to scrub it. From data version 5.
+    package static let backupOrder = CallTarget(
+        number: 433, kind: .backup, name: "BackupWriter.BackupActor.order(_:)", delivery: .concurrentCall)
 }
 
 extension CallTable {
@@ -198,6 +204,6 @@ extension CallTable {
         .filesKeep, .filesFetch, .filesHave, .filesLeft, .filesPlace,
         .webhookQueues, .webhookPing, .webhookRedeliver, .webhookThrottle,
         .appAvailability, .appEnvelope, .appTicket,
-        .backupReport, .backupPoint,
+        .backupReport, .backupPoint, .backupDetails, .backupOrder,
     ])
 }

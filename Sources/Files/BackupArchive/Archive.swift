@@ -71,8 +71,10 @@ package struct ClusterArchive: Sendable {
     let store: any ArchiveStore
     let names: ObjectNames
     let envelope: Envelope
+    let recent = RecentTimeline()
 
-    init(_ id: ClusterID, in archive: Archive) {
+    /// The archive need not hold anything of the cluster yet.
+    package init(_ id: ClusterID, in archive: Archive) {
         self.id = id
         self.store = archive.store
         self.names = ObjectNames(cluster: id)
@@ -95,7 +97,10 @@ package struct ClusterArchive: Sendable {
     }
 
     func value<Value: Wire>(_ type: Value.Type = Value.self, at name: String) async throws -> Value {
-        let bytes = try await self.bytes(at: name)
+        try Self.decode(type, await self.bytes(at: name), of: name)
+    }
+
+    static func decode<Value: Wire>(_ type: Value.Type, _ bytes: [UInt8], of name: String) throws -> Value {
         do {
             return try Value(encoded: bytes)
         } catch {

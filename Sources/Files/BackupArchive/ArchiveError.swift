@@ -19,12 +19,16 @@ package enum ArchiveError: Error, Sendable, Hashable, CustomStringConvertible {
     case beforeFirstPoint(Timestamp, first: Timestamp)
     /// The writer was given data that would make an invalid archive. Nothing refers to it.
     case invalidInput(String)
+    /// Another process writes this cluster's part of the archive. Only writers throw it.
+    case otherWriter(location: String)
 
     /// Whether one object is bad, so that another point may still be good.
-    package var isDamage: Bool {
+    package var isDamage: Bool { self.damagedObject != nil }
+
+    var damagedObject: String? {
         switch self {
-        case .missing, .damaged: true
-        default: false
+        case .missing(let object), .damaged(let object, _): object
+        default: nil
         }
     }
 
@@ -40,6 +44,7 @@ package enum ArchiveError: Error, Sendable, Hashable, CustomStringConvertible {
         case .damaged(let object, let reason): "the object \(object) is damaged: \(reason)"
         case .newerFormat(let object, let version):
             "the object \(object) has format \(version), which needs a newer version of Roost"
+        case .otherWriter(let location): "another copy of this cluster is writing to the archive \(location)"
         case .noBackup(let location): "\(location) holds no restore point"
         case .severalClusters(let ids):
             "the archive holds several clusters; choose one with --cluster: \(Self.list(ids))"

@@ -12,6 +12,8 @@ package distributed actor BackupActor {
         _ = system.host(.backup) { BackupActor(progress: progress, actorSystem: system) }
         system.register(.backupReport, on: BackupActor.self) { try await $0.report() }
         system.register(.backupPoint, on: BackupActor.self) { try await $0.point($1) }
+        system.register(.backupDetails, on: BackupActor.self) { try await $0.details() }
+        system.register(.backupOrder, on: BackupActor.self) { try await $0.order($1) }
     }
 
     private init(progress: WriterProgress, actorSystem: ClusterActorSystem) {
@@ -20,6 +22,19 @@ package distributed actor BackupActor {
     }
 
     package distributed func report() -> WriterReport { self.progress.report }
+
+    package distributed func details() -> WriterDetails { self.progress.details }
+
+    /// Returns at once. A node that is not the writer ignores it.
+    package distributed func order(_ order: WriterOrder) -> WriterReport {
+        let report = self.progress.report
+        guard report.role == .writer else { return report }
+        switch order {
+        case .accept: self.progress.accept()
+        case .scrub: self.progress.requestScrub()
+        }
+        return report
+    }
 
     /// Returns when the point is archived, the archive has failed, the lease is lost or the time is up.
     package distributed func point(_ request: PointRequest) async throws -> PointReply {

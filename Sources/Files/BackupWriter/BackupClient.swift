@@ -30,7 +30,8 @@ package struct BackupClient: BackupOperations {
         do throws(ServiceError) {
             // The local copy, so that an open cluster page does not keep the directory awake.
             let lease = try await self.router.answer(GetBackupLease(), consistency: .local)
-            return BackupStatus(lease: lease?.cluster == self.cluster ? lease : nil, reports: reports, registry)
+            return await self.detailed(
+                BackupStatus(lease: lease?.cluster == self.cluster ? lease : nil, reports: reports, registry))
         } catch {
             return BackupStatus(.failing, error: "this node cannot read the directory")
         }
@@ -45,13 +46,43 @@ package struct BackupClient: BackupOperations {
             if let node = status.node, let reply = await self.point(at: node, until: deadline),
                 reply.report.role == .writer
             {
-                status = BackupStatus(writer: node, reply.report, recorded: status.point)
+                status = await self.detailed(BackupStatus(writer: node, reply.report, recorded: status.point))
                 return reply.isDone ? .done(status) : status.state == .failing ? .failed(status) : .running(status)
             }
             guard ContinuousClock.now < deadline, (try? await Task.sleep(for: .milliseconds(250))) != nil else {
                 return .failed(status)
             }
         }
+    }
+
+    package func orderBackup(_ order: BackupOrder) async -> BackupOutcome {
+        var status = await self.backupStatus()
+        guard let node = status.node else { return .failed(status) }
+        guard self.knowsOrders(node) else {
+            status.error = "send this request to the node that writes the backup, or run 'roost ctl upgrade finalize'"
+            return .failed(status)
+        }
+        let report = try? await CallOptions.$timeout.withValue(Self.reportTimeout) {
+            try await self.actor(of: node).order(order == .accept ? .accept : .scrub)
+        }
+        guard report?.role == .writer else { return .failed(status) }
+        return order == .accept ? await self.backUpNow() : .running(status)
+    }
+
+    /// Until the upgrade is finalized, a peer may run a release that lacks orders and details.
+    private func knowsOrders(_ node: NodeID) -> Bool {
+        node == self.router.nodeID || self.router.directory.registry.activeVersion >= .fifth
+    }
+
+    /// Without the writer's reply the state still holds, because every failure is in its report too.
+    private func detailed(_ status: BackupStatus) async -> BackupStatus {
+        guard let node = status.node, status.archive != nil, self.knowsOrders(node) else { return status }
+        let details = try? await CallOptions.$timeout.withValue(Self.reportTimeout) {
+            try await self.actor(of: node).details()
+        }
+        var status = status
+        (status.problems, status.scrub) = (details?.problems ?? [], details?.scrub)
+        return status
     }
 
     /// nil if the node does not respond, or runs a release without backups.

@@ -13,7 +13,9 @@ import Telemetry
 /// A node's part in the backup. With `--backup-to`, the node competes for the lease and writes while it holds it.
 ///
 ///     BackupService   claims the lease, and watches it
-///     WriterLoop      decides when a point is due; retries and expiry
+///     WriterLoop      decides when a point is due; retries
+///     ArchiveOpener   refuses an archive that has vanished, or that another copy of the cluster writes
+///     Caretaker       expiry and the scrub
 ///     PointWriter     one point: bases, a cut, entries, files, and last the point itself
 ///     ShardCopier     one shard's share of that
 package final class BackupService: Sendable {
@@ -23,6 +25,7 @@ package final class BackupService: Sendable {
     private let work = Mutex<Task<Void, Never>?>(nil)
 
     private static let leaseInterval = Duration.seconds(2)
+    private static let placeInterval = Duration.seconds(60)
     private static let finalPointTimeout = Duration.seconds(5)
 
     /// Registers the node's `BackupActor` and metrics.
@@ -76,9 +79,15 @@ package final class BackupService: Sendable {
             try await Task.sleep(for: .milliseconds(200))
         }
         var rule = LeaseRule(cluster: context.cluster, node: router.nodeID)
+        var nextLook = ContinuousClock.now
         while true {
             do {
-                if let epoch = try await self.claim(by: &rule, context) { try await self.write(epoch: epoch, context) }
+                if let (epoch, wasWriter) = try await self.claim(by: &rule, context) {
+                    try await self.write(epoch: epoch, wasWriter: wasWriter, context)
+                } else if nextLook <= .now {
+                    nextLook = .now + Self.placeInterval
+                    try await self.noteSharedPlace(context)
+                }
             } catch {
                 try Task.checkCancellation()
                 // Another node was faster, the directory has no leader, or this node's archive is down too.
@@ -88,8 +97,18 @@ package final class BackupService: Sendable {
         }
     }
 
-    /// - Returns: the epoch of the new lease, or nil if another node keeps it.
-    private func claim(by rule: inout LeaseRule, _ context: WriterContext) async throws -> UInt64? {
+    /// A node that takes over later must know that the archive was here, in case its disk is not mounted then.
+    private func noteSharedPlace(_ context: WriterContext) async throws {
+        let noted = try await ArchivePlace.load(dataDirectory: context.settings.dataDirectory)
+        guard context.isFinalized, noted != ArchivePlace(location: context.settings.archive.store.description),
+            await self.client.backupStatus().state == .ok,
+            try await ClusterArchive(context.cluster, in: context.settings.archive).isMarked()
+        else { return }
+        await context.notePlace(hasOtherWriter: false)
+    }
+
+    /// - Returns: the epoch of the new lease and whether this node held the old one, or nil if another node keeps it.
+    private func claim(by rule: inout LeaseRule, _ context: WriterContext) async throws -> (UInt64, wasWriter: Bool)? {
         let router = context.router
         let lease = try await router.answer(GetBackupLease(), consistency: .local)
         var report: WriterReport?
@@ -97,23 +116,23 @@ package final class BackupService: Sendable {
         switch rule.judge(lease, report: report, router.directory.registry, at: .now) {
         case .wait: return nil
         case .claimIfArchiveWorks:
-            try await context.settings.archive.store.create()
-            _ = try await ArchiveWriter.open(context.settings.archive, cluster: context.cluster)
+            if try await context.isKnownPlace() != true { try await context.settings.archive.store.create() }
+            try await context.settings.archive.checkKey(ofClustersBesides: nil)
         case .claim: break
         }
         let epoch = (lease?.epoch ?? 0) + 1
         try await router.perform(ClaimBackupLease(context.cluster, for: router.nodeID, epoch: epoch))
-        return epoch
+        return (epoch, wasWriter: lease?.holder == router.nodeID)
     }
 
     /// Returns when another node has taken over.
-    private func write(epoch: UInt64, _ context: WriterContext) async throws {
+    private func write(epoch: UInt64, wasWriter: Bool, _ context: WriterContext) async throws {
         context.logger.info("Writing the backup", metadata: ["archive": "\(context.settings.archive.store)"])
         context.progress.beginWriting(epoch: epoch)
         defer { context.progress.endWriting() }
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask {
-                var loop = WriterLoop(context, epoch: epoch)
+                var loop = WriterLoop(context, epoch: epoch, wasWriter: wasWriter)
                 try await loop.run()
             }
             tasks.addTask {

@@ -12,6 +12,7 @@ import Routing
 /// Writes restore points into an open archive, under one lease. One call at a time.
 actor PointWriter {
     nonisolated let archive: ArchiveWriter
+    nonisolated let isClaimed: Bool
     private let context: WriterContext
     private let epoch: UInt64
     /// In the order of the shards.
@@ -21,6 +22,7 @@ actor PointWriter {
     private var isAfterGap = false
     private var nextCatchUp = ContinuousClock.now
     private var pointCount = 0
+    private var isPointWanted = false
 
     private static let cutsMax = 8
     /// Renewing bases delays a point by this time and one more base at most.
@@ -28,12 +30,11 @@ actor PointWriter {
     /// Far below what a log keeps after a checkpoint.
     private static let backlogMin: UInt64 = 512
 
-    init(_ context: WriterContext, epoch: UInt64) async throws {
-        let archive = try await ArchiveWriter.open(context.settings.archive, cluster: context.cluster)
-        let recorded = try await context.confirmLease(epoch: epoch).point
-        // A point that the directory does not know may be from a history that was lost when a data directory was
-        // replaced with an older copy. The logs then have other entries at the same indices.
-        let last = await archive.lastPoint.flatMap { $0.time <= recorded ?? .zero ? $0 : nil }
+    /// - Parameter continuesChains: false if the logs may have other entries than the last point at the same indices.
+    init(
+        _ archive: ArchiveWriter, continuesChains: Bool, isClaimed: Bool, _ context: WriterContext, epoch: UInt64
+    ) async {
+        let last = continuesChains ? await archive.lastPoint : nil
         var copiers: [ShardCopier] = []
         for shard in ([.directory] + context.router.channelShards).sorted() {
             let archiver = await archive.shard(shard)
@@ -42,6 +43,7 @@ actor PointWriter {
             copiers.append(ShardCopier(archiver, resumed: resumed, context: context))
         }
         self.archive = archive
+        self.isClaimed = isClaimed
         self.context = context
         self.epoch = epoch
         self.copiers = copiers
@@ -58,6 +60,8 @@ actor PointWriter {
     /// Whether a point is needed even without new writes. Erased text leaves the archive only through new bases.
     var isMaintenanceDue: Bool {
         get async {
+            if self.isPointWanted { return true }
+            if await !self.archive.repairs().isEmpty { return true }
             for copier in self.copiers {
                 if await copier.isRenewalDue { return true }
                 if await copier.isListingDue { return true }
@@ -65,6 +69,8 @@ actor PointWriter {
             return false
         }
     }
+
+    func wantPoint() { self.isPointWanted = true }
 
     /// Copies long backlogs of entries before the logs release them. Otherwise, a busy cluster would need new bases
     /// after each long interval, and would never finish a slow first backup.
@@ -81,7 +87,9 @@ actor PointWriter {
 
     /// - Returns: a moment before which every write is in the point.
     func writePoint() async throws -> ContinuousClock.Instant {
-        self.quietHeads = nil
+        (self.quietHeads, self.isPointWanted) = (nil, false)
+        let repairs = await self.archive.repairs()
+        for copier in self.copiers { await copier.plan(repairs) }
         self.nextCatchUp = .now + .seconds(1)
         try await self.renewBases()
         for _ in 0..<Self.cutsMax {
@@ -93,6 +101,7 @@ actor PointWriter {
             }.compactMap { $0 }
             guard shards.count == self.copiers.count else { continue }
             try await self.commit(shards, of: cut)
+            try await self.archive.finish(repairs)
             return began
         }
         throw WriterError.cutsOvertaken

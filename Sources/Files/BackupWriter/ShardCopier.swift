@@ -22,6 +22,7 @@ actor ShardCopier {
     var absentChunks: Set<Digest> = []
     var chunksUnavailableSince: ContinuousClock.Instant?
     private var renewalPausedUntil = ContinuousClock.now
+    private var renewalPause = Duration.seconds(5)
 
     /// - Parameter resumed: the shard's part of the last point, if the archiver continues its chain.
     init(_ archiver: ShardArchiver, resumed: ShardPoint?, context: WriterContext) {
@@ -37,12 +38,28 @@ actor ShardCopier {
     /// Whether the chain is too long or too old. Points can go on without a new base.
     var isRenewalDue: Bool {
         get async {
-            guard self.renewalPausedUntil <= .now, let chain = await self.archiver.chain else { return false }
-            return chain.needsNewBase(at: self.context.router.now, keep: self.context.settings.keep)
+            guard self.renewalPausedUntil <= .now else { return false }
+            return await self.archiver.needsNewBase(at: self.context.router.now, keep: self.context.settings.keep)
         }
     }
 
+    func plan(_ repairs: Repairs) {
+        if repairs.bases.contains(self.shard) { self.needsBase = true }
+        if repairs.files.contains(self.shard) { self.listingDue = .now }
+    }
+
     func writeBase() async throws {
+        do {
+            try await self.copyBase()
+            self.context.progress.setReadError(nil, of: self.shard)
+        } catch let error as BackupSourceError {
+            // An election is no fault of the shard, and the next cut reports a lasting one.
+            if case .unavailable = error { self.context.progress.setReadError("\(error)", of: self.shard) }
+            throw error
+        }
+    }
+
+    private func copyBase() async throws {
         let source = self.context.source
         let base = try await source.openBase(of: self.shard)
         do {
@@ -63,8 +80,10 @@ actor ShardCopier {
     func renewBase() async throws {
         do {
             try await self.writeBase()
+            self.renewalPause = .seconds(5)
         } catch let error as BackupSourceError where error != .cancelled {
-            self.renewalPausedUntil = .now + min(self.context.settings.keep / 32, .seconds(300))
+            self.renewalPausedUntil = .now + min(self.context.settings.keep / 32, self.renewalPause)
+            self.renewalPause = min(self.renewalPause * 2, .seconds(300))
             self.context.progress.failures.increment()
             self.context.logger.warning(
                 "Cannot renew a shard's base in the backup", metadata: ["shard": "\(self.shard)", "error": "\(error)"])

@@ -29,8 +29,14 @@ struct WatchedStore: ArchiveStore {
 
     func create() async throws { try await self.calls.track { try await self.store.create() } }
 
+    func exists() async throws -> Bool { try await self.calls.track { try await self.store.exists() } }
+
     func put(_ bytes: [UInt8], at name: String) async throws {
         try await self.calls.track { try await self.store.put(bytes, at: name) }
+    }
+
+    func putIfAbsent(_ bytes: [UInt8], at name: String) async throws {
+        try await self.calls.track { try await self.store.putIfAbsent(bytes, at: name) }
     }
 
     func get(_ name: String) async throws -> [UInt8]? { try await self.calls.track { try await self.store.get(name) } }

@@ -25,12 +25,53 @@ struct WriterContext: Sendable {
         }
         return lease
     }
+
+    /// Claims, notes and the `ArchivePlace` wait for this, because the previous release does not know them.
+    var isFinalized: Bool { self.router.directory.registry.activeVersion >= .fifth }
+
+    /// Whether this node has seen the archive at its `--backup-to` before. nil if it has no note of any place.
+    func isKnownPlace() async throws -> Bool? {
+        let place = try await ArchivePlace.load(dataDirectory: self.settings.dataDirectory)
+        return place.map { $0.location == self.settings.archive.store.description }
+    }
+
+    /// A full disk must not stop the backup, so a failure is only logged.
+    func notePlace(hasOtherWriter: Bool) async {
+        guard self.isFinalized else { return }
+        let place = ArchivePlace(location: self.settings.archive.store.description, hasOtherWriter: hasOtherWriter)
+        do {
+            try await place.save(dataDirectory: self.settings.dataDirectory)
+        } catch {
+            self.logger.warning("Cannot note the place of the backup archive", metadata: ["error": "\(error)"])
+        }
+    }
+
+    func publishHealth(of archive: ArchiveWriter) async {
+        let health = await archive.health()
+        // A writer that was closed meanwhile must not overwrite its successor's state.
+        guard !Task.isCancelled, self.progress.set(health).futurePoints == 0, health.futurePoints > 0 else { return }
+        self.logger.warning(
+            "The backup has restore points that are dated in the future; a clock is or was wrong",
+            metadata: ["points": "\(health.futurePoints)"])
+    }
+
+    @Sendable func report(_ event: ArchiveEvent) {
+        guard self.progress.count(event) else { return }
+        switch event {
+        case .damaged(let error):
+            self.logger.error("Found damage in the backup archive", metadata: ["error": "\(error)"])
+        case .repaired(let name):
+            self.logger.notice("Repaired damage in the backup archive", metadata: ["object": "\(name)"])
+        }
+    }
 }
 
 enum WriterError: Error, Hashable, CustomStringConvertible {
     case leaseLost
     case cutsOvertaken
     case chunksUnavailable(ShardID)
+    case archiveMissing(String)
+    case foreignPoints(String)
 
     var description: String {
         switch self {
@@ -38,6 +79,12 @@ enum WriterError: Error, Hashable, CustomStringConvertible {
         case .cutsOvertaken: "the cluster discarded log entries or new files faster than they could be copied"
         case .chunksUnavailable(let shard):
             "files of shard \(shard) cannot be read while a node or the bucket of --files-store is down"
+        case .archiveMissing(let location):
+            "the archive \(location) is missing, although it held restore points; mount its disk, or run "
+                + "'roost ctl backup accept' to begin a new archive there"
+        case .foreignPoints(let location):
+            "the archive \(location) has restore points that another copy of this cluster wrote; if this node is a "
+                + "clone, remove its --backup-to; if it replaces that copy, run 'roost ctl backup accept'"
         }
     }
 

@@ -7,12 +7,18 @@ import Logging
 import Routing
 import Telemetry
 
-/// What a node does while it holds the lease: it writes points when they are due, retries, and expires old ones.
+/// What a node does while it holds the lease: it writes points when they are due, and retries.
 struct WriterLoop {
     private let context: WriterContext
     private let epoch: UInt64
     private var writer: PointWriter?
-    private var expiry: Task<Void, Never>?
+    private var opener: ArchiveOpener
+    /// These two run while `writer` is open.
+    private var lookout: Task<Void, any Error>?
+    private var caretaker: Task<Void, any Error>?
+    /// Whether the node is shutting down and has let go of the archive.
+    private var isReleased = false
+    private var nextCheck = ContinuousClock.now
     /// Every write before this moment is in a point.
     private var completeAt = ContinuousClock.now
     private var nextPoint = ContinuousClock.now
@@ -22,7 +28,9 @@ struct WriterLoop {
     private static let retryDelays = Duration.milliseconds(500)...Duration.seconds(10)
     private static let warningInterval = Duration.seconds(300)
 
-    init(_ context: WriterContext, epoch: UInt64) {
+    /// - Parameter wasWriter: whether this node held the lease before this one.
+    init(_ context: WriterContext, epoch: UInt64, wasWriter: Bool) {
+        self.opener = ArchiveOpener(context, epoch: epoch, wasWriter: wasWriter)
         self.context = context
         self.epoch = epoch
     }
@@ -34,7 +42,9 @@ struct WriterLoop {
             let request = self.context.progress.lastRequest
             var pause = self.context.settings.pollInterval
             do {
-                let isComplete = try await self.step(isRequested: request.isOpen)
+                let isFinishing = self.context.progress.isFinishing
+                let isComplete = self.isReleased ? true : try await self.step(isRequested: request.isOpen)
+                if isFinishing, isComplete { await self.release() }
                 if self.context.progress.succeeded(serving: isComplete ? request.number : nil) {
                     self.context.logger.notice("The backup has recovered")
                 }
@@ -44,7 +54,7 @@ struct WriterLoop {
                 return
             } catch {
                 try Task.checkCancellation()
-                self.fail(error, request: request.number)
+                await self.fail(error, request: request.number)
                 pause = self.retryDelay
                 self.retryDelay = min(self.retryDelay * 2, Self.retryDelays.upperBound)
             }
@@ -56,10 +66,17 @@ struct WriterLoop {
     private mutating func step(isRequested: Bool) async throws -> Bool {
         let writer = try await self.open()
         let hasNewWrites = try await self.measureLag(writer)
-        if self.context.progress.isFinishing, !hasNewWrites { return true }
+        if self.context.progress.isFinishing, !hasNewWrites {
+            try await writer.archive.check()
+            if await writer.archive.repairs().isEmpty { return true }
+        }
         let isMaintenanceDue = await writer.isMaintenanceDue
         let isRetry = self.retryDelay > Self.retryDelays.lowerBound
         guard isRequested || isMaintenanceDue || hasNewWrites && (isRetry || self.nextPoint <= .now) else {
+            if isRetry || self.nextCheck <= .now {
+                try await writer.archive.check()
+                self.nextCheck = .now + self.context.settings.checkInterval
+            }
             if hasNewWrites { try await writer.catchUp() }
             return false
         }
@@ -68,6 +85,14 @@ struct WriterLoop {
         self.nextPoint = .now + self.context.settings.interval
         self.completeAt = try await writer.writePoint()
         self.context.progress.setPending(since: self.completeAt)
+        self.nextCheck = .now + self.context.settings.checkInterval
+        await self.context.publishHealth(of: writer.archive)
+        self.caretaker =
+            self.caretaker
+            ?? Task { [context, epoch] in
+                var caretaker = Caretaker(writer.archive, context, epoch: epoch)
+                try await caretaker.run()
+            }
         // The point stands. If the cluster has just failed, the next step reports it.
         _ = try? await self.measureLag(writer)
         return true
@@ -82,17 +107,22 @@ struct WriterLoop {
         return hasNewWrites
     }
 
-    private mutating func fail(_ error: any Error, request: UInt64) {
-        let text = WriterError.explain(error)
+    private mutating func fail(_ error: any Error, request: UInt64) async {
+        let (text, problem) = (WriterError.explain(error), WriterProblem(error))
         let archiveError = error as? ArchiveError
         self.context.progress.setPending(since: self.completeAt)
         // Opening the archive again finds out what is left of it, and copies the rest again. That repairs most damage,
         // so requests wait for the first retry.
         let isDamage = archiveError?.isDamage == true
         let isRepairable = isDamage && self.retryDelay == Self.retryDelays.lowerBound
-        if isDamage { self.close() }
         let isFirst = self.context.progress.failed(
-            text, isOfArchive: archiveError != nil && !isRepairable, serving: request)
+            text, problem: problem, isOfArchive: problem != nil || archiveError != nil && !isRepairable,
+            serving: request)
+        if isDamage || problem != nil {
+            self.close()
+        } else if archiveError != nil, (try? await self.context.settings.archive.store.exists()) == false {
+            self.close()
+        }
         guard isFirst || self.nextWarning <= .now else { return }
         self.nextWarning = .now + Self.warningInterval
         self.context.logger.warning("The backup is failing", metadata: ["error": "\(text)"])
@@ -101,37 +131,58 @@ struct WriterLoop {
     // MARK: The archive
 
     private mutating func open() async throws -> PointWriter {
-        if let writer { return writer }
-        // Only before the first point: a folder that vanishes later was probably unmounted.
-        if self.context.progress.report.point == nil { try await self.context.settings.archive.store.create() }
-        let writer = try await PointWriter(self.context, epoch: self.epoch)
+        let isAccepted = self.context.progress.takeAcceptance()
+        if let writer, !isAccepted, writer.isClaimed == self.context.isFinalized { return writer }
+        self.close()
+        let writer = try await self.opener.open(isAccepted: isAccepted)
         self.writer = writer
-        self.expiry = Task { [context, epoch] in await Self.expireRegularly(writer.archive, context, epoch: epoch) }
+        self.context.progress.opened()
+        await self.context.publishHealth(of: writer.archive)
+        self.lookout = Task { [context, epoch, claim = self.opener.claim] in
+            while true {
+                try await Task.sleep(for: ArchiveClaim.pollInterval)
+                await Self.answerNewcomer(claim, writer, context, epoch: epoch)
+                await context.publishHealth(of: writer.archive)
+            }
+        }
         return writer
     }
 
     private mutating func close() {
-        self.expiry?.cancel()
-        (self.writer, self.expiry) = (nil, nil)
+        self.lookout?.cancel()
+        self.caretaker?.cancel()
+        (self.writer, self.lookout, self.caretaker) = (nil, nil, nil)
     }
 
-    private static func expireRegularly(_ archive: ArchiveWriter, _ context: WriterContext, epoch: UInt64) async {
-        let interval = ArchiveWriter.expiryInterval(keep: context.settings.keep)
-        // Soon at first, or a node that restarts often would never get to it.
-        var pause = min(interval, .seconds(60))
-        while (try? await Task.sleep(for: pause)) != nil {
-            pause = interval
-            do {
-                try await context.confirmLease(epoch: epoch)
-                let removed = try await archive.expire(at: context.router.now, keep: context.settings.keep)
-                context.logger.debug(
-                    "Expired old backups", metadata: ["points": "\(removed.points)", "objects": "\(removed.objects)"])
-            } catch {
-                guard !Task.isCancelled, error as? WriterError != .leaseLost else { return }
-                context.progress.failures.increment()
-                context.logger.warning(
-                    "Cannot expire old backups", metadata: ["error": "\(WriterError.explain(error))"])
-            }
+    /// Spares the next writer the wait for an answer.
+    private mutating func release() async {
+        let writer = self.writer
+        self.close()
+        self.isReleased = true
+        guard let writer, writer.isClaimed else { return }
+        do {
+            try await writer.archive.saveNotes()
+            try await self.opener.claim.release()
+        } catch {
+            self.context.logger.warning("Cannot release the backup archive", metadata: ["error": "\(error)"])
+        }
+    }
+
+    /// Runs beside the points, because copying can take hours.
+    private static func answerNewcomer(
+        _ claim: ArchiveClaim, _ writer: PointWriter, _ context: WriterContext, epoch: UInt64
+    ) async {
+        do {
+            guard try await claim.isContested() else { return }
+            // The newcomer may be this node's successor.
+            try await context.confirmLease(epoch: epoch)
+            // A point that the newcomer does not know keeps it out, also while this writer is down.
+            await writer.wantPoint()
+            try await claim.renew()
+            context.logger.warning("Another copy of this cluster tried to write to the backup archive")
+        } catch {
+            // The loop meets the same fault, and reports it.
+            context.logger.debug("Cannot answer a claim to the archive", metadata: ["error": "\(error)"])
         }
     }
 }

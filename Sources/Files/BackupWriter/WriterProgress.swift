@@ -1,3 +1,4 @@
+import BackupArchive
 import ClusterModel
 import Synchronization
 import Telemetry
@@ -9,7 +10,11 @@ final class WriterProgress: Sendable {
         /// No write before this moment is missing from the archive. nil if none is missing at all.
         var pendingSince: ContinuousClock.Instant?
         var archiveDownSince: ContinuousClock.Instant?
-        var absentChunks = 0
+        var condition = WriterCondition()
+        /// In this pass of the scrub.
+        var eventCount = 0
+        var isAccepted = false
+        var isScrubRequested = false
         /// Requests for a point are numbered. Those through `served` have one, and those through `refused` met a fault.
         var requested: UInt64 = 0
         var served: UInt64 = 0
@@ -24,9 +29,13 @@ final class WriterProgress: Sendable {
     let failures: Counter
     let points: Counter
     let bases: Counter
+    private let damage: Counter
+    private let repairs: Counter
 
     /// A call to the archive that takes longer is a fault.
     private static let callSecondsMax: UInt64 = 60
+    /// A lost folder has millions of objects.
+    private static let loggedEventsMax = 100
 
     /// - Parameters:
     ///   - archive: nil without `--backup-to`.
@@ -40,6 +49,10 @@ final class WriterProgress: Sendable {
             "Failed attempts to write a restore point or a base, or to expire old points.")
         self.points = metrics.counter("roost_backup_points_total", "Restore points written by this node.")
         self.bases = metrics.counter("roost_backup_bases_total", "Full copies of shards written to the backup archive.")
+        self.damage = metrics.counter(
+            "roost_backup_damage_found_total", "Damaged or missing objects that were found in the backup archive.")
+        self.repairs = metrics.counter(
+            "roost_backup_repairs_total", "Such objects that were written again, or replaced by a new base.")
         metrics.readings(of: "backup") { self.readings }
     }
 
@@ -54,6 +67,9 @@ final class WriterProgress: Sendable {
                 report.error = "the archive \(report.archive) has not responded for \(callSeconds) s"
                 report.archiveDownSeconds = max(report.archiveDownSeconds, callSeconds)
             }
+            if report.error.isEmpty, let failure = state.condition.findings.first(where: \.problem.isFailure) {
+                report.error = failure.message
+            }
             if report.hasCaughtUp, report.error.isEmpty, .seconds(report.lagSeconds) > self.lagMax {
                 report.error = "the next restore point is overdue: the archive is slow or does not respond"
             }
@@ -61,22 +77,28 @@ final class WriterProgress: Sendable {
         }
     }
 
+    var details: WriterDetails { WriterDetails(self.state.withLock { $0.condition }) }
+
     private static func seconds(since start: ContinuousClock.Instant?) -> UInt64 {
         start.map { max(UInt64((.now - $0) / .seconds(1)), 1) } ?? 0
     }
 
     private var readings: [Metrics.Reading] {
-        let report = self.report
-        return [
+        let (report, condition) = (self.report, self.state.withLock { $0.condition })
+        let findings = condition.findings
+        let problems = WriterProblem.allCases.map { problem in
+            Metrics.Reading(problem.metric, problem.help, Double(findings.first { $0.problem == problem }?.count ?? 0))
+        }
+        return problems + [
             .init("roost_backup_writer", "1 on the node that writes the backup.", report.role == .writer ? 1 : 0),
             .init(
                 "roost_backup_lag_seconds",
                 "The age of the oldest write that is in no restore point. 0 if there is none, and on other nodes.",
                 Double(report.lagSeconds)),
+            .init("roost_backup_failing", "1 on the writer while the backup is failing.", report.error.isEmpty ? 0 : 1),
             .init(
-                "roost_backup_chunks_missing",
-                "File chunks that the last restore point lacks because no node had them.",
-                Double(self.state.withLock { $0.absentChunks })),
+                "roost_backup_archive_bytes", "The size of this cluster's archive at its last scrub. 0 on other nodes.",
+                Double(condition.archive.lastPass?.bytes ?? 0)),
         ]
     }
 
@@ -85,14 +107,14 @@ final class WriterProgress: Sendable {
     func beginWriting(epoch: UInt64) {
         self.state.withLock { state in
             state.report = WriterReport(role: .writer, epoch: epoch, archive: state.report.archive)
-            state.pendingSince = .now
+            (state.pendingSince, state.condition, state.isAccepted) = (.now, WriterCondition(), false)
         }
     }
 
     func endWriting() {
         self.state.withLock { state in
             state.report = WriterReport(role: .standby, archive: state.report.archive)
-            (state.pendingSince, state.archiveDownSince, state.absentChunks) = (nil, nil, 0)
+            (state.pendingSince, state.archiveDownSince, state.condition) = (nil, nil, WriterCondition())
         }
     }
 
@@ -101,15 +123,50 @@ final class WriterProgress: Sendable {
     func wrote(point: Timestamp, absentChunks: Int) {
         self.points.increment()
         self.state.withLock { state in
-            (state.report.point, state.report.hasCaughtUp, state.absentChunks) = (point, true, absentChunks)
+            (state.report.point, state.report.hasCaughtUp, state.condition.absentChunks) = (point, true, absentChunks)
         }
     }
+
+    /// Forgets what an earlier writer would have had to withdraw.
+    func opened() {
+        self.state.withLock {
+            $0.condition = WriterCondition(archive: $0.condition.archive, blocker: $0.condition.blocker)
+        }
+    }
+
+    /// - Returns: the health before.
+    func set(_ health: ArchiveHealth) -> ArchiveHealth {
+        self.state.withLock { state in
+            defer { state.condition.archive = health }
+            return state.condition.archive
+        }
+    }
+
+    func setReadError(_ error: String?, of shard: ShardID) {
+        self.state.withLock { $0.condition.unreadableShards[shard] = error }
+    }
+
+    func setExpiryError(_ error: String?) {
+        if error != nil { self.failures.increment() }
+        self.state.withLock { $0.condition.expiryError = error }
+    }
+
+    /// - Returns: whether to log it.
+    func count(_ event: ArchiveEvent) -> Bool {
+        if case .damaged = event { self.damage.increment() } else { self.repairs.increment() }
+        return self.state.withLock { state in
+            state.eventCount += 1
+            return state.eventCount <= Self.loggedEventsMax
+        }
+    }
+
+    func endedScrub() { self.state.withLock { $0.eventCount = 0 } }
 
     /// - Returns: whether the attempt before had failed.
     func succeeded(serving request: UInt64?) -> Bool {
         self.state.withLock { state in
             let wasFailing = !state.report.error.isEmpty
-            (state.report.error, state.archiveDownSince) = ("", nil)
+            (state.report.error, state.archiveDownSince, state.condition.blocker) = ("", nil, nil)
             state.served = request ?? state.served
             return wasFailing
         }
@@ -118,12 +175,14 @@ final class WriterProgress: Sendable {
     /// Requests outlast a fault of the cluster, since an election ends within seconds.
     ///
     /// - Returns: whether the attempt before had succeeded.
-    func failed(_ error: String, isOfArchive: Bool, serving request: UInt64) -> Bool {
+    func failed(_ error: String, problem: WriterProblem?, isOfArchive: Bool, serving request: UInt64) -> Bool {
         self.failures.increment()
         return self.state.withLock { state in
             let wasWorking = state.report.error.isEmpty
             state.report.error = String(error.prefix(1_000))
-            state.archiveDownSince = isOfArchive ? state.archiveDownSince ?? .now : nil
+            state.condition.blocker = problem.map { WriterCondition.Finding(problem: $0, count: 1, message: error) }
+            // Another node of this cluster would meet the other writer too.
+            state.archiveDownSince = isOfArchive && problem != .otherWriter ? state.archiveDownSince ?? .now : nil
             if isOfArchive { state.refused = request }
             return wasWorking
         }
@@ -148,6 +207,20 @@ final class WriterProgress: Sendable {
             }
             if isServed || isOver || ContinuousClock.now >= deadline { return isServed }
             try await Task.sleep(for: .milliseconds(20))
+        }
+    }
+
+    /// Lets the next attempt go on with the archive as it is.
+    func accept() { self.state.withLock { $0.isAccepted = true } }
+    func takeAcceptance() -> Bool { self.take(\.isAccepted) }
+
+    func requestScrub() { self.state.withLock { $0.isScrubRequested = true } }
+    func takeScrubRequest() -> Bool { self.take(\.isScrubRequested) }
+
+    private func take(_ flag: WritableKeyPath<State, Bool>) -> Bool {
+        self.state.withLock { state in
+            defer { state[keyPath: flag] = false }
+            return state[keyPath: flag]
         }
     }
 

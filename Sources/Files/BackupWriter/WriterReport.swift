@@ -55,6 +55,13 @@ package struct PointRequest: Hashable, Sendable, Wire {
     package init(from reader: inout ByteReader) throws(WireError) { self.waitMilliseconds = try reader.read() }
 }
 
+/// What an operator can ask of the writer besides a point.
+package enum WriterOrder: UInt8, Hashable, Sendable, ByteCoded {
+    case accept = 1
+    case scrub = 2
+    package static var wireName: StaticStringName { "WriterOrder" }
+}
+
 package struct PointReply: Hashable, Sendable, Wire {
     /// Whether a point that was taken after the request is in the archive.
     let isDone: Bool

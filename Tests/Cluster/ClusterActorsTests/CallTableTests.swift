@@ -48,6 +48,8 @@ import Testing
         423 kind 4 oneWay calls OutgoingWebhooks.WebhookActor.throttle(_:)
         430 kind 12 concurrentCall calls BackupWriter.BackupActor.report()
         431 kind 12 concurrentCall calls BackupWriter.BackupActor.point(_:)
+        432 kind 12 concurrentCall calls BackupWriter.BackupActor.details()
+        433 kind 12 concurrentCall calls BackupWriter.BackupActor.order(_:)
         440 kind 4 directCall calls apps.availability
         441 kind 4 directCall calls apps.envelope
         442 kind 4 directCall calls apps.ticket

@@ -119,7 +119,9 @@ import Testing
         let other = Archive(store: self.test.archive.store, key: key)
         let expected = ArchiveError.wrongKey(archive: self.test.key.fingerprint, given: key.fingerprint)
         await #expect(throws: expected) { try await other.cluster(nil).point() }
-        await #expect(throws: expected) { try await ArchiveWriter.open(other, cluster: TestArchive.cluster) }
+        await #expect(throws: expected) {
+            try await ArchiveWriter.open(other, cluster: TestArchive.cluster, keep: TestArchive.keep)
+        }
     }
 
     @Test func `the default cluster is the only one that has a point`() async throws {
@@ -142,7 +144,7 @@ import Testing
 
     @Test func `two writers that continue one chain do not mix their entries`() async throws {
         let first = try await self.filled()
-        let second = try await self.test.writer()
+        let second = try await self.test.writer(claim: self.test.claim())
         try await first.append(entries(10...12, "first"))
         try await second.append(entries(10...12, "second"))
         try await first.point(at: 20)

@@ -22,9 +22,21 @@ final class TestArchive: Sendable {
 
     deinit { try? FileManager.default.removeItem(atPath: self.folder) }
 
-    func writer(of cluster: ClusterID = TestArchive.cluster) async throws -> ArchiveWriter {
+    func writer(of cluster: ClusterID = TestArchive.cluster, claim: ArchiveClaim? = nil) async throws -> ArchiveWriter {
         try await self.archive.store.create()
-        return try await ArchiveWriter.open(self.archive, cluster: cluster)
+        return try await ArchiveWriter.open(self.archive, cluster: cluster, keep: Self.keep, claim: claim)
+    }
+
+    /// Takes the archive from any holder that does not answer at once.
+    func claim() async throws -> ArchiveClaim {
+        try await self.archive.store.create()
+        let claim = ArchiveClaim(self.reader)
+        try await claim.take(timeout: .zero)
+        return claim
+    }
+
+    func has(_ text: String) async throws -> Bool {
+        try await unlessDamaged { try await self.reader.chunk(Digest(of: Array(text.utf8)), of: .directory) } != nil
     }
 
     /// The paths of the objects whose names contain `part`.
@@ -62,7 +74,20 @@ func snapshot(of bytes: [UInt8], index: UInt64) -> SnapshotFile {
         schemaVersion: 1)
 }
 
+func flipBit(_ path: String) throws {
+    var bytes = try #require(FileManager.default.contents(atPath: path))
+    bytes[bytes.count / 2] ^= 4
+    try bytes.write(to: URL(filePath: path))
+}
+
 extension ArchiveWriter {
+    /// Expires as if the points through this second were older than `keep`.
+    @discardableResult
+    func expire(through second: Int64, live: [String] = []) async throws -> ExpiryReport {
+        let horizon = PointName(time: moment(second), rangeStart: .zero)
+        return try await self.expire(before: horizon) { _ in live.map { Digest(of: Array($0.utf8)) } }
+    }
+
     @discardableResult
     func base(_ bytes: [UInt8] = Array("a secret base".utf8), index: UInt64, at second: Int64) async throws -> Chain {
         try await self.shard(.directory).writeBase(

@@ -1,3 +1,4 @@
+import ChatService
 import ClusterModel
 import Telemetry
 import Testing
@@ -26,6 +27,27 @@ import Testing
         #expect(hung.error.contains("has not responded"))
         #expect(hung.archiveDownSeconds >= LeaseRule.archiveDownSecondsMax)
         #expect(progress.report.error.isEmpty && progress.report.archiveDownSeconds == 0)
+    }
+
+    @Test func `a shard that cannot be read is a fault, and a failed expiry a warning`() throws {
+        let progress = WriterProgress(archive: "/backup", lagMax: .seconds(310), metrics: Metrics())
+        progress.beginWriting(epoch: 1)
+        progress.setExpiryError("read-only")
+        #expect(progress.report.error.isEmpty)
+        progress.setReadError("cannot read shard 3", of: ShardID(3))
+        _ = progress.succeeded(serving: nil)
+        #expect(progress.report.error == "cannot read shard 3")
+        #expect(progress.details.problems.map(\.code) == ["unreadable_shards", "expiry_failing"])
+        #expect(try WriterDetails(encoded: progress.details.encoded) == progress.details)
+        progress.setReadError(nil, of: ShardID(3))
+        #expect(progress.report.error.isEmpty)
+    }
+
+    @Test func `unrecorded points are the cluster's own only if its logs agree`() {
+        #expect(HistoryCheck.isOwn([.unknown, .unknown], unrecordedCount: 1))
+        #expect(HistoryCheck.isOwn([.same, .unknown], unrecordedCount: 9))
+        #expect(!HistoryCheck.isOwn([.unknown, .same], unrecordedCount: 2))
+        #expect(!HistoryCheck.isOwn([.same, .different], unrecordedCount: 0))
     }
 
     @Test func `a point that began before a request does not serve it`() async throws {

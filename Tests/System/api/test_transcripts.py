@@ -56,7 +56,7 @@ ELSEWHERE = {
     ("POST", "/v1/admin/export"), *(("GET", f"/v1/admin/export/{path}") for path in (
         "users", "channels", "channels/{id}/members", "channels/{id}/messages", "files/{id}")),
     # These need an archive; administration.md describes them.
-    ("GET", "/v1/admin/backup"), ("POST", "/v1/admin/backup/now"),
+    ("GET", "/v1/admin/backup"), *(("POST", f"/v1/admin/backup/{path}") for path in ("now", "accept", "scrub")),
 }
 # The name that clients know the cluster by; `n2.chat.example` is one node of it.
 NAME = "chat.example"

@@ -206,6 +206,7 @@ def test_a_broken_archive_is_reported_and_the_backup_recovers(archive):
             page.click("Back up now")
             page.sees("Everything up to now is backed up.", ".backup")
             page.sees("ago", ".backup time")
+            page.sees("Last check of the archive", ".backup")
         archive.read("verify")
 
 
@@ -247,7 +248,7 @@ def test_points_resume_after_the_log_has_moved_on(archive):
 
 
 @pytest.mark.long
-def test_a_node_from_an_older_copy_of_its_disk_does_not_continue_the_archive(archive):
+def test_a_node_from_an_older_copy_of_its_disk_waits_for_the_operator(archive):
     with Cluster(1, archive.options()) as cluster:
         node, = cluster.start().nodes
         ada = register(node)
@@ -270,7 +271,9 @@ def test_a_node_from_an_older_copy_of_its_disk_does_not_continue_the_archive(arc
         node.terminate()
         node.options = archive.options()
         node.start().wait_ready()
-        now(ada)
+        until(lambda: "backup accept" in (status(ada)["error"] or ""), 60, "the refusal")
+        accepted = archive.ctl(ada, "backup", "accept")
+        assert accepted.returncode == 0 and "backup ok" in accepted.stdout, accepted.stderr
         assert len(archive.ranges()) == 2
         archive.read("verify")
 

@@ -4,15 +4,41 @@ import NIOHTTP1
 
 /// `GET /v1/admin/backup`.
 struct BackupReport: Codable, Sendable {
+    struct Problem: Codable, Sendable {
+        let code: String
+        let failing: Bool
+        let message: String
+    }
+
+    struct Scrub: Codable, Sendable {
+        let finishedAt: String?
+        let objects: UInt64
+        let bytes: UInt64
+        let repaired: UInt64
+
+        enum CodingKeys: String, CodingKey {
+            case objects, bytes, repaired
+            case finishedAt = "finished_at"
+        }
+
+        var summary: String {
+            let last = self.finishedAt.map { "\($0)  objects \(self.objects)  size \(self.bytes >> 20) MiB" }
+            return "last scrub \(last ?? "none")  repaired \(self.repaired)"
+        }
+    }
+
     let state: String
     let point: String?
     let lagSeconds: UInt64?
     let nodeID: String?
     let archive: String?
     let error: String?
+    /// An older release sends neither of these.
+    let problems: [Problem]?
+    let scrub: Scrub?
 
     enum CodingKeys: String, CodingKey {
-        case state, point, archive, error
+        case state, point, archive, error, problems, scrub
         case lagSeconds = "lag_seconds"
         case nodeID = "node_id"
     }
@@ -26,13 +52,18 @@ struct BackupReport: Codable, Sendable {
         try fields.encode(self.nodeID, forKey: .nodeID)
         try fields.encode(self.archive, forKey: .archive)
         try fields.encode(self.error, forKey: .error)
+        try fields.encode(self.problems ?? [], forKey: .problems)
+        try fields.encode(self.scrub, forKey: .scrub)
     }
 
-    /// The line of `roost ctl status`, and the cause below it if the backup does not run.
+    /// The line of `roost ctl status`, and below it the cause if the backup does not run, and other problems.
     var summary: String {
         let lag = self.lagSeconds.map { "  lag \($0) s" } ?? ""
         let line = "backup \(self.state)  last point \(self.point ?? "none")\(lag)"
-        return self.cause.map { "\(line)\n  \($0)" } ?? line
+        let others = (self.problems ?? []).filter { $0.message != self.cause }.map {
+            "\($0.failing ? "" : "warning: ")\($0.message)"
+        }
+        return ([line, self.cause].compactMap { $0 } + others).joined(separator: "\n  ")
     }
 
     /// The status commands succeed whatever the state is, so a job that discards their output sees only this.
@@ -60,6 +91,13 @@ extension CtlSession {
         } catch ClientFailure.refused(404, _, _) {
             return nil
         }
+    }
+
+    /// - Parameter order: `accept` or `scrub`.
+    func orderBackup(_ order: String) async throws {
+        var api = self.api
+        api.timeout = .seconds(45)  // The node responds within 30 seconds.
+        _ = try await api.request(.POST, "/v1/admin/backup/\(order)", token: self.token, body: nil, isRepeatable: true)
     }
 
     /// Returns when everything that was acknowledged before is in a restore point.

@@ -18,6 +18,8 @@ struct CtlCommand: AsyncParsableCommand {
             upgrade finalize  Activate the newest common data version. Irreversible.
             backup status     Show the backup's state, last restore point and lag.
             backup now        Write a restore point, and wait until it is archived.
+            backup scrub      Reread the archive now, and repair what is damaged.
+            backup accept     Go on with an archive that was lost or written by a copy.
             search rebuild    Rebuild the search index. Searches return 503 meanwhile.
             hooks             List the outgoing webhooks that you manage.
             hooks tail ID     Follow a webhook's delivery log. Press Ctrl-C to stop.
@@ -68,8 +70,8 @@ struct CtlCommand: AsyncParsableCommand {
                 throw ValidationError("Use 'upgrade status' or 'upgrade finalize'.")
             }
         case .backup:
-            guard ["status", "now"].contains(self.object ?? "") else {
-                throw ValidationError("Use 'backup status' or 'backup now'.")
+            guard ["status", "now", "scrub", "accept"].contains(self.object ?? "") else {
+                throw ValidationError("Use 'backup status', 'backup now', 'backup scrub' or 'backup accept'.")
             }
         case .search:
             guard self.object == "rebuild" else { throw ValidationError("Use 'search rebuild'.") }
@@ -187,9 +189,10 @@ struct CtlCommand: AsyncParsableCommand {
 
     private func backup(_ session: CtlSession) async throws {
         var session = session
-        let isNow = self.object == "now"
+        let isNow = self.object == "now" || self.object == "accept"
         let backup: BackupReport
         do {
+            if let order = self.object, order == "scrub" || order == "accept" { try await session.orderBackup(order) }
             backup = isNow ? try await session.backUpNow(withinSeconds: self.waitSeconds) : try await session.backup()
         } catch ClientFailure.refused(404, _, _) {
             throw ClientFailure.refused(
@@ -202,6 +205,8 @@ struct CtlCommand: AsyncParsableCommand {
         guard !isNow, let id = backup.nodeID else { return }
         let name = try await session.report().nodes.first { $0.id == id }?.name ?? id
         print("writer \(name)" + (backup.archive.map { "  archive \($0)" } ?? ""))
+        if let scrub = backup.scrub { print(scrub.summary) }
+        if self.object == "scrub" { print("a new scrub begins; 'roost ctl backup status' shows its result") }
     }
 
     private struct Rebuild: Codable {

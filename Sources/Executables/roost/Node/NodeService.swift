@@ -165,6 +165,9 @@ extension NodeService: BackupOperations {
 
     func backupStatus() async -> BackupStatus { await self.backups?.backupStatus() ?? BackupStatus(.starting) }
     func backUpNow() async -> BackupOutcome { await self.backups?.backUpNow() ?? .failed(BackupStatus(.starting)) }
+    func orderBackup(_ order: BackupOrder) async -> BackupOutcome {
+        await self.backups?.orderBackup(order) ?? .failed(BackupStatus(.starting))
+    }
 }
 
 extension NodeService: ChunkStore {

@@ -26,6 +26,7 @@ struct BackupConfiguration: Sendable {
     private var target: (location: ArchiveLocation, keyFile: String, key: BackupKey)?
     private var every = TimeSpan(seconds: 10)
     private var keep = TimeSpan(seconds: 7 * 86_400)
+    private var dataDirectory = ""
     private(set) var warnings: [String] = []
 
     init() {}
@@ -60,6 +61,7 @@ struct BackupConfiguration: Sendable {
             throw UsageError("--backup-key-file must not be the cluster key; create another with 'roost key new'")
         }
         self.target = (location, keyFile, key)
+        self.dataDirectory = dataDirectory
     }
 
     private static func components(_ path: String) -> [String] {
@@ -76,7 +78,7 @@ struct BackupConfiguration: Sendable {
         self.target.map {
             BackupSettings(
                 archive: Archive(store: $0.location.store, key: $0.key), interval: self.every.duration,
-                keep: self.keep.duration)
+                keep: self.keep.duration, dataDirectory: self.dataDirectory)
         }
     }
 

@@ -32,10 +32,13 @@ package struct Chain: Hashable, Sendable {
     ///
     /// Check this on an idle cluster too, and write a point after the new base. Erased text is then gone after twice
     /// `keep`. The last eighth of `keep` is the time for the new base and for the next expiry.
-    package func needsNewBase(at now: Timestamp, keep: Duration) -> Bool {
+    ///
+    /// - Parameter measuredAge: if this process began the chain. Otherwise a chain from the future may be of any age.
+    func needsNewBase(at now: Timestamp, keep: Duration, measuredAge: Duration? = nil) -> Bool {
         guard self.lastIndex > self.baseIndex else { return false }
-        return self.weight > max(self.baseBytes, Self.weightMin)
-            || now >= self.createdAt.advanced(byMilliseconds: keep.wholeMilliseconds / 8 * 7)
+        let (age, ageMax) = (now.milliseconds - self.createdAt.milliseconds, keep.wholeMilliseconds / 8 * 7)
+        return self.weight > max(self.baseBytes, Self.weightMin) || age >= ageMax
+            || measuredAge.map { $0.wholeMilliseconds >= ageMax } ?? (age < -ArchiveHealth.futureToleranceMilliseconds)
     }
 }
 

@@ -10,6 +10,8 @@ struct ObjectNames: Sendable {
 
     var marker: String { "\(Self.markers)\(self.cluster)" }
     var points: String { "\(self.cluster)/points/" }
+    var notes: String { "\(self.cluster)/notes" }
+    var claims: String { "\(self.cluster)/claims/" }
 
     func bases(_ shard: ShardID) -> String { self.folder("bases", shard) }
     func segments(_ shard: ShardID) -> String { self.folder("entries", shard) }
@@ -22,14 +24,29 @@ struct ObjectNames: Sendable {
     }
     func segments(of chain: Chain) -> String { "\(self.segments(chain.shard))\(chain.id)-" }
     func segment(_ name: SegmentName, of chain: Chain) -> String { "\(self.segments(of: chain))\(name)" }
-    func newChunkList(of chain: Chain) -> String {
-        "\(self.chunkLists(chain.shard))\(chain.id)-\(Hexadecimal.text(.random(in: 0 ... .max)))"
+    func newChunkList(of chain: ChainID, shard: ShardID) -> String {
+        "\(self.chunkLists(shard))\(chain)-\(Hexadecimal.text(.random(in: 0 ... .max)))"
     }
     func chunk(_ id: ChunkID, of shard: ShardID) -> String { "\(self.chunks(shard))\(id)" }
     func point(_ name: PointName) -> String { "\(self.points)\(name)" }
+    /// Counts down, so that a bucket lists the last claim before the delete markers of all earlier ones.
+    func claim(_ number: UInt64) -> String { "\(self.claims)\(Hexadecimal.text(.max - number))" }
+
+    static func claimNumber(_ name: some StringProtocol) -> UInt64? {
+        guard let field = name.split(separator: "/").last, field.utf8.count == 16 else { return nil }
+        // Half of the range is enough, and adding to such a number cannot overflow.
+        return UInt64(field, radix: 16).flatMap { $0 > .max / 2 ? .max - $0 : nil }
+    }
 
     private func folder(_ kind: String, _ shard: ShardID) -> String {
         "\(self.cluster)/\(kind)/\(Self.padded(UInt64(shard.rawValue), 4))/"
+    }
+
+    /// Later names must be able to sort after those of this time.
+    static func requireRoom(for time: Timestamp) throws {
+        guard (0..<Self.timeMax - 1_000_000_000).contains(time.milliseconds) else {
+            throw ArchiveError.invalidInput("the clock shows a year before 1970 or after 2285; correct it")
+        }
     }
 
     static func decimal(_ time: Timestamp) -> String {
@@ -47,15 +64,28 @@ struct ObjectNames: Sendable {
     }
 }
 
-/// `COUNTDOWN-RANGESTART`. The time counts down, so the newest point at or before a time is the first of a listing.
-struct PointName: Hashable, Sendable, CustomStringConvertible {
+/// `COUNTDOWN-RANGESTART`. Names compare in the order of writing, even if the clock went back in between.
+struct PointName: Hashable, Sendable, Comparable, CustomStringConvertible {
+    /// By the writer's clock.
     let time: Timestamp
     let rangeStart: Timestamp
 
     var description: String { "\(Self.countdown(self.time))-\(ObjectNames.decimal(self.rangeStart))" }
 
-    /// Sorts after all newer points, and before those at `time`.
-    static func countdown(_ time: Timestamp) -> String {
+    /// After a step back of the clock, the range starts later than its points are dated, and so keeps the order.
+    private var rank: Timestamp { max(self.time, self.rangeStart) }
+
+    static func < (left: PointName, right: PointName) -> Bool { (left.rank, left.time) < (right.rank, right.time) }
+
+    /// The name of the point that follows this one.
+    func next(at now: Timestamp, isAfterGap: Bool) -> PointName {
+        let isStepBack = now.advanced(byMilliseconds: Timeline.toleranceMilliseconds) < self.time
+        let time = isStepBack ? now : max(now, self.time.advanced(byMilliseconds: 1))
+        guard isStepBack || isAfterGap else { return PointName(time: time, rangeStart: self.rangeStart) }
+        return PointName(time: time, rangeStart: max(time, self.rank.advanced(byMilliseconds: 1)))
+    }
+
+    private static func countdown(_ time: Timestamp) -> String {
         ObjectNames.decimal(Timestamp(milliseconds: ObjectNames.timeMax - max(time.milliseconds, 0)))
     }
 }

@@ -2,11 +2,27 @@ import ClusterModel
 
 /// A consistent state of all shards.
 package struct RestorePoint: Hashable, Sendable {
-    package let time: Timestamp
-    /// The first point since the last gap. It may have expired.
+    package private(set) var time: Timestamp
+    /// Names the points since the last gap.
     package let rangeStart: Timestamp
     /// Every shard of the cluster including the directory, in ascending order.
     package let shards: [ShardPoint]
+    /// What the writer's clock showed, if that was wrong. `time` is then an estimate.
+    package private(set) var clockTime: Timestamp?
+
+    var name: PointName { PointName(time: self.clockTime ?? self.time, rangeStart: self.rangeStart) }
+
+    init(time: Timestamp, rangeStart: Timestamp, shards: [ShardPoint]) {
+        self.time = time
+        self.rangeStart = rangeStart
+        self.shards = shards
+    }
+
+    func dated(_ time: Timestamp) -> RestorePoint {
+        var point = self
+        if time != self.time { (point.time, point.clockTime) = (time, self.time) }
+        return point
+    }
 
     package subscript(shard: ShardID) -> ShardPoint? { self.shards.first { $0.shard == shard } }
 }

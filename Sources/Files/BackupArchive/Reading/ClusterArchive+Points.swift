@@ -1,27 +1,38 @@
 import ClusterModel
+import Foundation
+import Synchronization
 
 extension ClusterArchive {
-    /// The last point at or before `time`, found with one listing request.
+    /// The last point at or before `time`.
     ///
-    /// - Parameter time: nil for the last point.
+    /// - Parameter time: nil for the point that was written last.
     package func point(at time: Timestamp? = nil) async throws -> RestorePoint {
-        if let name = try await self.pointName(at: time) { return try await self.point(name) }
-        guard let time, let first = try await self.pointNames().last else {
-            throw ArchiveError.noBackup(location: self.store.description)
+        let timeline: Timeline
+        if let time, let recent = self.recent.value.withLock({ $0 }), recent.times.contains(time) {
+            timeline = recent
+        } else {
+            timeline = try await self.timeline()
         }
-        throw ArchiveError.beforeFirstPoint(time, first: first.time)
+        guard let index = timeline.times.lastIndex(where: { $0 <= time ?? $0 }) else {
+            guard let time, let first = timeline.times.first else {
+                throw ArchiveError.noBackup(location: self.store.description)
+            }
+            throw ArchiveError.beforeFirstPoint(time, first: first)
+        }
+        return try await self.point(timeline.names[index]).dated(timeline.times[index])
     }
 
     /// The times of all points, oldest first. Reads only names, so it works with damaged points and a wrong key.
-    package func pointTimes() async throws -> [Timestamp] { try await self.pointNames().reversed().map(\.time) }
+    package func pointTimes() async throws -> [Timestamp] { try await self.timeline().times }
 
     /// Oldest first. Reads only names.
     package func ranges() async throws -> [PointRange] {
+        let timeline = try await self.timeline()
         var ranges: [PointRange] = []
         var start: Timestamp?
-        for name in try await self.pointNames().reversed() {
+        for (name, time) in zip(timeline.names, timeline.times) {
             let open = name.rangeStart == start ? ranges.popLast() : nil
-            ranges.append(PointRange(from: open?.from ?? name.time, to: name.time, count: (open?.count ?? 0) + 1))
+            ranges.append(PointRange(from: open?.from ?? time, to: time, count: (open?.count ?? 0) + 1))
             start = name.rangeStart
         }
         return ranges
@@ -36,18 +47,26 @@ extension ClusterArchive {
         }
     }
 
-    func hasPoints() async throws -> Bool { try await self.pointName(at: nil) != nil }
+    /// The wall clock. It shows which points are dated in the future.
+    func now() -> Timestamp { Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1_000)) }
+
+    func hasPoints() async throws -> Bool { try await self.latestDatedPoint() != nil }
 
     func point(_ name: PointName) async throws -> RestorePoint { try await self.value(at: self.names.point(name)) }
 
-    func pointName(at time: Timestamp?) async throws -> PointName? {
-        let start = time.map { self.names.points + PointName.countdown($0) }
-        let names = try await self.store.names(self.names.points, after: start) { PointName($0) != nil }
-        return names.last.flatMap { PointName($0) }
+    /// Takes one listing request. It is the last point, unless a clock has gone back.
+    func latestDatedPoint() async throws -> PointName? {
+        try await self.store.names(self.names.points) { PointName($0) != nil }.last.flatMap { PointName($0) }
     }
 
-    /// Newest first.
+    func timeline() async throws -> Timeline {
+        let timeline = Timeline(try await self.pointNames(), now: self.now())
+        self.recent.value.withLock { $0 = timeline }
+        return timeline
+    }
+
+    /// In the order of writing.
     func pointNames() async throws -> [PointName] {
-        try await self.store.names(self.names.points).compactMap { PointName($0) }
+        try await self.store.names(self.names.points).compactMap { PointName($0) }.sorted()
     }
 }

@@ -25,13 +25,16 @@ final class ArchiveFile: Sendable {
 
     /// - Returns: nil if the file is larger than `bytesMax`.
     func read(bytesMax: Int) throws -> [UInt8]? {
-        var status = stat()
-        guard fstat(self.descriptor, &status) == 0 else { throw Self.failure("read", self.path) }
-        let size = Int(status.st_size)
+        let size = Int(lseek(self.descriptor, 0, SEEK_END))
+        // A FIFO in an object's place has no end to seek.
+        if size < 0, errno == ESPIPE { return [] }
+        guard size >= 0 else { throw Self.failure("read", self.path) }
         guard size <= bytesMax else { return nil }
+        // The next scrub must read the disk, and a large archive must not push the shards out of the cache.
+        defer { posix_fadvise(self.descriptor, 0, 0, POSIX_FADV_DONTNEED) }
         return try [UInt8](unsafeUninitializedCapacity: size) { buffer, count in
             while count < size {
-                let got = Glibc.read(self.descriptor, buffer.baseAddress! + count, size - count)
+                let got = pread(self.descriptor, buffer.baseAddress! + count, size - count, count)
                 if got < 0, errno == EINTR { continue }
                 guard got >= 0 else { throw Self.failure("read", self.path) }
                 if got == 0 { return }

@@ -17,6 +17,11 @@ package struct BucketStore: ArchiveStore {
         do { try await self.client.put(bytes, sha256: sha256, at: name) } catch { throw self.failure(error) }
     }
 
+    package func putIfAbsent(_ bytes: [UInt8], at name: String) async throws {
+        let sha256 = Hex.text(SHA256.hash(data: bytes))
+        do { try await self.client.putIfAbsent(bytes, sha256: sha256, at: name) } catch { throw self.failure(error) }
+    }
+
     package func get(_ name: String) async throws -> [UInt8]? {
         let object: StoredObject
         do {

@@ -15,7 +15,36 @@ package struct FolderStore: ArchiveStore {
         }
     }
 
+    package func exists() async throws -> Bool {
+        try await ArchiveThreads.run { access(self.root, F_OK) == 0 || errno != ENOENT }
+    }
+
     package func put(_ bytes: [UInt8], at name: String) async throws {
+        try await self.write(bytes, at: name, publish: Self.move)
+    }
+
+    package func putIfAbsent(_ bytes: [UInt8], at name: String) async throws {
+        try await self.write(bytes, at: name) { temporary, path in
+            defer { unlink(temporary) }
+            // Unlike a rename, a link never replaces its target.
+            if link(temporary, path) == 0 || errno == EEXIST { return }
+            // A file system without links reserves the name with an empty file.
+            let reserved = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+            if reserved < 0, errno == EEXIST { return }
+            guard reserved >= 0 else { throw ArchiveFile.failure("create", path) }
+            close(reserved)
+            try Self.move(temporary, to: path)
+        }
+    }
+
+    private static func move(_ temporary: String, to path: String) throws {
+        guard rename(temporary, path) == 0 else { throw ArchiveFile.failure("rename", temporary) }
+    }
+
+    private func write(
+        _ bytes: [UInt8], at name: String,
+        publish: @escaping @Sendable (_ temporary: String, _ path: String) throws -> Void
+    ) async throws {
         try await ArchiveThreads.run {
             let path = "\(self.root)/\(name)"
             let folders = name.split(separator: "/").dropLast()
@@ -28,7 +57,7 @@ package struct FolderStore: ArchiveStore {
             let temporary = "\(path).\(Hexadecimal.text(.random(in: 0 ... .max))).part"
             do {
                 try ArchiveFile(creating: temporary).finish(with: bytes)
-                guard rename(temporary, path) == 0 else { throw ArchiveFile.failure("rename", temporary) }
+                try publish(temporary, path)
             } catch {
                 unlink(temporary)
                 throw error

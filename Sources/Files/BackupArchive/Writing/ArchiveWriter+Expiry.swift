@@ -7,66 +7,93 @@ package struct ExpiryReport: Hashable, Sendable {
 }
 
 extension ArchiveWriter {
+    /// Returns the chunks that the files of a shard have now.
+    package typealias LiveChunks = @Sendable (ShardID) async throws -> [Digest]
+
     /// Around a change of writers, a later point can use an older chain. This many points cover that overlap.
     private static let overlapPoints = 16
 
     /// How often to call `expire`, so that erased text is gone after twice `keep`.
-    package static func expiryInterval(keep: Duration) -> Duration { min(keep / 16, .seconds(3_600)) }
+    package static func expiryInterval(keep: Duration) -> Duration { min(keep / 32, .seconds(3_600)) }
 
-    /// Removes what is not needed to restore to a time within `keep` before `now`. The last point always stays.
+    /// Removes what is not needed to restore to a time within `keep`. The last point always stays.
     ///
     /// It may run while shards are written. Cancel it when the node loses the lease. The next call continues.
     @discardableResult
-    package func expire(at now: Timestamp, keep: Duration) async throws -> ExpiryReport {
+    package func expire(at now: ContinuousClock.Instant = .now, live: LiveChunks) async throws -> ExpiryReport {
+        self.advanceAges(to: now)
+        // While the last point is not whole, an earlier one may be all that can be restored.
+        guard await self.repairs().isEmpty else { return ExpiryReport() }
+        let report = try await self.expire(before: self.notes.ages.horizon(keep: self.keep), live: live)
+        // The age of the only point does not matter, so an idle cluster comes to write nothing.
+        if self.points.count > 1 { try await self.saveNotes() }
+        return report
+    }
+
+    /// - Parameter horizon: the last point that is older than `keep`. It stays, because it is the state at that time.
+    func expire(before horizon: PointName?, live: LiveChunks) async throws -> ExpiryReport {
         let cluster = self.cluster
         let names = try await cluster.pointNames()
-        let horizon = now.advanced(byMilliseconds: -keep.wholeMilliseconds)
-        // The last point before the horizon is the state at the horizon.
-        let kept = names.firstIndex { $0.time <= horizon }.map { names[...$0] } ?? names[...]
-        guard let newest = kept.first else { return ExpiryReport() }
+        guard let newest = names.last else { return ExpiryReport() }
+        if !self.points.contains(newest) {
+            self.isOvertaken = true
+            throw ArchiveError.otherWriter(location: cluster.store.description)
+        }
+        let kept = names[(horizon.flatMap { horizon in names.lastIndex { $0 <= horizon } } ?? 0)...]
         // Nothing is removed in favour of a last point that cannot be read.
         let last = try await cluster.point(newest)
-        let oldest = try await kept.dropFirst().suffix(Self.overlapPoints).concurrentMap { name in
+        let oldest = try await kept.dropLast().prefix(Self.overlapPoints).concurrentMap { name in
             try await unlessDamaged { try await cluster.point(name) }
         }
-        let expired = names.dropFirst(kept.count).reversed().map(cluster.names.point)
-        try await cluster.store.remove(all: expired)
+        let expired = names[..<kept.startIndex].map(cluster.names.point)
+        if !expired.isEmpty {
+            try await self.confirm(beforeChange: true)
+            try await cluster.store.remove(all: expired)
+            self.points.removeAll { $0 < kept[kept.startIndex] }
+        }
 
         var report = ExpiryReport(points: expired.count)
         // If all of the oldest points are damaged, it is unknown which chains the points after them need.
         guard oldest.isEmpty || oldest.contains(where: { $0 != nil }) else { return report }
-        var firstDamage: ArchiveError?
+        var firstFailure: (any Error)?
         for shard in last.shards {
             let needed = oldest.compactMap { $0?[shard.shard]?.chain.id }.reduce(shard.chain.id, min)
+            guard try await cluster.hasChain(of: shard.shard, before: needed) else { continue }
+            try await self.confirm(beforeChange: true)
             do {
-                report.objects += try await self.shard(shard.shard).removeChains(before: needed)
-            } catch let error as ArchiveError where error.isDamage {
-                firstDamage = firstDamage ?? error
+                let chunks = try await live(shard.shard)
+                report.objects += try await self.shard(shard.shard).removeChains(before: needed, live: chunks)
+            } catch {
+                try Task.checkCancellation()
+                // A damaged list is replaced, so that the next call succeeds.
+                if let damage = error as? ArchiveError, let object = damage.damagedObject {
+                    try await self.noteDamage(damage, of: object)
+                }
+                firstFailure = firstFailure ?? error
             }
         }
-        if let firstDamage { throw firstDamage }
+        if let firstFailure { throw firstFailure }
         return report
     }
 }
 
 extension ClusterArchive {
-    func hasChain(of shard: ShardID, before oldest: ChainID) async throws -> Bool {
+    fileprivate func hasChain(of shard: ShardID, before oldest: ChainID) async throws -> Bool {
         try await !self.objects(in: self.names.bases(shard), before: oldest).isEmpty
     }
 
     /// Removes the bases last, because they tell the next expiry that this one was interrupted.
-    func removeChains(of shard: ShardID, before oldest: ChainID) async throws -> Int {
+    ///
+    /// - Parameter live: chunks that stay even if no list names them, because a list can go missing.
+    func removeChains(of shard: ShardID, before oldest: ChainID, newest: ChainID, live: [Digest]) async throws -> Int {
         // Before the lists: a successor may be writing already, and it lists each chunk before it uploads it.
         let stored = try await self.store.names(self.names.chunks(shard))
-        var needed: Set<ChunkID> = []
         let lists = self.names.chunkLists(shard)
-        let keptLists = try await self.store.names(lists, after: "\(lists)\(oldest)").filter { !$0.hasSuffix(".part") }
-        for start in stride(from: 0, to: keptLists.count, by: 32) {
-            let batch = try await keptLists[start...].prefix(32).concurrentMap {
-                try await self.value(ObjectList<ChunkID>.self, at: $0)
-            }
-            for list in batch { needed.formUnion(list.elements) }
-        }
+        var needed = try await self.chunks(inLists: self.store.names(lists, after: "\(lists)\(oldest)"))
+        let liveIDs = try await ArchiveThreads.run { Set(live.map(self.envelope.chunkID)) }
+        let unlisted = stored.compactMap { ChunkID($0) }.filter { liveIDs.contains($0) && !needed.contains($0) }
+        try await self.listChunks(unlisted, for: newest, shard: shard)
+        needed.formUnion(unlisted)
         let chunks = stored.filter { name in
             ChunkID(name).map { !needed.contains($0) } ?? name.hasSuffix(".part")
         }

@@ -1,39 +1,94 @@
 import ClusterModel
 
+/// What a writer finds in its archive, and does about it.
+package enum ArchiveEvent: Hashable, Sendable {
+    case damaged(ArchiveError)
+    /// The object was written again, or the last point no longer needs it.
+    case repaired(object: String)
+}
+
 /// Adds to one cluster's part of an archive: bases, entries and chunks through `shard(_:)`, then a point with `commit`.
 ///
-/// A call that fails leaves the archive valid and can be repeated. If `commit` throws an error that `isDamage`, the
-/// archive was emptied or replaced: open a new writer. Also open a new one after another node has written.
+/// A call that fails leaves the archive valid and can be repeated. After `otherWriter` or an error that `isDamage`, the
+/// archive was changed from outside: open a new writer.
 package actor ArchiveWriter {
     package nonisolated let cluster: ClusterArchive
+    nonisolated let keep: Duration
+    nonisolated let claim: ArchiveClaim?
+    nonisolated let report: @Sendable (ArchiveEvent) -> Void
     /// The newest point in the archive; nil if there is none or it is damaged.
     package private(set) var lastPoint: RestorePoint?
-    private var lastTime: Timestamp
-    private var shards: [ShardID: ShardArchiver] = [:]
+    /// The points that were there at the start, and those that this writer has begun to write. Oldest first.
+    var points: [PointName]
+    var notes: WriterNotes
+    /// When time was last added to the ages in `notes`.
+    var agedAt = ContinuousClock.now
+    /// Whether the archive has a last point that this writer does not know.
+    var isOvertaken = false
+    private(set) var shards: [ShardID: ShardArchiver] = [:]
+    private var checkCount = 0
+    private let saving = SerialLock()
 
     /// Continues from the archive's last point. Throws `wrongKey` or `foreignKey` if the archive has another key.
     ///
-    /// Call `archive.store.create()` once before, when the node starts. The caller must check that each shard's log still
-    /// continues its chain, and write a new base if it does not, as after `force-quorum`.
-    package static func open(_ archive: Archive, cluster id: ClusterID) async throws -> ArchiveWriter {
+    /// The caller must check that each shard's log still continues its chain, and write a new base if it does not, as
+    /// after `force-quorum`.
+    ///
+    /// - Parameter claim: one that was taken. Without it, the writer stores only the objects of data version 4.
+    package static func open(
+        _ archive: Archive, cluster id: ClusterID, keep: Duration, claim: ArchiveClaim? = nil,
+        report: @escaping @Sendable (ArchiveEvent) -> Void = { _ in }
+    ) async throws -> ArchiveWriter {
         try await archive.checkKey(ofClustersBesides: id)
         let cluster = ClusterArchive(id, in: archive)
-        let name = try await cluster.pointName(at: nil)
-        let point = try await unlessDamaged { if let name { try await cluster.point(name) } else { nil } }
-        if try await unlessDamaged({ try await cluster.bytes(at: cluster.names.marker) }) == nil {
+        let timeline = Timeline(try await cluster.pointNames(), now: cluster.now())
+        let point = try await unlessDamaged {
+            if let name = timeline.names.last { try await cluster.point(name) } else { nil }
+        }
+        var notes = WriterNotes()
+        do {
+            notes = try await cluster.value(at: cluster.names.notes)
+        } catch let error as ArchiveError where error.isDamage {
+            // They are written again soon. The scrub starts over, and the points count as younger than they are.
+            if case .damaged = error { report(.damaged(error)) }
+        }
+        if notes.ages.marks.isEmpty { notes.ages = PointAges(estimatedFrom: timeline, keep: keep) }
+        do {
+            _ = try await cluster.bytes(at: cluster.names.marker)
+        } catch let error as ArchiveError where error.isDamage {
             try await cluster.put(id, at: cluster.names.marker)
+            if !timeline.names.isEmpty {
+                report(.damaged(error))
+                report(.repaired(object: cluster.names.marker))
+                notes.repairedCount += 1
+            }
         }
         // A chain that has lost an object is not continued, or no later point could be restored.
         let chains = try await (point?.shards ?? []).map(\.chain).concurrentMap { chain in
-            try await unlessDamaged { try await cluster.requireObjects(of: chain) }
+            try await unlessDamaged { () -> Chain? in
+                try await cluster.requireObjects(of: chain)
+                return chain
+            }
         }
-        return ArchiveWriter(cluster, lastPoint: point, lastTime: name?.time ?? .zero, chains: chains.compactMap { $0 })
+        let writer = ArchiveWriter(
+            cluster, keep: keep, claim: claim, report: report, lastPoint: point, points: timeline.names, notes: notes,
+            chains: chains.compactMap { $0 })
+        for name in notes.damage.keys { await writer.distrustIfChunk(name) }
+        return writer
     }
 
-    private init(_ cluster: ClusterArchive, lastPoint: RestorePoint?, lastTime: Timestamp, chains: [Chain]) {
+    private init(
+        _ cluster: ClusterArchive, keep: Duration, claim: ArchiveClaim?,
+        report: @escaping @Sendable (ArchiveEvent) -> Void, lastPoint: RestorePoint?, points: [PointName],
+        notes: WriterNotes, chains: [Chain]
+    ) {
         self.cluster = cluster
+        self.keep = keep
+        self.claim = claim
+        self.report = report
         self.lastPoint = lastPoint
-        self.lastTime = lastTime
+        self.points = points
+        self.notes = notes
         for chain in chains { self.shards[chain.shard] = ShardArchiver(chain.shard, in: cluster, chain: chain) }
     }
 
@@ -45,11 +100,11 @@ package actor ArchiveWriter {
         return archiver
     }
 
+    // MARK: Points
+
     /// Writes a point, after everything that it needs has been written. One call at a time.
     ///
-    /// - Parameters:
-    ///   - time: is raised if it is not later than the last point, so that a clock that goes back hides no point.
-    ///   - isAfterGap: starts a new range, because states since the last point cannot be restored.
+    /// - Parameter isAfterGap: starts a new range, because states since the last point cannot be restored.
     package func commit(_ shards: [ShardPoint], at time: Timestamp, isAfterGap: Bool) async throws -> RestorePoint {
         let shards = shards.sorted { $0.shard < $1.shard }
         guard !shards.isEmpty, shards.indices.allSatisfy({ Int(shards[$0].shard.rawValue) == $0 }) else {
@@ -58,36 +113,69 @@ package actor ArchiveWriter {
         if let bad = shards.first(where: { !$0.chain.contains($0.index) }) {
             throw ArchiveError.invalidInput("index \(bad.index) of shard \(bad.shard) is not in the archive")
         }
-        // An unmounted or emptied folder accepts writes, but has lost the bases.
-        _ = try await self.cluster.bytes(at: self.cluster.names.marker)
-        let time = max(time, self.lastTime.advanced(byMilliseconds: 1))
-        self.lastTime = time
-        let rangeStart = isAfterGap ? time : self.lastPoint?.rangeStart ?? time
-        let point = RestorePoint(time: time, rangeStart: rangeStart, shards: shards)
-        try await self.cluster.put(point, at: self.cluster.names.point(PointName(time: time, rangeStart: rangeStart)))
+        try ObjectNames.requireRoom(for: time)
+        try await self.confirm(beforeChange: true)
+        let name =
+            self.points.last?.next(at: time, isAfterGap: isAfterGap || self.lastPoint == nil)
+            ?? PointName(time: time, rangeStart: time)
+        self.points.append(name)
+        let point = RestorePoint(time: name.time, rangeStart: name.rangeStart, shards: shards)
+        try await self.cluster.put(point, at: self.cluster.names.point(name))
         self.lastPoint = point
         return point
     }
-}
 
-/// - Returns: nil if an object that `read` needs is missing or damaged.
-func unlessDamaged<Value: Sendable>(_ read: @Sendable () async throws -> Value?) async throws -> Value? {
-    do {
-        return try await read()
-    } catch let error as ArchiveError where error.isDamage {
-        return nil
-    }
-}
-
-extension ClusterArchive {
-    /// Checks in listings that the base's pieces and the segments exist.
-    fileprivate func requireObjects(of chain: Chain) async throws -> Chain {
-        let base = try await self.base(of: chain)
-        let listed = Set(try await self.store.names("\(self.names.bases(chain.shard))\(chain.id)-"))
-        for number in 0..<base.pieceCount where !listed.contains(self.names.piece(number, of: chain)) {
-            throw ArchiveError.missing(object: self.names.piece(number, of: chain))
+    /// Checks that the archive is still there and still this writer's, and repairs its last point.
+    ///
+    /// Each call also reads the description of another base, so that a loss of many objects shows long before a scrub.
+    package func check() async throws {
+        try await self.confirm(beforeChange: false)
+        guard let point = self.lastPoint else { return }
+        do {
+            _ = try await self.cluster.point(point.name)
+        } catch ArchiveError.damaged(let object, let reason) {
+            try await self.noteDamage(.damaged(object: object, reason: reason), of: object)
         }
-        _ = try await self.segments(of: chain, after: chain.baseIndex)
-        return chain
+        self.checkCount += 1
+        do {
+            _ = try await self.cluster.base(of: point.shards[self.checkCount % point.shards.count].chain)
+        } catch let error as ArchiveError {
+            guard let object = error.damagedObject else { throw error }
+            try await self.noteDamage(error, of: object)
+        }
+    }
+
+    func confirm(beforeChange: Bool) async throws {
+        // An unmounted or emptied folder accepts writes, but has lost the bases.
+        _ = try await self.cluster.bytes(at: self.cluster.names.marker)
+        if let claim {
+            if beforeChange { try await claim.renew() } else { try await claim.check() }
+        } else if let name = try await self.cluster.latestDatedPoint(), !self.points.contains(name) {
+            self.isOvertaken = true
+        }
+        if self.isOvertaken { throw ArchiveError.otherWriter(location: self.cluster.store.description) }
+    }
+
+    // MARK: Notes
+
+    /// Records that this archive replaces one that was lost, or with nil that an operator has accepted that.
+    package func setLostPoint(_ time: Timestamp?) async throws {
+        guard self.notes.lostPoint != time else { return }
+        self.notes.lostPoint = time
+        try await self.saveNotes()
+    }
+
+    package func saveNotes() async throws {
+        guard let claim else { return }
+        await self.saving.lock()
+        defer { self.saving.unlock() }
+        try await claim.check()
+        self.advanceAges(to: .now)
+        try await self.cluster.put(self.notes, at: self.cluster.names.notes)
+    }
+
+    func advanceAges(to now: ContinuousClock.Instant) {
+        self.notes.ages.advance(by: max(now - self.agedAt, .zero), last: self.lastPoint?.name)
+        self.agedAt = max(now, self.agedAt)
     }
 }

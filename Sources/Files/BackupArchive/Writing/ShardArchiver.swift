@@ -18,17 +18,25 @@ package actor ShardArchiver {
     private var storedChunks: Set<ChunkID>?
     /// A base that failed halfway. The next attempt removes its pieces.
     private var abandoned: ChainID?
-    private var isBusy = false
-    private var waiting: [CheckedContinuation<Void, Never>] = []
+    /// Listed, but not known to be in the archive yet.
+    private var awaitedChunks: Set<ChunkID> = []
+    /// Damaged or missing, whatever a listing says.
+    private var distrustedChunks: Set<ChunkID> = []
+    /// When this writer began `chain`.
+    private var beganAt: ContinuousClock.Instant?
+    private let serial = SerialLock()
 
     static let pieceBytes = 2 << 20
     static let segmentBytes = 1 << 20
-    private static let chunkListCountMax = 1 << 16
 
     init(_ shard: ShardID, in cluster: ClusterArchive, chain: Chain?) {
         self.shard = shard
         self.cluster = cluster
         self.chain = chain
+    }
+
+    package func needsNewBase(at now: Timestamp, keep: Duration) -> Bool {
+        self.chain?.needsNewBase(at: now, keep: keep, measuredAge: self.beganAt.map { .now - $0 }) ?? false
     }
 
     /// Starts a new chain. Before its first point, call `keepChunks` again for all files of the shard.
@@ -39,11 +47,14 @@ package actor ShardArchiver {
         _ file: SnapshotFile, incarnation: GroupIncarnation, at now: Timestamp,
         read: @Sendable (_ offset: UInt64) async throws -> [UInt8]
     ) async throws -> Chain {
-        await self.lock()
-        defer { self.unlock() }
+        await self.serial.lock()
+        defer { self.serial.unlock() }
         let (store, names) = (self.cluster.store, self.cluster.names)
         if let abandoned { try await store.remove(all: store.names("\(names.bases(self.shard))\(abandoned)-")) }
-        let time = max(now, self.chain?.createdAt.advanced(byMilliseconds: 1) ?? now)
+        // Expiry relies on the order of the chains, so it must hold even if the clock has gone back.
+        let latest = try await store.names(names.bases(self.shard)).compactMap { ChainID(ofObject: $0) }.max()
+        let time = [latest, self.chain?.id].compactMap { $0?.time.advanced(byMilliseconds: 1) }.reduce(now, max)
+        try ObjectNames.requireRoom(for: now)
         let id = ChainID(time: time, random: .random(in: 0 ... .max))
         let chain = Chain(shard: self.shard, id: id, base: file, incarnation: incarnation)
         self.abandoned = chain.id
@@ -68,6 +79,7 @@ package actor ShardArchiver {
         let base = ArchivedBase(file: file, incarnation: incarnation, pieceCount: pieceCount)
         try await self.cluster.put(base, at: names.base(chain))
         (self.chain, self.abandoned, self.listedChunks, self.storedChunks) = (chain, nil, [], nil)
+        self.beganAt = .now
         return chain
     }
 
@@ -76,8 +88,8 @@ package actor ShardArchiver {
     /// Each call writes at least one object. After a failure, `chain` tells how far it got.
     @discardableResult
     package func append(_ entries: [Entry]) async throws -> Chain {
-        await self.lock()
-        defer { self.unlock() }
+        await self.serial.lock()
+        defer { self.serial.unlock() }
         var chain = try self.requireChain()
         guard entries.follow(chain.lastIndex) else {
             throw ArchiveError.invalidInput("the entries of shard \(self.shard) do not follow index \(chain.lastIndex)")
@@ -107,8 +119,8 @@ package actor ShardArchiver {
         _ digests: [Digest], fetch: @escaping @Sendable (Digest) async throws -> [UInt8]?
     ) async throws -> [Digest] {
         guard !digests.isEmpty else { return [] }
-        await self.lock()
-        defer { self.unlock() }
+        await self.serial.lock()
+        defer { self.serial.unlock() }
         let (chain, cluster) = (try self.requireChain(), self.cluster)
         let chunks = try await ArchiveThreads.run {
             Set(digests).map { (digest: $0, id: cluster.envelope.chunkID($0)) }
@@ -116,18 +128,13 @@ package actor ShardArchiver {
 
         // The list comes first, so that expiry finds every chunk through a chain.
         let unlisted = chunks.map(\.id).filter { !self.listedChunks.contains($0) }
-        for start in stride(from: 0, to: unlisted.count, by: Self.chunkListCountMax) {
-            let list = Array(unlisted[start...].prefix(Self.chunkListCountMax))
-            try await cluster.put(ObjectList(list), at: cluster.names.newChunkList(of: chain))
-            self.listedChunks.formUnion(list)
-        }
+        if self.storedChunks == nil { self.storedChunks = try await cluster.storedChunks(of: self.shard) }
+        let lacking = chunks.filter { self.storedChunks?.contains($0.id) != true || !self.trusts($0.id) }
+        self.awaitedChunks.formUnion(lacking.map(\.id).filter(self.trusts))
+        try await cluster.listChunks(unlisted, for: chain.id, shard: self.shard)
+        self.listedChunks.formUnion(unlisted)
 
-        if self.storedChunks == nil {
-            let names = try await cluster.store.names(cluster.names.chunks(self.shard))
-            self.storedChunks = Set(names.compactMap { ChunkID($0) })
-        }
-        let absent = try await chunks.filter { self.storedChunks?.contains($0.id) != true }.concurrentMap(width: 4) {
-            chunk -> Digest? in
+        let absent = try await lacking.concurrentMap(width: 4) { chunk -> Digest? in
             guard let bytes = try await fetch(chunk.digest) else { return chunk.digest }
             guard try await ArchiveThreads.run({ Digest(of: bytes) }) == chunk.digest else {
                 throw ArchiveError.invalidInput("a chunk of shard \(chain.shard) does not match its SHA-256")
@@ -140,29 +147,40 @@ package actor ShardArchiver {
         return absent.compactMap { $0 }
     }
 
-    /// - Returns: the number of objects that were removed.
-    func removeChains(before oldest: ChainID) async throws -> Int {
-        await self.lock()
-        defer { self.unlock() }
-        let oldest = min(oldest, self.chain?.id ?? oldest)
-        guard try await self.cluster.hasChain(of: self.shard, before: oldest) else { return 0 }
-        self.storedChunks = nil
-        return try await self.cluster.removeChains(of: self.shard, before: oldest)
+    func distrust(_ id: ChunkID) { self.distrustedChunks.insert(id) }
+    func trusts(_ id: ChunkID) -> Bool { !self.distrustedChunks.contains(id) }
+
+    /// The names of the chunks that the point's chain lists and the archive has lost. Not during the shard's expiry.
+    func missingChunks(of point: ShardPoint) async throws -> [String] {
+        let names = self.cluster.names
+        let lists = try await self.cluster.store.names("\(names.chunkLists(self.shard))\(point.chain.id)-")
+        // In this order, a chunk that is uploaded meanwhile is either still awaited or in the listing.
+        let listed = try await self.cluster.chunks(inLists: lists)
+        let expected = listed.subtracting(self.awaitedChunks)
+            .subtracting(point.absentChunks.map(self.cluster.envelope.chunkID))
+        guard !expected.isEmpty else { return [] }
+        let stored = try await self.cluster.storedChunks(of: self.shard)
+        return expected.subtracting(stored).map { names.chunk($0, of: self.shard) }
     }
 
-    private func noteStored(_ id: ChunkID) { self.storedChunks?.insert(id) }
+    /// - Returns: the number of objects that were removed.
+    func removeChains(before oldest: ChainID, live: [Digest]) async throws -> Int {
+        await self.serial.lock()
+        defer { self.serial.unlock() }
+        let newest = self.chain?.id ?? oldest
+        self.storedChunks = nil
+        return try await self.cluster.removeChains(
+            of: self.shard, before: min(oldest, newest), newest: newest, live: live)
+    }
+
+    private func noteStored(_ id: ChunkID) {
+        self.storedChunks?.insert(id)
+        self.awaitedChunks.remove(id)
+        self.distrustedChunks.remove(id)
+    }
 
     private func requireChain() throws -> Chain {
         guard let chain else { throw ArchiveError.invalidInput("shard \(self.shard) has no base in the archive") }
         return chain
-    }
-
-    private func lock() async {
-        if self.isBusy { await withCheckedContinuation { self.waiting.append($0) } }
-        self.isBusy = true
-    }
-
-    private func unlock() {
-        if self.waiting.isEmpty { self.isBusy = false } else { self.waiting.removeFirst().resume() }
     }
 }

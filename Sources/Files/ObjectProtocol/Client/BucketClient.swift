@@ -52,8 +52,7 @@ package struct BucketClient: Sendable {
     /// - Parameter sha256: of the bytes, in hexadecimal. It is signed, so the store refuses bytes that changed in transit.
     package func put(_ bytes: [UInt8], sha256: String, at key: String) async throws(BucketFailure) {
         let md5 = Array(Insecure.MD5.hash(data: bytes))
-        // Buckets with Object Lock refuse a PUT without a checksum, and every store knows this one.
-        let checksum = SignedRequest.Item(ChecksumKind.md5.field, Base64.encode(md5, .standard, padded: true))
+        let checksum = Self.checksum(md5: md5)
         try await self.retrying { () throws(BucketFailure) in
             let reply = try await self.send("PUT", key, headers: [checksum], body: bytes, sha256: sha256)
             guard reply.isSuccess else { throw self.failure(reply) }
@@ -64,6 +63,33 @@ package struct BucketClient: Sendable {
             case .corrupt: throw .refused("the stored object differs from the uploaded bytes")
             }
         }
+    }
+
+    /// A conditional write: an object that exists stays as it is. Only reading it afterwards shows whose it is.
+    ///
+    /// A store without conditional writes replaces the object.
+    package func putIfAbsent(_ bytes: [UInt8], sha256: String, at key: String) async throws(BucketFailure) {
+        let md5 = Array(Insecure.MD5.hash(data: bytes))
+        let checksum = Self.checksum(md5: md5)
+        let condition = SignedRequest.Item("if-none-match", "*")
+        try await self.retrying { () throws(BucketFailure) in
+            var reply = try await self.send("PUT", key, headers: [checksum, condition], body: bytes, sha256: sha256)
+            if reply.status == 501 || reply.errorField("Code") == "NotImplemented" {
+                reply = try await self.send("PUT", key, headers: [checksum], body: bytes, sha256: sha256)
+            }
+            if reply.status == 409 { throw .busy("409 another request is writing the same object") }
+            if reply.status == 412 { return }
+            guard reply.isSuccess else { throw self.failure(reply) }
+            if reply.confirmsUpload(md5: Hex.text(md5)) { return }
+            guard try await self.find(key) != nil else {
+                throw .notFromStore("PUT returned \(reply.status), but the object does not exist")
+            }
+        }
+    }
+
+    /// Buckets with Object Lock refuse a PUT without a checksum, and every store knows this one.
+    private static func checksum(md5: [UInt8]) -> SignedRequest.Item {
+        SignedRequest.Item(ChecksumKind.md5.field, Base64.encode(md5, .standard, padded: true))
     }
 
     /// - Parameter sha256: of the expected bytes, in hexadecimal.

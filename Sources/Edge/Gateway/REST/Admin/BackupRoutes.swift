@@ -16,13 +16,23 @@ struct BackupRoutes: Sendable {
             },
             // Storing the response for a key would be a write that the new point lacks.
             RestRoute(.post, "/v1/admin/backup/now", .admin, keying: .ignored, doc: .backUpNow) { _ in
-                switch await self.backups?.backUpNow() ?? .failed(BackupStatus(.off)) {
-                case .done(let status): return .json { $0.backup(status, isDone: true) }
-                case .running(let status): return .json(.accepted) { $0.backup(status, isDone: false) }
-                case .failed(let status): throw Self.problem(status)
-                }
+                try Self.answer(await self.backups?.backUpNow())
+            },
+            RestRoute(.post, "/v1/admin/backup/accept", .admin, keying: .ignored, doc: .acceptArchive) { _ in
+                try Self.answer(await self.backups?.orderBackup(.accept))
+            },
+            RestRoute(.post, "/v1/admin/backup/scrub", .admin, keying: .ignored, doc: .scrubArchive) { _ in
+                try Self.answer(await self.backups?.orderBackup(.scrub))
             },
         ]
+    }
+
+    private static func answer(_ outcome: BackupOutcome?) throws -> RestAnswer {
+        switch outcome ?? .failed(BackupStatus(.off)) {
+        case .done(let status): return .json { $0.backup(status, isDone: true) }
+        case .running(let status): return .json(.accepted) { $0.backup(status, isDone: false) }
+        case .failed(let status): throw Self.problem(status)
+        }
     }
 
     private static func problem(_ status: BackupStatus) -> Problem {
@@ -48,6 +58,27 @@ extension JSONWriter {
         self.field("node_id", status.node?.description)
         self.field("archive", status.archive)
         self.field("error", status.error)
+        self.key("problems")
+        self.beginArray()
+        for problem in status.problems {
+            self.beginObject()
+            self.field("code", problem.code)
+            self.field("failing", problem.isFailure)
+            self.field("message", problem.message)
+            self.endObject()
+        }
+        self.endArray()
+        self.key("scrub")
+        if let scrub = status.scrub { self.scrub(scrub) } else { self.null() }
+        self.endObject()
+    }
+
+    private mutating func scrub(_ scrub: BackupStatus.Scrub) {
+        self.beginObject()
+        self.field("finished_at", scrub.finishedAt)
+        self.field("objects", scrub.objects)
+        self.field("bytes", scrub.bytes)
+        self.field("repaired", scrub.repaired)
         self.endObject()
     }
 }
@@ -63,7 +94,20 @@ extension RouteDoc {
         .init("node_id", .described(.nullable(.text), "The node that writes the backup.")),
         .init("archive", .described(.nullable(.text), "That node's `--backup-to`.")),
         .init("error", .described(.nullable(.text), "Why the backup fails. The wording may change.")),
+        .init("problems", .described(.array(Self.backupProblem), "What needs an operator, also if the state is `ok`.")),
+        .init("scrub", .described(.nullable(Self.backupScrub), "Null if no writer responds.")),
     ]
+    private static let backupProblem = Schema.object([
+        .init("code", .described(.text, "For example `other_writer`. Later versions may add codes.")),
+        .init("failing", .described(.bool, "Whether it makes the state `failing`.")),
+        .init("message", .described(.text, "The wording may change.")),
+    ])
+    private static let backupScrub = Schema.object([
+        .init("finished_at", .described(.nullable(.time), "When the writer had last reread the whole archive.")),
+        .init("objects", .described(.count, "The objects that it read then.")),
+        .init("bytes", .described(.count, "Their size.")),
+        .init("repaired", .described(.count, "The damaged or missing objects that it has repaired in this archive.")),
+    ])
     private static let backupResult = Schema.object([.init("done", .bool)] + Self.backupFields)
 
     static let getBackup = RouteDoc(
@@ -76,4 +120,17 @@ extension RouteDoc {
             .ok(Self.backupResult, "The point is in the archive."),
             .json(202, Self.backupResult, "The backup is still copying after 25 seconds. Repeat the request."),
         ], refusals: [.conflict, .unsupportedVersion])
+
+    static let acceptArchive = RouteDoc(
+        "acceptBackupArchive", .cluster,
+        "Continue with an archive that was lost, or that another copy of the cluster wrote, and write a restore point.",
+        answers: [
+            .ok(Self.backupResult, "The point is in the archive."),
+            .json(202, Self.backupResult, "The backup is still copying after 25 seconds."),
+        ], refusals: [.conflict, .unsupportedVersion])
+
+    static let scrubArchive = RouteDoc(
+        "scrubBackupArchive", .cluster, "Reread the archive now, and repair what is damaged.",
+        answers: [.json(202, Self.backupResult, "The scrub begins, or follows the one that is running.")],
+        refusals: [.conflict, .unsupportedVersion])
 }
