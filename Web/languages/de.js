@@ -1015,6 +1015,7 @@ export default {
     pending: "Änderungen für den nächsten Punkt",
     none: "Keine",
     oldestChange: (ago) => `Die älteste entstand ${ago}`,
+    lastScrub: "Letzte Prüfung des Archivs",
     archive: "Archiv",
     writer: "Geschrieben von",
     now: "Jetzt sichern",

@@ -701,6 +701,7 @@ export default {
     pending: "Changes for the next point",
     none: "None",
     oldestChange: (ago) => `The oldest was made ${ago}`,
+    lastScrub: "Last check of the archive",
     archive: "Archive",
     writer: "Written by",
     now: "Back up now",

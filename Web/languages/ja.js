@@ -984,6 +984,7 @@ export default {
     pending: "次の復元ポイント待ちの変更",
     none: "なし",
     oldestChange: (ago) => `最も古い変更は${ago}`,
+    lastScrub: "アーカイブの最終検査",
     archive: "アーカイブ",
     writer: "書き込むノード",
     now: "今すぐバックアップ",

@@ -69,26 +69,28 @@ function redraw(place, content) {
   if (place.textContent !== parts.map(({ textContent }) => textContent).join("")) place.replaceChildren(...parts)
 }
 
-function describe({ state, error }) {
+function describe({ state, error, problems = [] }) {
   return [
     element("h2", {}, texts.states[state] ?? state),
     state === "off" && element("p.caution", {}, texts.offAbout),
     state === "off" && element("pre", { dir: "ltr" }, options),
     state === "upgrade_required" && element("p.caution", {}, texts.upgradeAbout),
     error && element("p.caution", { dir: "auto" }, error),
+    ...problems.map(({ message }) => message !== error && element("p.caution", { dir: "auto" }, message)),
   ]
 }
 
-function factsOf({ state, point, lag_seconds, node_id, archive }, nodes) {
+function factsOf({ state, point, lag_seconds, node_id, archive, scrub }, nodes) {
   if (state === "off" && !point) return []
   const fact = (name, value) => value ? [element("dt.quiet", {}, name), element("dd", {}, value)] : []
   const code = (text) => text && element("bdi", { dir: "ltr" }, text)
-  const last = point && element("time", { datetime: point, title: exactTime(point) }, ago(secondsSince(point)))
+  const when = (time) => time && element("time", { datetime: time, title: exactTime(time) }, ago(secondsSince(time)))
   // An idle workspace gets no new points, so the point's age alone would look like a fault.
   const pending = lag_seconds ? texts.oldestChange(ago(lag_seconds)) : lag_seconds === 0 && state === "ok" && texts.none
   return [
-    ...fact(texts.lastPoint, last || texts.noPoint),
+    ...fact(texts.lastPoint, when(point) || texts.noPoint),
     ...fact(texts.pending, pending),
+    ...fact(texts.lastScrub, when(scrub?.finished_at)),
     ...fact(texts.archive, code(archive)),
     ...fact(texts.writer, nodes.length > 1 && code(nodes.find(({ id }) => id === node_id)?.name)),
   ]
