@@ -1,4 +1,4 @@
-"""The archive looks after itself: damaged objects, a wrong clock, a clone of the machine, and an archive that is gone."""
+"""The archive looks after itself: damaged objects, a wrong clock, a clone of the machine, and a lost archive."""
 import json
 import os
 import shutil
@@ -10,7 +10,17 @@ from datetime import UTC, datetime
 import pytest
 
 from roostkit import clock
-from roostkit.archives import OPTIONS, Archive, BucketArchive, archive_in, ctl_backup, download, roost, seconds, take_point
+from roostkit.archives import (
+    OPTIONS,
+    Archive,
+    BucketArchive,
+    archive_in,
+    ctl_backup,
+    download,
+    roost,
+    seconds,
+    take_point,
+)
 from roostkit.files import upload
 from roostkit.load import until
 from roostkit.metrics import metric
@@ -47,7 +57,8 @@ def ctl(admin, *command, status=0):
 
 
 def doctor(node):
-    report = json.loads(roost("doctor", "--json", *node.command()[2:], status=None, environment=node.environment).stdout)
+    done = roost("doctor", "--json", *node.command()[2:], status=None, environment=node.environment)
+    report = json.loads(done.stdout)
     return [(each["status"], each["message"]) for each in report["findings"] if each["check"] == "backup"]
 
 
@@ -131,7 +142,8 @@ def test_the_writer_heals_a_damaged_object(tmp_path, kind, fault, when, store):
             def is_healed():
                 found = status(ada)
                 is_scrubbed = seconds((found["scrub"] or {}).get("finished_at") or "2000-01-01T00:00:00Z") > damaged_at
-                is_found = fault == "removed" or kind in ("notes", "claim") or metric(node, "roost_backup_damage_found_total")
+                is_counted = fault == "flipped" and kind not in ("notes", "claim")
+                is_found = not is_counted or metric(node, "roost_backup_damage_found_total")
                 return is_scrubbed and is_found and found["state"] == "ok"
             until(is_healed, 90, "the repair")
             if kind in ("chunk", "piece", "base", "segment"):
