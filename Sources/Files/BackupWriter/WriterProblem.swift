@@ -27,19 +27,34 @@ enum WriterProblem: String, CaseIterable, Sendable {
     /// Whether the backup is `failing` because of it.
     var isFailure: Bool { [.otherWriter, .archiveLost, .damagedObjects, .unreadableShards].contains(self) }
 
-    var metric: String { "roost_backup_\(self.rawValue)" }
-
-    var help: String {
+    var metric: (name: String, help: String) {
         switch self {
-        case .otherWriter: "1 if the writer has stopped because another copy of the cluster uses its archive."
-        case .archiveLost: "1 if the archive has vanished, or was found empty and the loss has not been accepted."
-        case .damagedObjects: "Damaged or missing objects of the archive that the writer has not repaired yet."
-        case .unreadableShards: "Shards that cannot be copied for a new base."
-        case .damagedOldObjects: "Damaged or missing objects that only earlier restore points need."
-        case .chunksMissing: "File chunks that the last restore point lacks because no node had them."
-        case .futurePoints: "Restore points that are dated in the future by the writer's clock."
-        case .expiryFailing: "1 if the last attempt to remove old restore points failed."
-        case .scrubOverdue: "1 if the archive has not been reread completely for twice --backup-keep."
+        case .otherWriter:
+            (
+                "roost_backup_other_writer",
+                "1 if the writer has stopped because another copy of the cluster uses its archive."
+            )
+        case .archiveLost:
+            (
+                "roost_backup_archive_lost",
+                "1 if the archive has vanished, or was found empty and the loss has not been accepted."
+            )
+        case .damagedObjects:
+            (
+                "roost_backup_damaged_objects",
+                "Damaged or missing objects of the archive that the writer has not repaired yet."
+            )
+        case .unreadableShards: ("roost_backup_unreadable_shards", "Shards that cannot be copied for a new base.")
+        case .damagedOldObjects:
+            ("roost_backup_damaged_old_objects", "Damaged or missing objects that only earlier restore points need.")
+        case .chunksMissing:
+            ("roost_backup_chunks_missing", "File chunks that the last restore point lacks because no node had them.")
+        case .futurePoints:
+            ("roost_backup_future_points", "Restore points that are dated in the future by the writer's clock.")
+        case .expiryFailing:
+            ("roost_backup_expiry_failing", "1 if the last attempt to remove old restore points failed.")
+        case .scrubOverdue:
+            ("roost_backup_scrub_overdue", "1 if the archive has not been reread completely for twice --backup-keep.")
         }
     }
 }

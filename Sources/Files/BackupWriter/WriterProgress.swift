@@ -52,7 +52,7 @@ final class WriterProgress: Sendable {
         self.damage = metrics.counter(
             "roost_backup_damage_found_total", "Damaged or missing objects that were found in the backup archive.")
         self.repairs = metrics.counter(
-            "roost_backup_repairs_total", "Such objects that were written again, or replaced by a new base.")
+            "roost_backup_repairs_total", "Damaged or missing objects of the backup archive that were repaired.")
         metrics.readings(of: "backup") { self.readings }
     }
 
@@ -87,7 +87,8 @@ final class WriterProgress: Sendable {
         let (report, condition) = (self.report, self.state.withLock { $0.condition })
         let findings = condition.findings
         let problems = WriterProblem.allCases.map { problem in
-            Metrics.Reading(problem.metric, problem.help, Double(findings.first { $0.problem == problem }?.count ?? 0))
+            Metrics.Reading(
+                problem.metric.name, problem.metric.help, Double(findings.first { $0.problem == problem }?.count ?? 0))
         }
         return problems + [
             .init("roost_backup_writer", "1 on the node that writes the backup.", report.role == .writer ? 1 : 0),
