@@ -40,8 +40,7 @@ struct LaterState {
     private static func base(
         of newest: ShardPoint, after restored: ShardMachine, in source: PointSource, scratch: ShardFolder
     ) async throws -> ShardReplay {
-        let path = scratch.projection(of: newest.shard)
-        let (base, projection) = try await ShardReplay.base(of: newest, in: source, at: path)
+        let (base, projection) = try await ShardReplay.base(of: newest, in: source, into: scratch)
         let audit = Result { try Self.audit(in: projection, after: restored.auditCount) }
         try projection.close()
         try scratch.removeProjection(of: newest.shard)

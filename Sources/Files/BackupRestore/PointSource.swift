@@ -1,13 +1,11 @@
 import BackupArchive
 import ChatMachine
-import ChatModel
 import ClusterModel
-import FileChunks
 import Foundation
 import Placement
 import Projections
 
-/// Reads the shards and files of a restore point. A restore and a verification share it, so that both need the same.
+/// Reads the shards of a restore point. A restore and a verification share it, so that both need the same.
 struct PointSource: Sendable {
     let cluster: ClusterArchive
     let map: ShardMap
@@ -15,7 +13,6 @@ struct PointSource: Sendable {
 
     /// Each holds one shard's state in memory.
     private static let workers = min(max(ProcessInfo.processInfo.activeProcessorCount, 2), 4)
-    private static let chunksInFlight = 8
 
     init(_ point: RestorePoint, in cluster: ClusterArchive, progress: RestoreProgress) throws {
         let count = point.shards.count - 1
@@ -29,15 +26,15 @@ struct PointSource: Sendable {
 
     /// Runs `work` for a few shards at a time. Returns in the order of the shards.
     func eachShard<Value: Sendable>(
-        _ shards: [ShardPoint], _ work: @escaping @Sendable (ShardPoint) async throws -> Value
+        _ shards: [ShardPoint], step: String = "", _ work: @escaping @Sendable (ShardPoint) async throws -> Value
     ) async throws -> [Value] {
-        self.progress.update { $0 = RestoreProgress.Counts(shards: shards.count) }
+        self.progress.update { $0 = RestoreProgress.Counts(step: step, shards: shards.count) }
         return try await shards.concurrentMap(width: Self.workers) { point in
             do {
                 let value = try await work(point)
                 self.progress.update { $0.shardsDone += 1 }
                 return value
-            } catch let error as CancellationError {
+            } catch let error where error is CancellationError || error is RestoreSpace.Shortage {
                 throw error
             } catch {
                 throw ShardFailure(shard: point.shard, cause: error)
@@ -45,55 +42,41 @@ struct PointSource: Sendable {
         }
     }
 
-    /// Builds the shard's projection at `path`, and closes it after `body`.
+    /// Builds the shard's projection in `folder`, and closes it after `body`.
     func withState<Value>(
-        of point: ShardPoint, at path: String, _ body: (inout ShardReplay, ShardProjection) async throws -> Value
+        of point: ShardPoint, in folder: ShardFolder, _ body: (inout ShardReplay, ShardProjection) async throws -> Value
     ) async throws -> Value {
-        var (replay, projection) = try await ShardReplay.base(of: point, in: self, at: path)
+        try await Self.closing(try await ShardReplay.base(of: point, in: self, into: folder)) { replay, projection in
+            try await replay.advance(to: point, in: self)
+            return try await body(&replay, projection)
+        }
+    }
+
+    /// Opens a projection that was built earlier, and closes it after `body`.
+    func withState<Value>(
+        of built: RestoreJournal.Shard, in folder: ShardFolder,
+        _ body: (inout ShardReplay, ShardProjection) async throws -> Value
+    ) async throws -> Value {
+        let shard = built.point.shard
+        let state = try ShardReplay.load(
+            folder.projection(of: shard), as: ShardMachine(shard: shard, map: self.map), at: built.point.index,
+            incarnation: built.incarnation, isVerifying: false)
+        return try await Self.closing(state, body)
+    }
+
+    private static func closing<Value>(
+        _ state: (replay: ShardReplay, projection: ShardProjection),
+        _ body: (inout ShardReplay, ShardProjection) async throws -> Value
+    ) async throws -> Value {
+        var replay = state.replay
         let value: Value
         do {
-            try await replay.advance(to: point, in: self)
-            value = try await body(&replay, projection)
+            value = try await body(&replay, state.projection)
         } catch {
-            try projection.close()
+            try state.projection.close()
             throw error
         }
-        try projection.close()
+        try state.projection.close()
         return value
-    }
-
-    /// Reads and checks the chunks of the shard's settled files.
-    ///
-    /// - Parameter store: gets the chunks; nil to discard them.
-    /// - Returns: the files that had not settled, or that the cluster itself had lost.
-    func readFiles(
-        of point: ShardPoint, _ machine: ShardMachine, _ projection: ShardProjection, into store: FileChunks?
-    ) async throws -> [FileID] {
-        var lost = Set(machine.unsettledFiles)
-        let absent = Set(point.absentChunks)
-        var after: FileID?
-        while true {
-            let page = try Self.keptFiles(after: after, machine, projection)
-            guard let last = page.last else { return lost.sorted() }
-            after = last.id
-            lost.formUnion(page.filter { $0.chunks.contains { absent.contains($0.digest) } }.map(\.id))
-            let files = page.filter { !lost.contains($0.id) }
-            let digests = Array(Set(files.flatMap(\.chunks).map(\.digest)))
-            _ = try await digests.concurrentMap(width: Self.chunksInFlight) { digest in
-                let bytes = try await self.cluster.chunk(digest, of: point.shard)
-                _ = try await store?.put(bytes, digest, of: point.shard)
-                self.progress.update { $0.fileBytes += bytes.count }
-            }
-            self.progress.update { $0.files += files.count }
-        }
-    }
-
-    private static func keptFiles(
-        after: FileID?, _ machine: ShardMachine, _ projection: ShardProjection
-    ) throws -> [KeptFile] {
-        guard case .needsHistory(let request) = machine.answer(ListKeptChunks(machine.shard, after: after, limit: 200)),
-            case .keptFiles(let files) = try projection.answer(request)
-        else { throw RestoreFailure.inconsistent("its files cannot be listed") }
-        return files
     }
 }

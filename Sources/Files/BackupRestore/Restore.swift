@@ -4,6 +4,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import FileChunks
+import Foundation
 import Identity
 import Logging
 import Membership
@@ -18,7 +19,7 @@ package struct RestoreReport: Sendable {
     /// The audit entries after the point.
     package var undone: [AuditEntry] = []
     package var regainedAccess: [RegainedAccess] = []
-    package var filesMissing: [FileID] = []
+    package var files = FileLosses()
     /// Damage after the point, which may have left `undone` and `regainedAccess` incomplete.
     package var warnings: [String] = []
     /// Of all accounts, also those from after the point.
@@ -26,11 +27,23 @@ package struct RestoreReport: Sendable {
     package var names = AccessNames()
 }
 
-/// Founds a cluster of one node from a restore point.
+/// Founds a cluster of one node from a restore point, in three steps over all shards.
+///
+/// 1. Rebuild the states. This finds any damage that stops the restore, and measures the space, before the long part.
+/// 2. Copy the files and build the search index.
+/// 3. Turn the states into those of a new cluster.
+///
+/// The first two depend only on the point, so a later run keeps their results. The last depends on the time and on the
+/// archive's newest point, so each run does it anew.
 package struct Restore: Sendable {
+    /// The new cluster.
+    package let cluster: ClusterID
+    /// Whether an earlier run has left work in the data directory.
+    package let isResuming: Bool
     private let point: RestorePoint
     private let source: PointSource
-    private let plan: Refounding
+    private let folder: RestoreFolder
+    private let shards: ShardFolder
     private let logger: Logger
 
     private struct RestoredShard: Sendable {
@@ -38,7 +51,6 @@ package struct Restore: Sendable {
         let undone: [AuditEntry]
         let regainedAccess: [RegainedAccess]
         let names: AccessNames
-        let filesMissing: [FileID]
         let warning: String?
         let usernames: [UserID: String]
         /// At the point or after it.
@@ -46,47 +58,139 @@ package struct Restore: Sendable {
     }
 
     package init(
-        _ point: RestorePoint, of cluster: ClusterArchive, now: Timestamp, progress: RestoreProgress, logger: Logger
+        _ point: RestorePoint, of cluster: ClusterArchive, into folder: RestoreFolder, progress: RestoreProgress,
+        logger: Logger
     ) throws {
         self.point = point
         self.source = try PointSource(point, in: cluster, progress: progress)
-        self.plan = Refounding(
-            source: cluster.id, point: CalendarTime(point.time).text, now: now, secrets: .generate(),
-            label: .random(in: .min ... .max)
-        ) { bot, secrets in secrets.tokenHash(of: bot) }
+        self.folder = folder
+        self.shards = ShardFolder(directory: folder.path + "/shards")
         self.logger = logger
+        if let earlier = folder.journal.clusters, earlier.source == cluster.id {
+            (self.cluster, self.isResuming) = (earlier.new, true)
+        } else {
+            var random = SystemRandomNumberGenerator()
+            (self.cluster, self.isResuming) = (.random(using: &random), false)
+            try folder.reset()
+        }
     }
 
-    /// Fills `dataDirectory`, or leaves it marked as incomplete. Memory holds the state of a few shards, not their history.
-    package func run(into dataDirectory: String) async throws -> RestoreReport {
-        let folder = try RestoreFolder(claiming: dataDirectory)
-        do {
-            let report = try await self.fill(folder)
-            try folder.finish()
-            return report
-        } catch {
+    /// Fills the data directory, or leaves it marked as incomplete. Memory holds the state of a few shards, not their history.
+    ///
+    /// - Parameter bucket: gets the files; nil to put them into the data directory.
+    package func run(
+        filesInto bucket: (any ChunkTarget)?, space: RestoreSpace, now: @Sendable () -> Timestamp
+    ) async throws -> RestoreReport {
+        try space.checkBases()
+        try self.folder.journal.save(RestoreJournal.Clusters(source: self.source.cluster.id, new: self.cluster))
+        if bucket != nil { try self.folder.removeFiles() }
+        try self.shards.create()
+        let built = try await self.source.eachShard(self.point.shards, step: "messages") { point in
+            try await self.build(point, space: space, countingFiles: bucket == nil)
+        }
+        let losses = try await self.copyFiles(of: built, into: bucket)
+        let report = try await self.refound(built, losses, at: now())
+        try self.folder.finish()
+        return report
+    }
+
+    // MARK: States
+
+    private func build(_ point: ShardPoint, space: RestoreSpace, countingFiles: Bool) async throws
+        -> RestoreJournal.Shard
+    {
+        func fileBytes(_ replay: inout ShardReplay, _ projection: ShardProjection) async throws -> UInt64 {
+            countingFiles ? try await ShardFiles(at: point, replay.machine, projection).diskBytes() : 0
+        }
+        if let built = self.folder.journal.shard(point.shard), built.point == point {
             do {
-                try folder.discard()
-            } catch {
-                self.logger.error("Cannot remove an incomplete restore", metadata: ["error": "\(error)"])
+                let files = try await self.source.withState(of: built, in: self.shards) { replay, projection in
+                    try projection.verify()
+                    return try await fileBytes(&replay, projection)
+                }
+                try space.add(shardBytes: built.bytes, fileBytes: files)
+                return built
+            } catch let error where error is ProjectionError || error is RestoreFailure {
+                // The last step has changed the file, or the disk has.
+                self.logger.info("Building a shard again", metadata: ["shard": "\(point.shard)", "reason": "\(error)"])
             }
+        }
+        try self.folder.journal.forget(point.shard)
+        let (built, files) = try await self.source.withState(of: point, in: self.shards) { replay, projection in
+            try Self.sync(projection, at: point.index)
+            let size = try FileManager.default.attributesOfItem(atPath: projection.path)[.size] as? UInt64
+            let built = RestoreJournal.Shard(point: point, incarnation: replay.machine.incarnation, bytes: size ?? 0)
+            return (built, try await fileBytes(&replay, projection))
+        }
+        try self.folder.journal.save(built)
+        try space.add(shardBytes: built.bytes, fileBytes: files)
+        return built
+    }
+
+    private static func sync(_ projection: ShardProjection, at index: LogIndex) throws {
+        guard try projection.checkpoint() == index else {
+            throw RestoreFailure.folder("cannot sync \(projection.path)")
+        }
+    }
+
+    // MARK: Files
+
+    private func copyFiles(of built: [RestoreJournal.Shard], into bucket: (any ChunkTarget)?) async throws
+        -> [FileLosses]
+    {
+        // `RestoreSpace` has left room for the rest, so the store needs no reserve of its own.
+        let chunks = try FileChunks(
+            directory: self.folder.path + "/files", chunkBytesMax: FileChunk.bytesMax, reservedBytes: 0,
+            logger: self.logger)
+        let target = bucket ?? DiskTarget(chunks: chunks)
+        do {
+            let losses = try await self.source.eachShard(self.point.shards, step: "files and search") { point in
+                try await self.source.withState(of: built[Int(point.shard.rawValue)], in: self.shards) {
+                    replay, projection in
+                    let losses = try await ShardFiles(at: point, replay.machine, projection)
+                        .read(from: self.source, into: target, isResuming: self.isResuming)
+                    try Self.index(projection)
+                    return losses
+                }
+            }
+            await chunks.close()
+            return losses
+        } catch {
+            await chunks.close()
             throw error
         }
     }
 
-    private func fill(_ folder: RestoreFolder) async throws -> RestoreReport {
+    /// Search is complete from the first start.
+    private static func index(_ projection: ShardProjection) throws {
+        while try projection.index() { try Task.checkCancellation() }
+    }
+
+    // MARK: The new cluster
+
+    private func refound(
+        _ built: [RestoreJournal.Shard], _ losses: [FileLosses], at now: Timestamp
+    ) async throws -> RestoreReport {
+        let plan = Refounding(
+            source: self.source.cluster.id, point: CalendarTime(self.point.time).text, now: now, secrets: .generate(),
+            label: .random(in: .min ... .max)
+        ) { bot, secrets in secrets.tokenHash(of: bot) }
+        var report = RestoreReport(cluster: self.cluster)
+        let newest = try await self.newestPoint(warnings: &report.warnings)
+        let shards = try await self.source.eachShard(self.point.shards, step: "finishing") { point in
+            let number = Int(point.shard.rawValue)
+            return try await self.refound(
+                built[number], by: plan, until: newest[point.shard] ?? point, dropping: losses[number].dropped)
+        }
         var random = SystemRandomNumberGenerator()
         // As a founder it registers itself in the directory, whose registry is empty now.
         let identity = NodeIdentity(
-            cluster: .random(using: &random), node: .random(using: &random), boot: BootCounter(1),
+            cluster: self.cluster, node: .random(using: &random), boot: BootCounter(1),
             shardCount: self.source.map.shardCount, isFounding: true)
-        var report = RestoreReport(cluster: identity.cluster)
-        let newest = try await self.newestPoint(warnings: &report.warnings)
-        let shards = try await self.restoreShards(into: folder, until: newest)
         try RestoredLog.write(
-            shards.map(\.start), of: self.source.map, node: identity.node, dataDirectory: folder.path,
+            shards.map(\.start), of: self.source.map, node: identity.node, dataDirectory: self.folder.path,
             logger: self.logger)
-        try IdentityFile(dataDirectory: folder.path).save(identity)
+        try IdentityFile(dataDirectory: self.folder.path).save(identity)
         report.undone = shards.flatMap(\.undone)
         let guests = shards.first?.guests ?? []
         report.regainedAccess = shards.flatMap(\.regainedAccess).filter { access in
@@ -94,7 +198,7 @@ package struct Restore: Sendable {
             return guests.contains(user)
         }
         for shard in shards { report.names.merge(shard.names) }
-        report.filesMissing = shards.flatMap(\.filesMissing)
+        report.files = FileLosses(joining: losses)
         report.warnings += shards.compactMap(\.warning)
         report.usernames = shards.first?.usernames ?? [:]
         return report
@@ -113,44 +217,24 @@ package struct Restore: Sendable {
         return self.point
     }
 
-    private func restoreShards(into folder: RestoreFolder, until newest: RestorePoint) async throws -> [RestoredShard] {
-        let shards = ShardFolder(directory: folder.path + "/shards")
-        try shards.create()
-        let scratch = ShardFolder(directory: folder.scratch)
-        let chunks = try FileChunks(
-            directory: folder.path + "/files", chunkBytesMax: FileChunk.bytesMax, logger: self.logger)
-        do {
-            let restored = try await self.source.eachShard(self.point.shards) { point in
-                try await self.restore(point, until: newest[point.shard] ?? point, shards, scratch, chunks)
-            }
-            await chunks.close()
-            return restored
-        } catch {
-            await chunks.close()
-            throw error
-        }
-    }
-
-    private func restore(
-        _ point: ShardPoint, until newest: ShardPoint, _ shards: ShardFolder, _ scratch: ShardFolder,
-        _ chunks: FileChunks
+    private func refound(
+        _ built: RestoreJournal.Shard, by plan: Refounding, until newest: ShardPoint, dropping lost: [FileID]
     ) async throws -> RestoredShard {
-        try await self.source.withState(of: point, at: shards.projection(of: point.shard)) { replay, projection in
-            let lost = try await self.source.readFiles(of: point, replay.machine, projection, into: chunks)
-            let later = try await LaterState(after: replay, at: point, until: newest, in: self.source, scratch: scratch)
+        let scratch = ShardFolder(directory: self.folder.scratch)
+        return try await self.source.withState(of: built, in: self.shards) { replay, projection in
+            let later = try await LaterState(
+                after: replay, at: built.point, until: newest, in: self.source, scratch: scratch)
             let regained = replay.machine.accessRegained(from: later.machine)
             let names = AccessNames(of: regained, in: replay.machine)
-            try replay.refound(self.plan, later: later.machine, dropping: lost)
-            // Search is complete from the first start, and no free page keeps an erased text.
-            while try projection.index() { try Task.checkCancellation() }
+            try replay.refound(plan, later: later.machine, dropping: lost)
+            try Self.index(projection)
+            // No free page keeps an erased text.
             try projection.tidy()
-            guard try projection.checkpoint() == replay.index else {
-                throw RestoreFailure.folder("cannot sync \(projection.path)")
-            }
+            try Self.sync(projection, at: replay.index)
             return RestoredShard(
                 start: RestoredLog.Start(
-                    shard: point.shard, index: replay.index, incarnation: replay.machine.incarnation),
-                undone: later.audit, regainedAccess: regained, names: names, filesMissing: lost, warning: later.failure,
+                    shard: built.point.shard, index: replay.index, incarnation: replay.machine.incarnation),
+                undone: later.audit, regainedAccess: regained, names: names, warning: later.failure,
                 usernames: later.machine.accountNames, guests: replay.machine.guests.union(later.machine.guests))
         }
     }

@@ -22,7 +22,12 @@ package struct ShardFailure: Error, CustomStringConvertible {
     package let shard: ShardID
     package let cause: any Error
 
-    package var description: String { "shard \(self.shard): \(self.cause)" }
+    package var description: String {
+        switch self.cause {
+        case ProjectionError.diskFull(let path): "shard \(self.shard): the disk is full: cannot write \(path)"
+        default: "shard \(self.shard): \(self.cause)"
+        }
+    }
 }
 
 extension Error {
@@ -31,10 +36,14 @@ extension Error {
         switch self as any Error {
         case let error as ArchiveError: return error.isDamage
         case let failure as ShardFailure:
-            // The key has opened the point, so one object under another key is damage too.
-            if case ArchiveError.wrongKey = failure.cause { return true }
-            return failure.cause.isArchiveDamage
-        case RestoreFailure.inconsistent, ProjectionError.corrupt, ProjectionError.wrongShard: return true
+            // The point has opened, so one object with another key or format is damage too.
+            switch failure.cause {
+            case ArchiveError.wrongKey, ArchiveError.newerFormat: return true
+            default: return failure.cause.isArchiveDamage
+            }
+        case RestoreFailure.inconsistent, ProjectionError.corrupt, ProjectionError.unrestorable,
+            ProjectionError.wrongShard:
+            return true
         default: return false
         }
     }

@@ -1,28 +1,31 @@
+import ClusterModel
 import Foundation
+import Membership
 
 /// The data directory that a restore fills.
 ///
-/// It holds a marker folder from before the first write until after the last. A node refuses to start while that exists,
-/// so an unfinished restore is taken neither for a complete one nor for a new node.
-/// The next restore clears such a directory.
+/// It holds a marker folder from before the archive is opened until after the last write. A node refuses to start
+/// while that exists, so a refused or unfinished restore is taken neither for a complete one nor for a new node.
+/// The next restore continues in such a directory.
 package struct RestoreFolder: Sendable {
-    let path: String
-    private let isNew: Bool
+    package let path: String
     private let lock: Int32
 
     /// No operator gives a folder this name, so it is safe to delete what lies next to it.
     private static let marker = "roost-restore.incomplete"
-    private static let contents = ["shards", "wal", "files", "identity"]
+    /// What one run leaves for the next.
+    private static let resumable = ["shards", "files"]
 
     package static func isIncomplete(_ path: String) -> Bool { access("\(path)/\(Self.marker)", F_OK) == 0 }
 
-    /// For temporary files.
+    /// For the journal and temporary files.
     var scratch: String { "\(self.path)/\(Self.marker)" }
+    var journal: RestoreJournal { RestoreJournal(directory: self.scratch) }
 
-    /// Creates and locks the directory. It must be empty, or left by a restore that did not finish.
-    init(claiming path: String) throws {
+    /// Creates, locks and marks the directory. It must be empty, or left by a restore that did not finish.
+    package init(claiming path: String) throws {
         self.path = path
-        self.isNew = access(path, F_OK) != 0
+        let isNew = access(path, F_OK) != 0
         try Self.attempt("create", path) {
             try FileManager.default.createDirectory(
                 atPath: path, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
@@ -37,7 +40,10 @@ package struct RestoreFolder: Sendable {
             // Another process may have filled it before the lock was taken.
             try Self.requireUnused(path)
             try Self.check(chmod(path, 0o700), "restrict access to", path)
-            try self.reset()
+            if !Self.isIncomplete(path) { try Self.check(mkdir(self.scratch, 0o700), "create", self.scratch) }
+            try self.remove(["identity", "wal"])
+            try Self.sync(path)
+            if isNew { try Self.sync(path + "/..") }
         } catch {
             close(self.lock)
             throw error
@@ -50,22 +56,39 @@ package struct RestoreFolder: Sendable {
         try Self.sync(self.path)
         try self.remove([Self.marker])
         try Self.sync(self.path)
-        if self.isNew { try Self.sync(self.path + "/..") }
         close(self.lock)
     }
 
-    /// Removes the decrypted data and keeps the marker. In an empty directory, a node would found an empty workspace.
-    func discard() throws {
+    /// Keeps the marker, and the work for the next run. In an empty directory, a node would found an empty workspace.
+    package func leaveUnfinished() throws {
         defer { close(self.lock) }
-        try self.reset()
         try self.handToOwner()
     }
 
-    /// Leaves the lock and an empty marker.
-    private func reset() throws {
-        if !Self.isIncomplete(self.path) { try Self.check(mkdir(self.scratch, 0o700), "create", self.scratch) }
-        try self.remove(Self.contents + Self.names(in: self.scratch).map { "\(Self.marker)/\($0)" })
+    /// Whether a run has written decrypted data.
+    package var holdsData: Bool { self.journal.clusters != nil }
+
+    /// Removes what earlier runs have left, except the marker.
+    func reset() throws {
+        try self.remove(Self.names(in: self.scratch).map { "\(Self.marker)/\($0)" } + Self.resumable)
         try Self.sync(self.path)
+    }
+
+    func removeFiles() throws { try self.remove(["files"]) }
+
+    /// The volume's free space, and what earlier runs take.
+    func availableBytes() throws -> UInt64 {
+        var volume = statvfs()
+        try Self.check(statvfs(self.path, &volume), "measure", self.path)
+        var bytes = UInt64(volume.f_bavail) * UInt64(volume.f_frsize)
+        for folder in (Self.resumable + [Self.marker]).map({ "\(self.path)/\($0)" }) where access(folder, F_OK) == 0 {
+            let entries = FileManager.default.enumerator(atPath: folder)
+            while let name = entries?.nextObject() as? String {
+                var status = stat()
+                if lstat("\(folder)/\(name)", &status) == 0 { bytes += UInt64(status.st_blocks) * 512 }
+            }
+        }
+        return bytes
     }
 
     /// Root may restore into the directory of a service user, who must be able to read the result.
@@ -74,18 +97,32 @@ package struct RestoreFolder: Sendable {
         guard geteuid() == 0, stat(self.path, &owner) == 0, owner.st_uid != 0 else { return }
         let entries = FileManager.default.enumerator(atPath: self.path)
         while let name = entries?.nextObject() as? String {
-            guard !name.hasPrefix("lost+found") else { continue }
+            guard !Self.isForeign(name) else { continue }
             let path = "\(self.path)/\(name)"
             try Self.check(lchown(path, owner.st_uid, owner.st_gid), "change the owner of", path)
         }
     }
 
+    /// The file system's own folder, and old data that the operator has set aside on the same volume.
+    private static func isForeign(_ name: String) -> Bool {
+        name.hasPrefix("lost+found") || name.hasPrefix("before-restore.")
+    }
+
     private static func requireUnused(_ path: String) throws {
-        guard !Self.isIncomplete(path) else { return }
-        guard let name = try Self.names(in: path).sorted().first(where: { !["lock", "lost+found"].contains($0) }) else {
-            return
-        }
+        guard !Self.isIncomplete(path) else { return try Self.requireNoOtherNode(path) }
+        let names = try Self.names(in: path).filter { !Self.isForeign($0) && !["lock", "cluster.key"].contains($0) }
+        guard let name = names.min() else { return }
         throw RestoreFailure.folder("--data: \(path) is not empty (it holds '\(name)'); restore into a new directory")
+    }
+
+    /// After a refused restore, the operator may have put the old data back next to the marker.
+    private static func requireNoOtherNode(_ path: String) throws {
+        guard let identity = try IdentityFile(dataDirectory: path).load(),
+            identity.cluster != RestoreJournal(directory: "\(path)/\(Self.marker)").clusters?.new
+        else { return }
+        throw RestoreFailure.folder(
+            "--data: \(path) holds a node of cluster \(identity.cluster); restore into a new directory, or remove "
+                + "\(path)/\(Self.marker) to start that node")
     }
 
     private func remove(_ names: [String]) throws {

@@ -20,24 +20,35 @@ struct ShardReplay {
     private static let rowsATransactionMax = 20_000
     private static let bytesATransactionMax = 8 << 20
 
-    /// Writes the base of `point` to `path`, and loads it. The caller closes the projection.
+    /// Writes the base of `point` into `folder`, and loads it. The caller closes the projection.
     static func base(
-        of point: ShardPoint, in source: PointSource, at path: String
+        of point: ShardPoint, in source: PointSource, into folder: ShardFolder
     ) async throws -> (replay: ShardReplay, projection: ShardProjection) {
+        // SQLite would apply the log of a file that a killed run has left.
+        try folder.removeProjection(of: point.shard)
+        let path = folder.projection(of: point.shard)
         let base = try await source.cluster.readBase(of: point.chain, to: path) { bytes in
-            source.progress.update { $0.dataBytes += bytes }
+            source.progress.update { $0.bytes += bytes }
         }
-        let projection = try ShardProjection.open(path: path, shard: point.shard)
+        return try Self.load(
+            path, as: ShardMachine(shard: point.shard, map: source.map), at: point.chain.baseIndex,
+            incarnation: base.incarnation, isVerifying: true)
+    }
+
+    /// Loads the file at `path` into `empty`. The caller closes the projection.
+    static func load(
+        _ path: String, as empty: ShardMachine, at index: LogIndex, incarnation: GroupIncarnation, isVerifying: Bool
+    ) throws -> (replay: ShardReplay, projection: ShardProjection) {
+        let projection = try ShardProjection.open(path: path, shard: empty.shard)
         do {
-            try projection.verify()
-            var machine = ShardMachine(shard: point.shard, map: source.map)
+            if isVerifying { try projection.verify() }
+            var machine = empty
             try projection.load(into: &machine)
-            guard projection.appliedIndex == point.chain.baseIndex else {
-                throw RestoreFailure.inconsistent(
-                    "the base is at index \(projection.appliedIndex), not at \(point.chain.baseIndex)")
+            guard projection.appliedIndex == index else {
+                throw RestoreFailure.inconsistent("its file is at index \(projection.appliedIndex), not at \(index)")
             }
-            machine.incarnation = base.incarnation
-            return (ShardReplay(machine: machine, index: projection.appliedIndex, projection: projection), projection)
+            machine.incarnation = incarnation
+            return (ShardReplay(machine: machine, index: index, projection: projection), projection)
         } catch {
             try projection.close()
             throw error
@@ -63,7 +74,7 @@ struct ShardReplay {
             try Task.checkCancellation()
             for entry in page { try self.apply(entry) }
             let bytes = page.reduce(0) { $0 + $1.byteCount }
-            source.progress.update { $0.dataBytes += bytes }
+            source.progress.update { $0.bytes += bytes }
         }
         try self.writeRows()
         guard self.index == point.index else {

@@ -1,7 +1,5 @@
 import BackupArchive
-import ChatModel
 import ClusterModel
-import Foundation
 import Projections
 import Synchronization
 
@@ -9,8 +7,8 @@ import Synchronization
 package final class Verifier: Sendable {
     private let cluster: ClusterArchive
     private let progress: RestoreProgress
-    /// The missing files of the shards that are good. Neighbouring points share most of their shards' states.
-    private let good = Mutex<[ShardPoint: [FileID]]>([:])
+    /// The shards whose state was rebuilt. Neighbouring points share most of them.
+    private let good = Mutex<Set<ShardPoint>>([])
 
     /// How many points in a row may fail in another shard each, before the search for a good one ends.
     private static let candidatesMax = 256
@@ -22,15 +20,15 @@ package final class Verifier: Sendable {
 
     /// Reads every object that the point needs, applies its entries and compares the state hashes.
     ///
-    /// - Returns: the files that a restore would list as missing.
-    package func verify(_ point: RestorePoint) async throws -> [FileID] {
-        try await self.verify(point.shards, of: point)
+    /// - Returns: the files that a restore would lose. Any other damage is thrown.
+    package func verify(_ point: RestorePoint) async throws -> FileLosses {
+        FileLosses(joining: try await self.verify(point.shards, of: point, readingFiles: true))
     }
 
-    /// The last point before `time` that verifies, or else the archive's last one if that does.
+    /// The last point before `time` that can be restored, or else the archive's last one if that can.
     ///
     /// Damage affects a series of points, so the search bisects with the failing shard alone, and verifies only its result
-    /// in full.
+    /// in full. It reads no files, because their damage stops no restore.
     ///
     /// - Parameter failure: why the point at `time` is bad.
     package func lastGoodPoint(besides time: Timestamp?, failure: any Error) async throws -> Timestamp? {
@@ -70,45 +68,28 @@ package final class Verifier: Sendable {
     private func damage(at time: Timestamp, in shards: (RestorePoint) -> [ShardPoint]) async throws -> (any Error)? {
         do {
             let point = try await self.cluster.point(at: time)
-            _ = try await self.verify(shards(point), of: point)
+            let unknown = shards(point).filter { shard in !self.good.withLock { $0.contains(shard) } }
+            _ = try await self.verify(unknown, of: point, readingFiles: false)
             return nil
         } catch let error where error.isArchiveDamage {
             return error
         }
     }
 
-    private func verify(_ shards: [ShardPoint], of point: RestorePoint) async throws -> [FileID] {
+    private func verify(_ shards: [ShardPoint], of point: RestorePoint, readingFiles: Bool) async throws -> [FileLosses]
+    {
         let source = try PointSource(point, in: self.cluster, progress: self.progress)
-        return try await Self.withTemporaryFolder { folder in
-            try await source.eachShard(shards) { shard in
-                if let lost = self.good.withLock({ $0[shard] }) { return lost }
-                let lost = try await source.withState(of: shard, at: folder.projection(of: shard.shard)) {
-                    replay, projection in
-                    try await source.readFiles(of: shard, replay.machine, projection, into: nil)
+        return try await ScratchFolder.with { path in
+            let folder = ShardFolder(directory: path)
+            return try await source.eachShard(shards) { shard in
+                let losses = try await source.withState(of: shard, in: folder) { replay, projection -> FileLosses in
+                    guard readingFiles else { return FileLosses() }
+                    return try await ShardFiles(at: shard, replay.machine, projection).read(from: source)
                 }
                 try folder.removeProjection(of: shard.shard)
-                self.good.withLock { $0[shard] = lost }
-                return lost
-            }.flatMap { $0 }
+                self.good.withLock { _ = $0.insert(shard) }
+                return losses
+            }
         }
-    }
-
-    /// The folder holds decrypted data, so only its owner can open it, and it is removed after a failure too.
-    private static func withTemporaryFolder<Value>(_ body: (ShardFolder) async throws -> Value) async throws -> Value {
-        let parent = ProcessInfo.processInfo.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/var/tmp"
-        let path = "\(parent)/roost-verify-\(UUID().uuidString)"
-        guard mkdir(path, 0o700) == 0 else {
-            throw RestoreFailure.folder(
-                "cannot create a temporary folder in \(parent): \(String(cString: strerror(errno))); set TMPDIR")
-        }
-        let value: Value
-        do {
-            value = try await body(ShardFolder(directory: path))
-        } catch {
-            try FileManager.default.removeItem(atPath: path)
-            throw error
-        }
-        try FileManager.default.removeItem(atPath: path)
-        return value
     }
 }

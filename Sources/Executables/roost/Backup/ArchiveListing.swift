@@ -16,7 +16,8 @@ struct ArchiveListing {
     static func explainEmpty(_ archive: Archive) async throws -> String {
         try await archive.exists()
             ? "\(archive.store) holds no restore point yet"
-            : "there is no archive at \(archive.store); --from must be the same folder or prefix as --backup-to"
+            : "there is no archive at \(archive.store); --from must be the same folder or prefix as --backup-to. If its objects "
+                + "were deleted from a bucket with versioning, see \"Get objects back\" in docs/admin/backup.md"
     }
 
     var json: String {

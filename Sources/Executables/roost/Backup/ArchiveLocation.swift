@@ -25,10 +25,7 @@ enum ArchiveLocation: Sendable, CustomStringConvertible {
     var store: any ArchiveStore {
         switch self {
         case .folder(let path): FolderStore(path: path)
-        case .bucket(let address, let credentials):
-            BucketStore(
-                client: BucketClient(
-                    address: address, credentials: credentials, transport: ObjectConnection(), now: { .wallClock }))
+        case .bucket(let address, let credentials): BucketStore(client: BucketClient(address, credentials))
         }
     }
 
@@ -37,5 +34,11 @@ enum ArchiveLocation: Sendable, CustomStringConvertible {
         case .folder(let path): path
         case .bucket(let address, _): address.description
         }
+    }
+}
+
+extension BucketClient {
+    init(_ address: BucketAddress, _ credentials: BucketCredentials) {
+        self.init(address: address, credentials: credentials, transport: ObjectConnection(), now: { .wallClock })
     }
 }

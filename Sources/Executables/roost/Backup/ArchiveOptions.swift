@@ -20,15 +20,29 @@ struct ArchiveOptions: ParsableArguments {
             "Put the bucket name in the URL path instead of the host name (default: on with --s3-endpoint).",
             valueName: "on|off"))
     var s3PathStyle: String?
-    @Option(help: ArgumentHelp("A node's configuration file, for its S3 settings and credentials.", valueName: "file"))
+    @Option(
+        help: ArgumentHelp(
+            "Certificate authorities, in PEM format, to trust in addition to the system's.", valueName: "file"))
+    var caFile: String?
+    @Option(
+        help: ArgumentHelp(
+            "A node's configuration file, for its S3 settings, credentials and ca-file.", valueName: "file"))
     var config: String?
 
+    var service: BucketSettings.Service {
+        BucketSettings.Service(endpoint: self.s3Endpoint, region: self.s3Region, pathStyle: self.s3PathStyle)
+    }
+
+    func source() throws -> SettingsSource { try SettingsSource(config: self.config) }
+
+    /// Call it before the first connection, because it sets the certificate authorities.
+    ///
     /// Throws `UsageError`, or `ArchiveError` for the key file.
-    func open() throws -> Archive {
-        let service = BucketSettings.Service(
-            endpoint: self.s3Endpoint, region: self.s3Region, pathStyle: self.s3PathStyle)
-        let location = try ArchiveLocation(self.from, option: "from", SettingsSource(config: self.config), service)
-        return Archive(store: location.store, key: try BackupKey.load(self.keyFile))
+    func open() throws -> (archive: Archive, location: ArchiveLocation) {
+        let source = try self.source()
+        let location = try ArchiveLocation(self.from, option: "from", source, self.service)
+        try OutgoingTLS.trust(source[.caFile, self.caFile])
+        return (Archive(store: location.store, key: try BackupKey.load(self.keyFile)), location)
     }
 }
 

@@ -13,7 +13,7 @@ struct BackupListCommand: AsyncParsableCommand {
 
     func run() async throws {
         do {
-            let archive = try self.archive.open()
+            let archive = try self.archive.open().archive
             let listing = try await ArchiveListing(self.readableClusters(in: archive))
             if listing.clusters.isEmpty { Roost.complain(try await ArchiveListing.explainEmpty(archive)) }
             if self.json { print(listing.json) } else if !listing.clusters.isEmpty { print(listing.table) }

@@ -3,6 +3,7 @@ import BackupArchive
 import BackupRestore
 import ClusterModel
 import Logging
+import ObjectProtocol
 import Routing
 
 struct BackupRestoreCommand: AsyncParsableCommand {
@@ -11,38 +12,120 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         discussion: """
             The cluster has one node, a new id and new keys. Start it with your usual 'roost serve' options; other nodes \
             join with the same cluster key. All sessions end, and outgoing webhooks are paused. The output lists the administrative actions and \
-            the revocations after the point, which you may need to repeat.
+            the revocations after the point, which you may need to repeat. Files that are damaged in the archive are \
+            left out and listed. If a restore fails or is interrupted, the same command continues it.
             """)
 
     @OptionGroup var archive: ArchiveOptions
-    @Option(help: ArgumentHelp("The new data directory. It must be empty or not exist.", valueName: "dir"))
+    @Option(
+        help: ArgumentHelp(
+            "The new data directory. It must be empty, not exist, or hold an unfinished restore.", valueName: "dir"))
     var data: String
+    // Not read from the environment or --config: a rehearsal with a node's settings must not fill the live bucket.
+    @Option(
+        help: ArgumentHelp(
+            "Where to put the files: into the data directory or an S3 bucket (default: disk).",
+            valueName: "disk|s3://bucket[/prefix]"))
+    var filesStore: String?
     @OptionGroup var point: PointOptions
+    @OptionGroup var outage: RetryOptions
     @Flag(help: "Print JSON.")
     var json = false
 
     func run() async throws {
         guard !self.data.isEmpty else { throw UsageError("--data: the value is empty") }
+        // First of all, so that any refusal leaves the marker.
+        let folder: RestoreFolder
         do {
-            try await self.restore()
-        } catch let status as ExitCode {
-            Roost.complain(
-                RestoreFolder.isIncomplete(self.data)
-                    ? "the restore did not finish; no node starts from \(self.data) until you run it again"
-                    : "nothing was restored; a node on an empty data directory would create an empty workspace")
-            throw status
+            folder = try RestoreFolder(claiming: self.data)
+        } catch {
+            Roost.complain("\(error)")
+            Roost.complain("nothing was restored")
+            throw ExitCode(1)
+        }
+        do {
+            let bucket = try self.bucket()
+            try await PointTask(archive: self.archive, point: self.point, outage: self.outage, activity: "Restoring")
+                .run { try await self.restore($0, into: folder, bucket) }
+        } catch let error as UsageError {
+            Roost.complain(error.description)
+            Self.leaveUnfinished(folder)
+            throw ExitCode(2)
+        } catch {
+            Self.leaveUnfinished(folder)
+            throw error
         }
     }
 
-    private func restore() async throws {
-        let (data, json) = (self.data, self.json)
-        try await PointTask(archive: self.archive, point: self.point, activity: "Restoring").run {
-            point, cluster, progress in
-            var logger = Logger(label: "roost.restore") { StreamLogHandler.standardError(label: $0) }
-            logger.logLevel = .warning
-            let restore = try Restore(point, of: cluster, now: .wallClock, progress: progress, logger: logger)
-            let summary = RestoreSummary(point: point.time, report: try await restore.run(into: data))
-            return json ? summary.json : summary.text(dataDirectory: data)
+    private func bucket() throws -> BucketClient? {
+        guard let filesStore, filesStore != "disk" else { return nil }
+        let source = try self.archive.source()
+        guard let address = try BucketSettings.address(filesStore, source, self.archive.service) else {
+            throw UsageError("--files-store: '\(filesStore)' is not disk or s3://BUCKET[/PREFIX]")
         }
+        return BucketClient(address, try BucketSettings.credentials(source))
+    }
+
+    private func restore(
+        _ found: PointTask.Found, into folder: RestoreFolder, _ bucket: BucketClient?
+    ) async throws -> PointTask.Outcome {
+        if let bucket { try await self.outage.waitFor(bucket) }
+        var logger = Logger(label: "roost.restore") { StreamLogHandler.standardError(label: $0) }
+        logger.logLevel = .warning
+        let restore = try Restore(
+            found.point, of: found.cluster, into: folder, progress: found.progress, logger: logger)
+        if restore.isResuming { ProgressLine.note("Continuing the unfinished restore in \(self.data).") }
+        let retry = try self.outage.retry()
+        let fileBytes =
+            bucket == nil ? try await found.location.chunkBytes(of: found.cluster, at: found.point, retry: retry) : 0
+        let space = try RestoreSpace(for: found.point, fileBytes: fileBytes, in: folder)
+        try self.announce(space, bucket: bucket?.address)
+        let report: RestoreReport
+        do {
+            let target = bucket.map { BucketTarget($0, cluster: restore.cluster, retry: retry) }
+            report = try await restore.run(filesInto: target, space: space) { .wallClock }
+        } catch let shortage as RestoreSpace.Shortage {
+            throw NodeFailure(
+                "not enough space: the restore needs at least \(FileSize(shortage.bytesMin)) in \(self.data), but only "
+                    + "\(FileSize(space.availableBytes)) is free; use a larger disk"
+                    + (fileBytes == 0 ? "" : ", or put the files into a bucket with --files-store s3://BUCKET"))
+        }
+        if report.files.hasDamage {
+            ProgressLine.warn("some files are damaged in the archive; the output lists what was left out")
+        }
+        let summary = RestoreSummary(point: found.point.time, report: report, timeWarning: found.warning)
+        return PointTask.Outcome(
+            output: self.json ? summary.json : summary.text(dataDirectory: self.data, bucket: bucket?.address))
+    }
+
+    private func announce(_ space: RestoreSpace, bucket: BucketAddress?) throws {
+        let total = space.messageBytes + space.fileBytes
+        let parts =
+            bucket.map { "; the files go to \($0)" }
+            ?? ": \(FileSize(space.messageBytes)) for messages and \(FileSize(space.fileBytes)) for files"
+        ProgressLine.note(
+            "The restore needs up to \(FileSize(total)) of space in \(self.data)\(parts). "
+                + "\(FileSize(space.availableBytes)) is free.")
+        if total > space.availableBytes {
+            ProgressLine.warn("that may not fit; the exact size is checked before any file is copied")
+        }
+        if self.filesStore == nil, let store = try self.archive.source()[.filesStore, nil], store.hasPrefix("s3://") {
+            ProgressLine.note("To put the files straight into the node's bucket, add --files-store \(store).")
+        }
+    }
+
+    private static func leaveUnfinished(_ folder: RestoreFolder) {
+        do {
+            try folder.leaveUnfinished()
+        } catch {
+            Roost.complain("\(error)")
+        }
+        let (state, next) =
+            folder.holdsData
+            ? ("the restore did not finish", "it continues where it stopped. The directory holds decrypted data")
+            : ("nothing was restored", "it accepts this directory")
+        Roost.complain(
+            "\(state), and no node starts from \(folder.path). Correct the cause and run the restore again; \(next). "
+                + "To give up and start an empty workspace instead, empty the directory")
     }
 }

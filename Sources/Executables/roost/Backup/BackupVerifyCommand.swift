@@ -4,39 +4,77 @@ import BackupRestore
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import Routing
 
 struct BackupVerifyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify", abstract: "Check that a point can be restored.",
         discussion: """
             Reads every object that the point needs, applies the log entries and compares the state hashes. Up to four \
-            shards at a time are decrypted into $TMPDIR (default: /var/tmp). If the point is damaged, names the last \
-            good one.
+            shards at a time are decrypted into $TMPDIR (default: /var/tmp). Exits with 1 on any damage, and says what \
+            a restore can still save: the point without some files, or an earlier point.
             """)
 
     @OptionGroup var archive: ArchiveOptions
     @OptionGroup var point: PointOptions
+    @Option(
+        help: ArgumentHelp(
+            "Exit with 1 if the last point is older than this, or in the future (default: any age).",
+            valueName: "duration"))
+    var maxAge: String?
+    @OptionGroup var outage: RetryOptions
     @Flag(help: "Print JSON.")
     var json = false
 
     func run() async throws {
-        let json = self.json
-        try await PointTask(archive: self.archive, point: self.point, activity: "Verifying").run {
-            point, cluster, progress in
-            let missing = try await Verifier(cluster, progress: progress).verify(point)
-            guard json else {
-                let counts = progress.counts
-                return """
-                    The point \(CalendarTime(point.time).text) of cluster \(cluster.id) can be restored: \
-                    \(counts.shards) shards, \(counts.files) \(counts.files == 1 ? "file" : "files").
-                    """ + RestoreSummary.missing(missing)
-            }
-            let bytes = JSONWriter.object { writer in
-                writer.field("point", point.time)
-                writer.field("cluster", cluster.id.description)
-                writer.filesMissing(missing)
-            }
-            return String(decoding: bytes, as: UTF8.self)
+        let maxAge = try self.maxAge.map { try TimeSpan($0, option: "max-age") }
+        guard maxAge == nil || self.point.at == nil else {
+            throw UsageError("--max-age applies to the last point; omit --at")
         }
+        try await PointTask(archive: self.archive, point: self.point, outage: self.outage, activity: "Verifying")
+            .run { try await self.verify($0, maxAge: maxAge) }
+    }
+
+    private func verify(_ found: PointTask.Found, maxAge: TimeSpan?) async throws -> PointTask.Outcome {
+        // Before the work, which can take hours.
+        let age = PointAge(of: found.point.time, at: .wallClock)
+        let losses = try await Verifier(found.cluster, progress: found.progress).verify(found.point)
+        var problems: [String] = []
+        if let first = (losses.damaged + losses.damagedPreviews).first {
+            problems.append("\(first.reason); 'roost backup restore' goes on without the damaged files")
+        }
+        if let maxAge, age.isInFuture {
+            problems.append("the last point is in the future, so --max-age \(maxAge) cannot be checked")
+        } else if let maxAge, age.seconds > maxAge.seconds {
+            problems.append(
+                "the last point is \(age) old, which exceeds --max-age \(maxAge); unless the cluster was idle, the backup "
+                    + "has stopped. See 'roost ctl backup status'")
+        }
+        let output = self.json ? Self.json(found, age, losses) : Self.text(found, age, losses)
+        return PointTask.Outcome(output: output, problems: problems)
+    }
+
+    private static func text(_ found: PointTask.Found, _ age: PointAge, _ losses: FileLosses) -> String {
+        let counts = found.progress.counts
+        let files = "\(counts.files) \(counts.files == 1 ? "file" : "files")"
+        let verdict =
+            losses.hasDamage
+            ? "has damage in \(losses.damaged.count + losses.damagedPreviews.count) of \(files). "
+                + "A restore saves all messages and the other files."
+            : "can be restored: \(counts.shards) shards, \(files)."
+        return """
+            The point \(CalendarTime(found.point.time).text) of cluster \(found.cluster.id) \(verdict)
+            It is \(age) \(age.seconds < 0 ? "in the future" : "old").
+            """ + RestoreSummary.sections(of: losses)
+    }
+
+    private static func json(_ found: PointTask.Found, _ age: PointAge, _ losses: FileLosses) -> String {
+        let bytes = JSONWriter.object { writer in
+            writer.field("point", found.point.time)
+            writer.field("cluster", found.cluster.id.description)
+            writer.field("age_seconds", age.seconds)
+            writer.fileLosses(losses)
+        }
+        return String(decoding: bytes, as: UTF8.self)
     }
 }

@@ -3,7 +3,7 @@ import BackupArchive
 import BackupRestore
 import ClientProtocol
 import ClusterModel
-import Foundation
+import ObjectProtocol
 import Routing
 import UnixSignals
 
@@ -11,13 +11,28 @@ import UnixSignals
 struct PointTask: Sendable {
     let archive: ArchiveOptions
     let point: PointOptions
+    let outage: RetryOptions
     /// Starts each line of progress.
     let activity: String
 
-    /// Returns the command's output.
-    typealias Work = @Sendable (RestorePoint, ClusterArchive, RestoreProgress) async throws -> String
+    struct Found: Sendable {
+        let point: RestorePoint
+        let cluster: ClusterArchive
+        let location: ArchiveLocation
+        let progress: RestoreProgress
+        /// About the point's time. It has been printed.
+        let warning: String?
+    }
 
-    /// SIGINT and SIGTERM cancel `work`, so that it can remove the decrypted data that it has written.
+    struct Outcome: Sendable {
+        let output: String
+        /// Any of them makes the exit status 1.
+        var problems: [String] = []
+    }
+
+    typealias Work = @Sendable (Found) async throws -> Outcome
+
+    /// SIGINT and SIGTERM cancel `work`, so that it can close or remove what it has written.
     func run(_ work: @escaping Work) async throws {
         let (time, prefix) = (try self.point.time(), try self.point.clusterPrefix())
         if let time, time > .wallClock {
@@ -41,21 +56,40 @@ struct PointTask: Sendable {
 
     private func run(at time: Timestamp?, of prefix: String?, _ work: Work) async throws {
         let progress = RestoreProgress()
-        var cluster: ClusterArchive?
+        var source: (archive: Archive, cluster: ClusterArchive)?
+        let outcome: Outcome
         do {
-            let found = try await Self.cluster(startingWith: prefix, in: self.archive.open())
-            cluster = found
-            let point = try await found.point(at: time)
+            let (direct, location) = try self.archive.open()
+            let archive = direct.with(store: RetryingStore(direct.store, retry: try self.outage.retry()))
+            if case .bucket(let address, let credentials) = location {
+                try await self.outage.waitFor(BucketClient(address, credentials))
+            }
+            let cluster = try await Self.cluster(startingWith: prefix, in: archive)
+            source = (archive, cluster)
+            let point = try await cluster.point(at: time)
+            let warning = try await PointAge.warning(for: point.time, at: time, in: cluster, now: .wallClock)
+            if let warning { ProgressLine.warn(warning) }
+            let found = Found(point: point, cluster: cluster, location: location, progress: progress, warning: warning)
             let title = "\(self.activity) \(CalendarTime(point.time).text)"
-            print(try await Self.showing(progress, as: title) { try await work(point, found, progress) })
+            outcome = try await ProgressLine.showing(progress, as: title) { try await work(found) }
         } catch let error as UsageError {
             throw error
         } catch {
             try Task.checkCancellation()
             Roost.complain("\(error)")
-            if let cluster { await self.suggestPoint(of: cluster, besides: time, after: error, progress) }
+            if ((error as? ShardFailure)?.cause ?? error) is OutageRetry.Timeout {
+                Roost.complain(
+                    "gave up waiting; --retry-for sets the time. If the store works and only one object of the archive "
+                        + "cannot be read, delete that object: it then counts as damage")
+            }
+            if let source {
+                await Self.suggestPoint(of: source.cluster, in: source.archive, besides: time, after: error, progress)
+            }
             throw ExitCode(1)
         }
+        print(outcome.output)
+        for problem in outcome.problems { Roost.complain(problem) }
+        if !outcome.problems.isEmpty { throw ExitCode(1) }
     }
 
     /// - Parameter prefix: nil for the only cluster.
@@ -75,56 +109,31 @@ struct PointTask: Sendable {
         throw NodeFailure("\(problem):\n\(try await ArchiveListing(all).table)")
     }
 
-    private func suggestPoint(
-        of cluster: ClusterArchive, besides time: Timestamp?, after failure: any Error, _ progress: RestoreProgress
+    private static func suggestPoint(
+        of cluster: ClusterArchive, in archive: Archive, besides time: Timestamp?, after failure: any Error,
+        _ progress: RestoreProgress
     ) async {
         do {
             if case ArchiveError.beforeFirstPoint = failure {
                 Roost.complain("the last point is \(CalendarTime(try await cluster.point().time).text)")
-                let others = try await ArchiveListing(self.archive.open().clusters().filter { $0.id != cluster.id })
+                let others = try await ArchiveListing(archive.clusters().filter { $0.id != cluster.id })
                 for (id, ranges) in others.clusters where ranges.contains(where: { $0.from <= time ?? .zero }) {
                     Roost.complain("cluster \(id) has a point at or before that time; use it with --cluster \(id)")
                 }
                 return
             }
             guard failure.isArchiveDamage else { return }
-            let good = try await Self.showing(progress, as: "Looking for a good point") {
+            let good = try await ProgressLine.showing(progress, as: "Looking for a good point") {
                 try await Verifier(cluster, progress: progress).lastGoodPoint(besides: time, failure: failure)
             }
             guard let text = good.map({ CalendarTime($0).text }) else {
-                return Roost.complain("no good point was found in the archive")
+                return Roost.complain(
+                    "no good point was found in the archive. Get the object back from a copy of the archive or from the "
+                        + "bucket's older versions; see \"A damaged archive\" in docs/admin/backup.md")
             }
             Roost.complain("the last good point is \(text); use it with --at \(text)")
         } catch {
             if !Task.isCancelled { Roost.complain("cannot look for another point: \(error)") }
         }
     }
-
-    /// A terminal gets one line that is redrawn, and a log gets a line every five seconds.
-    private static func showing<Value>(
-        _ progress: RestoreProgress, as title: String, _ work: () async throws -> Value
-    ) async throws -> Value {
-        let isTerminal = isatty(STDERR_FILENO) == 1
-        let (start, end) = isTerminal ? ("\r\u{1B}[K", "") : ("", "\n")
-        Self.show("\(start)\(title)\(end)")
-        // A timer of its own, because the work keeps the threads of tasks busy.
-        let queue = DispatchQueue(label: "roost.progress")
-        let timer = DispatchSource.makeTimerSource(queue: queue)
-        let interval: DispatchTimeInterval = isTerminal ? .milliseconds(250) : .seconds(5)
-        timer.schedule(deadline: .now() + interval, repeating: interval)
-        timer.setEventHandler { @Sendable in
-            let counts = progress.counts
-            Self.show(
-                "\(start)\(title): \(counts.shardsDone)/\(counts.shards) shards, "
-                    + "\((counts.dataBytes + counts.fileBytes) >> 20) MiB\(end)")
-        }
-        timer.resume()
-        defer {
-            timer.cancel()
-            queue.sync { Self.show(start) }
-        }
-        return try await work()
-    }
-
-    private static func show(_ text: String) { FileHandle.standardError.write(Data(text.utf8)) }
 }

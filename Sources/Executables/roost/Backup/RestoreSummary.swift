@@ -4,11 +4,14 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Gateway
+import ObjectProtocol
 
 /// The output of `roost backup restore`.
 struct RestoreSummary {
     let point: Timestamp
     let report: RestoreReport
+    /// Why the point may not be the one that the operator meant.
+    let timeWarning: String?
 
     var json: String {
         let bytes = JSONWriter.object { writer in
@@ -16,16 +19,16 @@ struct RestoreSummary {
             writer.field("cluster", self.report.cluster.description)
             writer.list("undone", self.report.undone) { $0.audit($1) }
             writer.list("access_regained", self.report.regainedAccess) { $0.access($1) }
-            writer.filesMissing(self.report.filesMissing)
-            writer.list("warnings", self.report.warnings) { $0.value($1) }
+            writer.fileLosses(self.report.files)
+            writer.list("warnings", self.report.warnings + self.timeWarnings) { $0.value($1) }
         }
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    func text(dataDirectory: String) -> String {
+    func text(dataDirectory: String, bucket: BucketAddress?) -> String {
         """
         Restored the point \(CalendarTime(self.point).text) as cluster \(self.report.cluster).
-        Start it with: roost serve --data \(dataDirectory)
+        Start it with: roost serve --data \(dataDirectory)\(bucket.map { " --files-store \($0)" } ?? "")
         Add your usual options, including --backup-to and --backup-key-file. For a rehearsal, omit those and --mail-url.
         The cluster key is not restored. The node uses --cluster-key-file, or else creates a new key in \
         \(dataDirectory)/cluster.key. Other nodes need the same key to join.
@@ -39,21 +42,29 @@ struct RestoreSummary {
                 self.botsWithLaterTokens)
             + Self.section(
                 "This access was taken away after the point and is back", self.report.regainedAccess.map(self.line))
-            + Self.missing(self.report.filesMissing)
+            + Self.sections(of: self.report.files)
+            + Self.section("Check that this is the point that you meant", self.timeWarnings)
             + Self.section(
                 "The archive is damaged after the point, so more actions may be undone than are listed",
                 self.report.warnings)
     }
+
+    private var timeWarnings: [String] { self.timeWarning.map { [$0] } ?? [] }
 
     private var botsWithLaterTokens: [String] {
         let bots = self.report.undone.filter { $0.note.action == "bot.token" }.compactMap { UserID($0.note.target) }
         return Set(bots).sorted().map(self.name)
     }
 
-    static func missing(_ files: [FileID]) -> String {
-        Self.section(
+    static func sections(of losses: FileLosses) -> String {
+        func line(_ file: FileLosses.Damage) -> String { "\(file.id)  \"\(file.name.visible)\"  \(file.reason)" }
+        return Self.section(
             "These files are missing, because they were unfinished at the point or the cluster had lost them",
-            files.map(\.description))
+            losses.absent.map(\.description))
+            + Self.section("These files are missing, because they are damaged in the archive", losses.damaged.map(line))
+            + Self.section(
+                "These files are whole, but their previews are damaged in the archive", losses.damagedPreviews.map(line)
+            )
     }
 
     private static func section(_ title: String, _ lines: [String]) -> String {
@@ -96,7 +107,19 @@ struct RestoreSummary {
 }
 
 extension JSONWriter {
-    mutating func filesMissing(_ files: [FileID]) { self.list("files_missing", files) { $0.value($1) } }
+    mutating func fileLosses(_ losses: FileLosses) {
+        self.list("files_missing", losses.dropped) { $0.value($1) }
+        self.list("files_damaged", losses.damaged) { $0.damage($1) }
+        self.list("previews_damaged", losses.damagedPreviews) { $0.damage($1) }
+    }
+
+    fileprivate mutating func damage(_ file: FileLosses.Damage) {
+        self.beginObject()
+        self.field("id", file.id)
+        self.field("name", file.name)
+        self.field("reason", file.reason)
+        self.endObject()
+    }
 
     fileprivate mutating func list<Element>(
         _ name: StaticString, _ elements: [Element], _ write: (inout JSONWriter, Element) -> Void

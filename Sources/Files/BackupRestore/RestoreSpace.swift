@@ -1,0 +1,60 @@
+import BackupArchive
+import Synchronization
+import WriteAheadLog
+
+/// The disk space that a restore needs in the data directory.
+///
+/// The archive's listings give only an estimate from above: they include deleted files. So a restore is refused only by
+/// what it has measured, which it does before it copies any file.
+package final class RestoreSpace: Sendable {
+    /// The data directory's volume is too small.
+    package struct Shortage: Error {
+        /// What was counted until the space ran out.
+        package let bytesMin: UInt64
+    }
+
+    /// For the shards with their search index, and the log.
+    package let messageBytes: UInt64
+    package let fileBytes: UInt64
+    /// Free, or taken by an earlier run of this restore.
+    package let availableBytes: UInt64
+    private let baseBytes: UInt64
+    private let measured = Mutex(RestoreSpace.logBytes)
+
+    /// The first segment, and the spare one that a node prepares.
+    private static let logBytes = 2 * UInt64(WALSettings(shardCount: 1).segmentBytes)
+    private static let blockBytes: UInt64 = 4_096
+
+    /// - Parameter fileBytes: of the archive's chunks; 0 if they go into a bucket.
+    package init(for point: RestorePoint, fileBytes: UInt64, in folder: RestoreFolder) throws {
+        self.baseBytes = point.shards.reduce(0) { $0 + $1.chain.baseBytes }
+        let entryBytes = point.shards.reduce(0) { $0 + $1.chain.weight }
+        self.messageBytes = Self.withIndex(self.baseBytes + entryBytes) + Self.logBytes
+        self.fileBytes = fileBytes
+        self.availableBytes = try folder.availableBytes()
+    }
+
+    /// A file takes whole blocks.
+    package static func onDisk(_ bytes: UInt64) -> UInt64 {
+        (bytes + Self.blockBytes - 1) / Self.blockBytes * Self.blockBytes
+    }
+
+    /// Refuses before anything is downloaded, if the bases alone are too large.
+    func checkBases() throws(Shortage) { try self.check(Self.withIndex(self.baseBytes) + Self.logBytes) }
+
+    /// - Parameter shardBytes: of the shard's file, without a search index.
+    func add(shardBytes: UInt64, fileBytes: UInt64) throws(Shortage) {
+        let total = self.measured.withLock { total in
+            total += Self.withIndex(shardBytes) + fileBytes
+            return total
+        }
+        try self.check(total)
+    }
+
+    private func check(_ bytes: UInt64) throws(Shortage) {
+        guard bytes <= self.availableBytes else { throw Shortage(bytesMin: bytes) }
+    }
+
+    /// A base has no search index. The other half also covers SQLite's temporary files.
+    private static func withIndex(_ bytes: UInt64) -> UInt64 { bytes + bytes / 2 }
+}
