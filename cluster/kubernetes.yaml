@@ -92,6 +92,7 @@ spec:
           envFrom:
             - configMapRef: {name: roost-https, optional: true}
             - secretRef: {name: roost-settings, optional: true}
+            - secretRef: {name: roost-backup, optional: true}
           ports:
             - {name: clients, containerPort: 8080}
             - {name: peers, containerPort: 7400}

@@ -4,6 +4,7 @@ import os
 import re
 import signal
 import subprocess
+from datetime import UTC, datetime
 from types import SimpleNamespace
 
 import pytest
@@ -12,6 +13,7 @@ from roostkit.load import until
 from roostkit.nodes import READY_LINE, ROOT, binary, free_ports
 from roostkit.rest import login, register
 from roostkit.rights import ok
+from roostkit.sandbox import TOOLS
 from roostkit.team import upload
 
 PAGE = (ROOT / "docs/admin/backup.md").read_text()
@@ -97,6 +99,7 @@ def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
         old_id = ok(ada.get("/v1/cluster"))["cluster_id"]
         assert old_id in shell.run(list_points)
         assert "can be restored" in shell.run(verify)
+        assert "can be restored" in shell.run(*COMMANDS["Verify every day"])
 
         shell.run(restore_copy)
         with shell.serving(serve_copy):
@@ -124,21 +127,64 @@ def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
         assert new_id in shell.run(verify)
 
 
+def in_bucket(store):
+    return {"=KEY_ID": f"={store.USER}", "=SECRET": f"={store.SECRET}", "my-backups": store.BUCKET,
+            "https://minio.example.com:9000": store.endpoint}
+
+
 @pytest.mark.long
 def test_in_a_bucket(tmp_path):
     shell = Shell(tmp_path)
     credentials, serve, list_points = COMMANDS["In a bucket"]
     shell.run(COMMANDS["Turn on backups"][0])
     with BucketArchive(tmp_path) as store:
-        shell.places.update({"=KEY_ID": f"={store.USER}", "=SECRET": f"={store.SECRET}", "my-backups": store.BUCKET,
-                             "https://minio.example.com:9000": store.endpoint})
+        store.s3.create_bucket(Bucket="my-files")
+        shell.places.update(in_bucket(store))
         with shell.serving(credentials, serve):
-            cluster_id = ok(register(shell.live, "ada").get("/v1/cluster"))["cluster_id"]
+            ada = register(shell.live, "ada")
+            cluster_id = ok(ada.get("/v1/cluster"))["cluster_id"]
             until(lambda: cluster_id in shell.run(credentials, list_points), 60, "the first point")
+            file = upload(ada, "plan.txt", b"beans", channel_id=ada.channel()["id"])
+            take_point(ada)
+
+        (tmp_path / "data").rename(tmp_path / "data-aside")
+        assert "--files-store s3://my-files/roost" in shell.run(credentials, *COMMANDS["Restore files into a bucket"])
+        with shell.serving(credentials, f"{serve} --files-store s3://my-files/roost"):
+            assert download(login(shell.live, "ada"), file) == b"beans"
+
+
+@pytest.mark.long
+def test_objects_come_back_from_a_versioned_bucket(tmp_path):
+    rclone = TOOLS / "rclone/bin/rclone"
+    if not rclone.exists():
+        pytest.skip("needs rclone: run scripts/setup --tests")
+    shell = Shell(tmp_path)
+    (tmp_path / "bin/rclone").symlink_to(rclone)
+    credentials, serve, list_points = COMMANDS["In a bucket"]
+    shell.run(COMMANDS["Turn on backups"][0])
+    with BucketArchive(tmp_path) as store:
+        store.s3.put_bucket_versioning(Bucket=store.BUCKET, VersioningConfiguration={"Status": "Enabled"})
+        shell.places.update(in_bucket(store))
+        with shell.serving(credentials, serve):
+            ada = register(shell.live, "ada")
+            file = upload(ada, "plan.txt", b"beans", channel_id=ada.channel()["id"])
+            take_point(ada)
+        shell.places["2026-03-01T09:30:00Z"] = datetime.now(UTC).isoformat()
+        for key in store.keys("roost/"):
+            store.s3.put_object(Bucket=store.BUCKET, Key=key, Body=b"pay the ransom")
+            store.s3.delete_object(Bucket=store.BUCKET, Key=key)
+        assert "Get objects back" in shell.run(credentials, f"{list_points} 2>&1")
+        assert "can be restored" in shell.run(*COMMANDS["Get objects back from a versioned bucket"])
+
+    (tmp_path / "data").rename(tmp_path / "data-aside")
+    shell.run(COMMANDS["Rehearse a restore"][0].replace("/mnt/backup/roost", "/mnt/backup/recovered"))
+    with shell.serving(COMMANDS["Rehearse a restore"][1]):
+        assert download(login(shell.rehearsal, "ada"), file) == b"beans"
 
 
 def test_the_page_has_no_other_commands():
     # test_package.py runs those for the package.
     general = [heading for heading in COMMANDS if not heading.endswith("with the Debian package")]
-    assert general == ["Turn on backups", "In a bucket", "Check the backup", "Rehearse a restore", "Restore",
-                       "The archive after a restore"]
+    assert general == ["Turn on backups", "In a bucket", "Check the backup", "Verify every day", "Rehearse a restore",
+                       "Restore", "Restore files into a bucket", "The archive after a restore",
+                       "Get objects back from a versioned bucket"]

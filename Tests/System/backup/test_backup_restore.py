@@ -82,9 +82,7 @@ def restored(old, tmp_path_factory):
 @pytest.fixture
 def copy(old, tmp_path):
     """A copy of the archive, to damage."""
-    archive = Archive(tmp_path, key=old.archive.key)
-    shutil.copytree(old.archive.path, archive.path)
-    return archive
+    return old.archive.copy_to(tmp_path)
 
 
 def test_a_restored_node_has_the_data_and_records_the_restore(old, restored):
@@ -174,8 +172,8 @@ def test_verify_passes_and_leaves_nothing_behind(old, tmp_path):
 
 
 def assert_unfinished(data):
-    """No decrypted data is left, only the marker that stops a node."""
-    assert sorted(file.name for file in data.rglob("*")) == ["lock", "roost-restore.incomplete"]
+    """No node starts from the directory."""
+    assert "did not finish" in roost("serve", "--data", data, status=2).stderr
 
 
 DAMAGE = {
@@ -188,7 +186,7 @@ DAMAGE = {
 @pytest.mark.parametrize(("kind", "damage"), [
     ("entries", "missing"),
     *(pytest.param(*case, marks=pytest.mark.long) for case in (
-        ("entries", "changed"), ("chunks", "missing"), ("chunks", "cut"), ("points", "changed"))),
+        ("entries", "changed"), ("entries", "cut"), ("points", "changed"))),
 ])
 def test_damage_fails_and_names_the_last_good_point(old, copy, tmp_path, kind, damage):
     later = [name for name in set(copy.objects()) - old.objects if f"/{kind}/" in name]
@@ -203,15 +201,11 @@ def test_damage_fails_and_names_the_last_good_point(old, copy, tmp_path, kind, d
     data = tmp_path / "data"
     said = copy.run("restore", "--data", data, status=1).stderr
     assert good in said
-    if kind == "points":
-        assert not data.exists() and "nothing was restored" in said
-    else:
-        assert_unfinished(data)
-        assert "did not finish" in said
-        assert "did not finish" in roost("serve", "--data", data, status=2).stderr
+    assert ("nothing was restored" if kind == "points" else "did not finish") in said
+    assert_unfinished(data)
     report = json.loads(copy.run("restore", "--data", data, "--at", good, "--json").stdout)
     assert report["point"] == good
-    assert bool(report["warnings"]) == (kind != "chunks")
+    assert report["warnings"]
 
 
 @pytest.mark.long
@@ -222,15 +216,38 @@ def test_a_damaged_base_leaves_no_good_point(copy):
     assert "shard 2: " in said and "no good point" in said
 
 
-def test_bad_input_is_named_and_changes_nothing(old, tmp_path):
-    data = tmp_path / "data"
+def test_a_refused_restore_leaves_the_marker_that_keeps_a_node_out(old, tmp_path):
     other = Archive(tmp_path)
     other.location = old.archive.location
-    assert "wrong key" in other.run("restore", "--data", data, status=1).stderr
-    said = old.archive.run("restore", "--data", data, "--at", "2001-01-01T00:00:00Z", status=1).stderr
-    assert "the first is" in said and "the last point is" in said
-    assert "--at" in old.archive.run("restore", "--data", data, "--at", "yesterday", status=2).stderr
-    assert not data.exists()
+    refusals = [
+        (other, [], 1, "wrong key"),
+        (Archive(tmp_path), [], 1, "No such file or directory"),
+        (old.archive, ["--at", "2001-01-01T00:00:00Z"], 1, "the last point is"),
+        (old.archive, ["--cluster", "0000"], 1, "no restore point of cluster 0000"),
+        (old.archive, ["--at", "yesterday"], 2, "--at"),
+        (old.archive, ["--files-store", "/files"], 2, "--files-store"),
+        (old.archive, ["--retry-for", "long"], 2, "--retry-for"),
+    ]
+    for number, (archive, options, status, complaint) in enumerate(refusals):
+        data = tmp_path / f"data-{number}"
+        said = archive.run("restore", "--data", data, *options, status=status).stderr
+        assert complaint in said and "run the restore again" in said and "empty the directory" in said
+        assert sorted(file.name for file in data.rglob("*")) == ["lock", "roost-restore.incomplete"]
+        assert_unfinished(data)
+
+
+@pytest.mark.long
+def test_old_data_that_was_put_back_next_to_the_marker_is_kept(old, tmp_path):
+    data = tmp_path / "data"
+    old.archive.run("restore", "--data", data)
+    (data / "roost-restore.incomplete").mkdir()
+    before = set(data.rglob("*"))
+    assert "to start that node" in old.archive.run("restore", "--data", data, status=1).stderr
+    assert set(data.rglob("*")) == before
+
+
+def test_a_directory_that_is_not_empty_is_left_alone(old, tmp_path):
+    data = tmp_path / "data"
     data.mkdir()
     (data / "notes").write_text("keep me")
     assert "not empty" in old.archive.run("restore", "--data", data, status=1).stderr
@@ -256,7 +273,6 @@ def test_an_unfinished_restore_starts_no_node_and_can_be_repeated(old, ending):
             restore.send_signal(ending)
         if ending == signal.SIGINT:
             assert restore.returncode == 1
-            assert_unfinished(node.data)
         assert node.start().process.wait(60) == 2 and "did not finish" in node.tail()
         text = old.archive.run("restore", "--data", node.data, "--at", old.point).stdout
         assert f"the earlier password of {old.ben.name}" in text and "user.use_recovery_code" in text

@@ -37,27 +37,41 @@ def test_one_node_runs_without_root_and_keeps_its_data(sandbox):
     sandbox.run("podman rm -f roost")
 
 
-def start_compose_engine(sandbox):
-    """Serves Docker's API, with a proxy image that gets its certificate from Pebble."""
+def build_proxy_image(sandbox):
+    """The proxy gets its certificate from Pebble."""
     sandbox.run(f"ip address add {PEBBLE}/32 dev lo")
     directory = sandbox.start_pebble(PEBBLE)
     entrypoint = json.dumps(["/traefik", f"--certificatesresolvers.acme.acme.caserver={directory}"])
     sandbox.run(f"""container=$(buildah from localhost/base); buildah copy $container {TRAEFIK} pebble.pem /
         buildah config --env LEGO_CA_CERTIFICATES=/pebble.pem --entrypoint '{entrypoint}' $container
         buildah commit -q --rm $container $(sed -n 's/.*image: \\(traefik.*\\)/\\1/p' {ROOT}/cluster/compose.yaml)""")
+
+
+@pytest.fixture(scope="module")
+def engine(sandbox):
+    """Serves Docker's API."""
+    require(COMPOSE)
     sandbox.environment["DOCKER_HOST"] = "unix:///run/podman.sock"
     sandbox.start("podman", "exec podman system service --time 0 $DOCKER_HOST")
     eventually(lambda: sandbox.attempt("test -S /run/podman.sock").returncode == 0, "podman's socket")
     # Podman leaves health checks to systemd's timers, and the sandbox has no systemd.
     sandbox.start(
-        "health", "for _ in $(seq 600); do podman ps -q | xargs -rn 1 podman healthcheck run || true; sleep 3; done"
+        "health", "for _ in $(seq 1200); do podman ps -q | xargs -rn 1 podman healthcheck run || true; sleep 3; done"
     )
 
 
-def test_compose_runs_three_nodes_behind_https(sandbox):
-    require("pebble", COMPOSE, TRAEFIK)
-    start_compose_engine(sandbox)
+@pytest.fixture
+def compose(sandbox, engine):
+    """The Compose file in the sandbox's folder. Its containers and volumes end with the test."""
     sandbox.run(f"cp {ROOT}/cluster/compose.yaml .")
+    yield
+    print(sandbox.attempt(DOCKER + "docker compose logs --tail 15").stdout)
+    sandbox.run(DOCKER + "docker compose down --volumes; rm -f .env compose.override.yaml")
+
+
+def test_compose_runs_three_nodes_behind_https(sandbox, compose):
+    require("pebble", TRAEFIK)
+    build_proxy_image(sandbox)
     start_nodes, start_proxy, _ = commands("containers.md", "Run three nodes with Compose")
     sandbox.run(DOCKER + start_nodes)
     ada = register(Server(), "ada")
@@ -93,3 +107,39 @@ def test_compose_runs_three_nodes_behind_https(sandbox):
     wait_healthy(ada, 3)
     assert [message["text"] for message in ada.history(channel)] == ["plan.txt", "upgraded", "degraded"]
     assert eventually(lambda: sandbox.https(f"/v1/files/{file}/download", f"-L {signed}"), "the file") == "the plan"
+
+
+def test_compose_backs_up_and_restores(sandbox, compose):
+    def steps(heading):
+        blocks = (block.replace("sudo ", "") for block in commands("containers.md", heading))
+        return [DOCKER + block.replace("/mnt/backup", f"{sandbox.folder}/disk") for block in blocks]
+
+    def assert_restored():
+        reader = login(Server().wait_ready(), "ada")
+        wait_healthy(reader, 3)
+        assert [message["text"] for message in reader.history(channel)] == ["plan.txt"]
+        assert download(reader, file) == b"the plan"
+
+    prepare, give_key, verify = steps("Back up with Compose")
+    set_aside, restore = steps("Restore with Compose")
+    sandbox.run(steps("Run three nodes with Compose")[0])
+    ada = register(Server(), "ada")
+    wait_healthy(ada, 3)
+    channel, cluster_id = ada.channel()["id"], ada.get("/v1/cluster").json()["cluster_id"]
+    file = upload(ada, channel, "plan.txt", b"the plan")
+    sandbox.run(f"cp {ROOT}/cluster/compose-backup.yaml .")
+    for step in prepare, give_key, steps("Upgrade or change settings")[0]:
+        sandbox.run(step)
+    eventually(lambda: "can be restored: 33 shards, 1 file" in sandbox.attempt(verify).stdout, "a restore point")
+
+    sandbox.run(set_aside)
+    refused = sandbox.attempt(restore.replace("--data", "--cluster 0000 --data"))
+    assert refused.returncode == 1 and sandbox.run("podman ps -q") == ""
+    assert "Restored" in sandbox.run(restore)
+    assert_restored()
+
+    # A new machine has only the files, the key and the archive.
+    sandbox.run(DOCKER + "docker compose down --volumes")
+    for step in give_key, set_aside, restore.replace("--data", f"--cluster {cluster_id} --data"):
+        sandbox.run(step)
+    assert_restored()

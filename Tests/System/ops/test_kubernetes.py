@@ -2,8 +2,10 @@
 
 A real API server validates them. There is no kubelet, so podman runs the pod template."""
 
+import base64
 import json
 import os
+import re
 import secrets
 import shlex
 import shutil
@@ -12,6 +14,7 @@ import subprocess
 import pytest
 import yaml
 from roostkit import cleartext
+from roostkit.archives import MINIO, BucketArchive
 from roostkit.containers import podman_with_image
 from roostkit.nodes import ROOT, binary
 from roostkit.rest import login, register
@@ -20,6 +23,12 @@ from roostkit.sandbox import TOOLS, Sandbox, Server, commands, download, eventua
 pytestmark = [pytest.mark.long, pytest.mark.release]
 KUBERNETES = TOOLS / "kubernetes/bin"
 KUBECTL = f'kubectl() {{ {KUBERNETES}/kubectl --warnings-as-errors --cache-dir cache "$@"; }}\n'
+# An address of the sandbox that the pods can reach.
+STORE = "192.0.2.1"
+# What the Job controller would record.
+JOB_COMPLETE = {"status": {
+    "startTime": "2026-03-01T09:30:00Z", "completionTime": "2026-03-01T09:31:00Z", "succeeded": 1,
+    "conditions": [{"type": kind, "status": "True"} for kind in ("SuccessCriteriaMet", "Complete")]}}
 
 
 def start_api_server(sandbox):
@@ -91,7 +100,8 @@ class Pods:
         self.pod = self.set["template"]["spec"]
         (self.container,) = self.pod["containers"]
         self.security = self.pod["securityContext"]
-        self.mounts = {mount["name"]: mount["mountPath"] for mount in self.container["volumeMounts"]}
+        # The variables of each Secret that exists.
+        self.secrets = {}
         mode = self.pod["volumes"][0]["secret"]["defaultMode"]
         sandbox.run(f"""podman network create --subnet 10.77.0.0/24 pods; mkdir -p keys/..data
             podman run --rm --network none {self.container["image"]} key new > keys/..data/cluster.key
@@ -100,45 +110,48 @@ class Pods:
     def volume(self, number):
         return self.sandbox.folder / f"data-roost-{number}"
 
-    def start(self, number):
-        name, volume = f"roost-{number}", self.volume(number)
+    def _prepare(self, volume):
         volume.mkdir(exist_ok=True)
         os.chown(volume, 0, self.security["fsGroup"])
         volume.chmod(0o2775)
-        variables = [
-            f"--env={each['name']}={each['value'].replace('$(POD)', name)}"
-            for each in self.container["env"]
-            if "value" in each
-        ]
-        self.sandbox.run(
-            shlex.join(
-                [
-                    "podman",
-                    "run",
-                    "--detach",
-                    "--name",
-                    name,
-                    "--read-only",
-                    "--read-only-tmpfs=false",
-                    "--cap-drop",
-                    "all",
-                    "--security-opt",
-                    "no-new-privileges",
-                    "--user",
-                    "{runAsUser}:{runAsGroup}".format(**self.security),
-                    "--network",
-                    "pods",
-                    "--network-alias",
-                    f"{name}.{self.set['serviceName']}",
-                    "--volume",
-                    f"{volume}:{self.mounts['data']}",
-                    "--volume",
-                    f"./keys:{self.mounts['keys']}:ro",
-                    *variables,
-                    self.container["image"],
-                ]
-            )
-        )
+        return volume
+
+    def _podman_run(self, pod, volumes, options):
+        """The command that runs the pod's container. `volumes` has the folder for each of the pod's volumes."""
+        (container,) = pod["containers"]
+        variables = {}
+        for source in container["envFrom"]:
+            variables |= self.secrets.get(source.get("secretRef", {}).get("name"), {})
+        variables |= {each["name"]: each["value"] for each in container.get("env", []) if "value" in each}
+
+        def expand(text):
+            return re.sub(r"\$\((\w+)\)", lambda match: {**variables, "POD": options[1]}[match[1]], text)
+
+        return shlex.join([
+            "podman", "run", *options, "--read-only", "--read-only-tmpfs=false", "--cap-drop", "all",
+            "--security-opt", "no-new-privileges", "--network", "pods",
+            "--user", "{runAsUser}:{runAsGroup}".format(**pod["securityContext"]),
+            *(f"--volume={volumes[mount['name']]}:{mount['mountPath']}{':ro' if mount.get('readOnly') else ''}"
+              for mount in container["volumeMounts"]),
+            *(f"--env={name}={expand(value)}" for name, value in variables.items()),
+            container["image"], *map(expand, container.get("args", [])),
+        ])
+
+    def start(self, number):
+        name = f"roost-{number}"
+        options = ["--name", name, "--detach", "--network-alias", f"{name}.{self.set['serviceName']}"]
+        volumes = {"data": self._prepare(self.volume(number)), "keys": "./keys"}
+        self.sandbox.run(self._podman_run(self.pod, volumes, options))
+
+    def run_job(self, job):
+        """Runs the pod of a Job's `spec` to its end. A claim is the folder of its name."""
+        pod = job["template"]["spec"]
+        volumes = {
+            each["name"]: "./keys" if "secret" in each else self._prepare(
+                self.sandbox.folder / each.get("persistentVolumeClaim", {}).get("claimName", "empty-dir"))
+            for each in pod["volumes"]
+        }
+        return self.sandbox.attempt(self._podman_run(pod, volumes, ["--name", "job", "--rm"]))
 
     def delete(self, number):
         self.sandbox.run(f"podman rm --force --time {self.pod['terminationGracePeriodSeconds']} roost-{number}")
@@ -195,3 +208,61 @@ def test_the_pod_template_forms_a_cluster_that_scales_up_and_down(tmp_path):
         wait_healthy(ada, 3)
         assert [message["text"] for message in ada.history(channel)] == ["plan.txt"]
         assert download(ada, file) == b"the plan"
+
+
+def test_the_steps_for_backup_and_restore(tmp_path):
+    require(KUBERNETES / "kube-apiserver", MINIO)
+    with podman_with_image(tmp_path) as sandbox:
+
+        def get(what):
+            return json.loads(sandbox.run(KUBECTL + f"kubectl -n roost get {what} -o json"))
+
+        def secret(name):
+            return {key: base64.b64decode(value).decode() for key, value in get(f"secret {name}")["data"].items()}
+
+        start_api_server(sandbox)
+        pods = Pods(sandbox)
+        sandbox.run(f"ln -s {ROOT}/cluster .; cp keys/cluster.key .; {binary()} key new --out backup.key")
+        sandbox.run(KUBECTL + commands("kubernetes.md", "Install")[0])
+        sandbox.run(f"ip address add {STORE}/32 dev lo")
+        with BucketArchive(tmp_path, host=STORE) as store:
+            turn_on = "".join(commands("kubernetes.md", "Back up"))
+            for example, value in {"my-backups": store.BUCKET, "https://minio.example.com:9000": store.endpoint,
+                                   "=KEY_ID": f"={store.USER}", "=SECRET": f"={store.SECRET}"}.items():
+                turn_on = turn_on.replace(example, value)
+            sandbox.run(KUBECTL + turn_on)
+            pods.secrets["roost-backup"] = secret("roost-backup")
+            assert sorted(secret("roost-keys")) == ["backup.key", "cluster.key"]
+            sandbox.run("cp -p keys/..data/{cluster,backup}.key; ln -s ..data/backup.key keys; cat > keys/backup.key",
+                        secret("roost-keys")["backup.key"])
+
+            for number in range(3):
+                pods.start(number)
+            ada = register(pods.wait_ready(0), "ada")
+            wait_healthy(ada, 3)
+            channel = ada.channel()["id"]
+            file = upload(ada, channel, "plan.txt", b"the plan")
+            eventually(lambda: ada.post("/v1/admin/backup/now").status_code == 200, "a restore point")
+            verified = pods.run_job(get("cronjob roost-verify")["spec"]["jobTemplate"]["spec"])
+            assert verified.returncode == 0 and "1 file" in verified.stdout, verified.stderr
+
+            stop, delete_volumes, restore, start = (KUBECTL + step for step in commands("kubernetes.md", "Restore"))
+            sandbox.run(stop)
+            sandbox.run(delete_volumes)
+            for number in range(3):
+                pods.delete(number)
+                shutil.rmtree(pods.volume(number))
+            sandbox.run(restore)
+            sandbox.run(restore)
+            assert sandbox.attempt(start).returncode == 1 and get("statefulset roost")["spec"]["replicas"] == 0
+            restored = pods.run_job(get("job roost-restore")["spec"])
+            assert "Restored" in restored.stdout, restored.stderr
+            sandbox.run(KUBECTL + "kubectl -n roost patch job roost-restore --subresource status --type merge "
+                        f"-p {shlex.quote(json.dumps(JOB_COMPLETE))}")
+            sandbox.run(start)
+            for number in range(get("statefulset roost")["spec"]["replicas"]):
+                pods.start(number)
+            ada = login(pods.wait_ready(2), "ada")
+            wait_healthy(ada, 3)
+            assert [message["text"] for message in ada.history(channel)] == ["plan.txt"]
+            assert download(ada, file) == b"the plan"

@@ -297,8 +297,18 @@ def test_the_backup_steps_work_under_systemd(debian):
     assert [message["text"] for message in copy.history(channel)] == ["hello"]
     debian.run("systemctl stop rehearsal")
 
-    assert "Restored" in debian.run(commands("backup.md", "Restore with the Debian package")[0])
+    set_aside, restore = commands("backup.md", "Restore with the Debian package")
+    # The data is on a volume of its own, and the first attempt is refused.
+    debian.run("systemctl stop roost; mkdir /var/lib/roost/lost+found; mount --bind /var/lib/roost /var/lib/roost")
+    debian.run(set_aside)
+    refused = debian.attempt(restore.replace("--data", "--cluster 0000 --data"))
+    assert refused.returncode == 1 and debian.service("ActiveState") == "inactive"
+    debian.run("systemctl start roost")
+    eventually(lambda: debian.service("ExecMainStatus") == "2", "the node to refuse the directory")
+    debian.run(set_aside)
+    assert "Restored" in debian.run(restore)
     assert [message["text"] for message in login(server.wait_ready(), "ada").history(channel)] == ["hello"]
+    assert len(debian.run("ls -d /var/lib/roost/before-restore.*/identity").split()) == 1
 
     # A backup disk that is not mounted must not keep chat from starting.
     debian.run("systemctl stop roost; mv /mnt/backup /mnt/gone; systemctl start roost")

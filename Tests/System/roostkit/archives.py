@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import shutil
 import subprocess
 import time
 import zlib
@@ -9,6 +10,7 @@ from datetime import datetime
 from pathlib import Path
 
 import boto3
+import httpx
 import pytest
 from botocore.config import Config
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
@@ -23,13 +25,24 @@ MINIO = ROOT / ".build" / "tools" / "minio" / "bin" / "minio"
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 
 
+def _environment(additions):
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("ROOST_", "AWS_"))}
+    return {**inherited, **(additions or {})}
+
+
 def roost(*arguments, status=0, environment=None):
     """Runs a command to its end and checks the exit status."""
-    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("ROOST_", "AWS_"))}
-    done = subprocess.run([binary(), *map(str, arguments)], env={**inherited, **(environment or {})},
+    done = subprocess.run([binary(), *map(str, arguments)], env=_environment(environment),
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
     assert status in (None, done.returncode), f"{arguments} exited with {done.returncode}:\n{done.stdout}{done.stderr}"
     return done
+
+
+def flip_bit(file, offset=None):
+    """Changes one bit, by default in the middle of the file."""
+    content = bytearray(file.read_bytes())
+    content[len(content) // 2 if offset is None else offset] ^= 2
+    file.write_bytes(content)
 
 
 def seconds(point):
@@ -88,6 +101,26 @@ class Archive:
         return roost("backup", command, "--from", self.location, "--key-file", self.key, *self.store_options, *options,
                      status=status, environment=self.environment)
 
+    @contextlib.contextmanager
+    def running(self, command, *options):
+        """Runs a command in the background. `said()` returns its standard error so far."""
+        arguments = ["backup", command, "--from", self.location, "--key-file", self.key, *self.store_options, *options]
+        path = self.folder / f"{command}.log"
+        with open(path, "w") as log, subprocess.Popen(
+                [binary(), *map(str, arguments)], env=_environment(self.environment), stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE, stderr=log, text=True) as process:
+            process.said = path.read_text
+            try:
+                yield process
+            finally:
+                process.kill()
+
+    def copy_to(self, folder):
+        """A copy of an archive in a folder, to damage."""
+        copy = Archive(folder, key=self.key)
+        shutil.copytree(self.path, copy.path)
+        return copy
+
     def clusters(self):
         # The writer creates the folder some time after its node is ready.
         if self.location == str(self.path) and not self.path.exists():
@@ -139,16 +172,24 @@ class BucketArchive(Archive):
     USER, SECRET = "roost", "archive-secret-41c7"
     environment = {"ROOST_S3_ACCESS_KEY_ID": USER, "ROOST_S3_SECRET_ACCESS_KEY": SECRET}
 
-    def __init__(self, folder):
+    def __init__(self, folder, key=None, certificate=None, host="127.0.0.1"):
+        """With a `certificate`, the server speaks HTTPS."""
         if not MINIO.exists():
             pytest.skip("needs MinIO: run scripts/setup --tests")
-        super().__init__(folder)
-        self.address = f"127.0.0.1:{free_ports(1)[0]}"
-        self.endpoint = f"http://{self.address}"
+        super().__init__(folder, key)
+        self.address = f"{host}:{free_ports(1)[0]}"
+        self.endpoint = f"{'https' if certificate else 'http'}://{self.address}"
+        if certificate:
+            certificates = self.folder / ".minio/certs"
+            certificates.mkdir(parents=True)
+            shutil.copy(certificate.file, certificates / "public.crt")
+            shutil.copy(certificate.key, certificates / "private.key")
+        self._tls = certificate.context if certificate else True
         self.location = f"s3://{self.BUCKET}/{self.PREFIX}"
         self.store_options = ("--s3-endpoint", self.endpoint)
         self.s3 = boto3.client("s3", endpoint_url=self.endpoint, region_name="us-east-1", aws_access_key_id=self.USER,
-                               aws_secret_access_key=self.SECRET, config=Config(s3={"addressing_style": "path"}))
+                               aws_secret_access_key=self.SECRET, config=Config(s3={"addressing_style": "path"}),
+                               verify=str(certificate.file) if certificate else None)
 
     def __enter__(self):
         self._start()
@@ -165,7 +206,9 @@ class BucketArchive(Archive):
             self._server = subprocess.Popen([MINIO, "server", "--address", self.address, self.folder / "minio"],
                                             env=settings, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         try:
-            until(lambda: cleartext.get(f"{self.endpoint}/minio/health/cluster").status_code == 200, 90, "MinIO")
+            health = f"{self.endpoint}/minio/health/cluster"
+            with httpx.Client(verify=self._tls, trust_env=False) as http:
+                until(lambda: http.get(health).status_code == 200, 90, "MinIO")
         except AssertionError:
             self._stop()
             raise
@@ -173,6 +216,10 @@ class BucketArchive(Archive):
     def _stop(self):
         self._server.kill()
         self._server.wait()
+
+    def fill_from(self, archive):
+        for name, content in archive.objects().items():
+            self.s3.put_object(Bucket=self.BUCKET, Key=f"{self.PREFIX}/{name}", Body=content)
 
     def keys(self, prefix):
         pages = self.s3.get_paginator("list_objects_v2").paginate(Bucket=self.BUCKET, Prefix=prefix)
