@@ -2,11 +2,11 @@ import ChatModel
 import ClusterModel
 import FileChunks
 
-/// Where a restore puts the chunks of files: the data directory or a bucket.
+/// Where the chunks of files go once they are checked: the data directory, a bucket, or the journal of a verification.
 package protocol ChunkTarget: Sendable {
     /// Whether an earlier run has stored the chunk.
     func holds(_ chunk: FileChunk, of shard: ShardID) async throws -> Bool
-    /// Returns when the chunk is durable.
+    /// For a restore, it returns when the chunk is durable.
     func store(_ bytes: [UInt8], as chunk: FileChunk, of shard: ShardID) async throws
 }
 

@@ -2,11 +2,12 @@ import Foundation
 
 /// A temporary folder for a verification. It holds decrypted data, so only its owner can open it.
 enum ScratchFolder {
+    static let parent = ProcessInfo.processInfo.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/var/tmp"
     private static let prefix = "roost-verify-"
 
     /// Removes the folder after a failure too, and first removes those of processes that were killed.
     static func with<Value>(_ body: (String) async throws -> Value) async throws -> Value {
-        let parent = ProcessInfo.processInfo.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/var/tmp"
+        let parent = Self.parent
         let path = "\(parent)/\(Self.prefix)\(UUID().uuidString)"
         // The lock gets its name only when it is held, so nobody takes a new folder for an abandoned one.
         let lock = mkdir(path, 0o700) == 0 ? open(path + "/lock.new", O_RDWR | O_CREAT | O_CLOEXEC, 0o600) : -1

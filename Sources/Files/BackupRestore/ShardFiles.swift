@@ -43,7 +43,7 @@ struct ShardFiles {
     ///   - target: gets the chunks; nil to discard them.
     ///   - isResuming: skips the chunks that `target` holds.
     func read(
-        from source: PointSource, into target: (any ChunkTarget)? = nil, isResuming: Bool = false
+        from source: PointSource, into target: (any ChunkTarget)?, isResuming: Bool
     ) async throws -> FileLosses {
         var losses = FileLosses()
         let shard = self.point.shard

@@ -20,9 +20,21 @@ package final class Verifier: Sendable {
 
     /// Reads every object that the point needs, applies its entries and compares the state hashes.
     ///
+    /// - Parameter journal: is kept only if the verification ends without a result.
     /// - Returns: the files that a restore would lose. Any other damage is thrown.
-    package func verify(_ point: RestorePoint) async throws -> FileLosses {
-        FileLosses(joining: try await self.verify(point.shards, of: point, readingFiles: true))
+    package func verify(_ point: RestorePoint, journal: VerifyJournal?) async throws -> FileLosses {
+        let source = try PointSource(point, in: self.cluster, progress: self.progress)
+        let shards: [FileLosses]
+        do {
+            shards = try await self.rebuild(point.shards, from: source) { shard, files in
+                try await files.read(from: source, into: journal?.chunks(of: shard), isResuming: true)
+            }
+        } catch let error where error.isArchiveDamage {
+            try journal?.remove()
+            throw error
+        }
+        try journal?.remove()
+        return FileLosses(joining: shards)
     }
 
     /// The last point before `time` that can be restored, or else the archive's last one if that can.
@@ -69,26 +81,27 @@ package final class Verifier: Sendable {
         do {
             let point = try await self.cluster.point(at: time)
             let unknown = shards(point).filter { shard in !self.good.withLock { $0.contains(shard) } }
-            _ = try await self.verify(unknown, of: point, readingFiles: false)
+            let source = try PointSource(point, in: self.cluster, progress: self.progress)
+            _ = try await self.rebuild(unknown, from: source) { _, _ in }
             return nil
         } catch let error where error.isArchiveDamage {
             return error
         }
     }
 
-    private func verify(_ shards: [ShardPoint], of point: RestorePoint, readingFiles: Bool) async throws -> [FileLosses]
-    {
-        let source = try PointSource(point, in: self.cluster, progress: self.progress)
-        return try await ScratchFolder.with { path in
+    private func rebuild<Value: Sendable>(
+        _ shards: [ShardPoint], from source: PointSource,
+        then body: @escaping @Sendable (ShardID, ShardFiles) async throws -> Value
+    ) async throws -> [Value] {
+        try await ScratchFolder.with { path in
             let folder = ShardFolder(directory: path)
             return try await source.eachShard(shards) { shard in
-                let losses = try await source.withState(of: shard, in: folder) { replay, projection -> FileLosses in
-                    guard readingFiles else { return FileLosses() }
-                    return try await ShardFiles(at: shard, replay.machine, projection).read(from: source)
+                let value = try await source.withState(of: shard, in: folder) { replay, projection in
+                    try await body(shard.shard, ShardFiles(at: shard, replay.machine, projection))
                 }
                 try folder.removeProjection(of: shard.shard)
                 self.good.withLock { _ = $0.insert(shard) }
-                return losses
+                return value
             }
         }
     }

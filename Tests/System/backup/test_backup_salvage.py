@@ -5,12 +5,13 @@ import os
 import re
 import subprocess
 import threading
+import time
 from datetime import UTC, datetime
 from types import SimpleNamespace
 
 import pytest
 from roostkit import clock
-from roostkit.archives import OPTIONS, Archive, BucketArchive, download, flip_bit, roost, seconds, take_point
+from roostkit.archives import OPTIONS, Archive, BucketArchive, download, flip_bit, seconds, take_point
 from roostkit.faulty_proxy import FaultyProxy, response
 from roostkit.load import until
 from roostkit.nodes import Cluster
@@ -268,18 +269,39 @@ def test_an_archive_that_disappears_costs_no_file(old, store, proxy, node):
 
 
 @pytest.mark.long
-def test_a_killed_verification_is_cleaned_up_by_the_next(store, proxy, tmp_path, monkeypatch):
+@pytest.mark.parametrize("hours", [0, 13])
+def test_a_killed_verification_is_continued_while_it_is_recent(old, store, proxy, tmp_path, monkeypatch, hours):
     monkeypatch.setenv("TMPDIR", str(tmp_path))
-    proxy.rule = fail_after(1, is_chunk_read)
+    count = sum(map(len, old.chunks.values()))
+    proxy.rule = fail_after(30, is_chunk_read)
     with store.running("verify") as first:
         until(lambda: "retrying" in first.said(), 120, "the outage")
         [folder] = tmp_path.glob("roost-verify-*")
-        roost("backup", "verify", "--from", store.location, "--key-file", store.key, "--s3-endpoint", store.endpoint,
-              environment=store.environment)
+        assert "Continuing" not in old.archive.run("verify").stderr
         assert folder.exists()
-    proxy.rule = lambda _: None
-    store.run("verify")
-    assert not any(tmp_path.glob("roost-verify-*"))
+    [start] = tmp_path.glob("roost-verified-*/start")
+    start.write_bytes((int.from_bytes(start.read_bytes(), "little") - hours * 3_600_000).to_bytes(8, "little"))
+
+    proxy.rule, proxy.heads = lambda _: None, []
+    done = store.run("verify")
+    assert "3 files" in done.stdout and ("Continuing" in done.stderr) == (hours == 0)
+    reads = sum(map(is_chunk_read, proxy.heads))
+    assert reads == count if hours else count - 30 <= reads <= count - (30 - 8)
+    assert not any(tmp_path.glob("roost-*"))
+
+
+@pytest.mark.long
+def test_a_restore_survives_a_kill_in_each_step(old, node):
+    for sign in "shards/*.sqlite", "*/shard-9", "files/0*/*/*", "wal":
+        with old.archive.running("restore", "--data", node.data) as process:
+            # `until` polls too slowly for a small restore.
+            while not any(node.data.glob(sign)):
+                assert process.poll() is None, process.said()
+                time.sleep(0.001)
+        assert (node.data / "roost-restore.incomplete").exists()
+    old.archive.restore(node)
+    ada = assert_serves(old, node)
+    assert len(ok(ada.get("/v1/admin/audit", params={"action": "cluster.restore"}))["items"]) == 1
 
 
 @pytest.mark.long
@@ -361,7 +383,7 @@ def test_verify_states_the_age_and_fails_on_it_only_if_asked(old, tmp_path, monk
 @pytest.mark.long
 def test_a_point_in_the_future_does_not_pass_for_a_fresh_one(old, tmp_path, monkeypatch):
     monkeypatch.setattr(old.archive, "environment", clock.ahead(tmp_path, -72))
-    assert "in the future" in old.archive.run("verify").stderr
+    assert all("in the future" in old.archive.run(command).stderr for command in ("list", "verify"))
     assert "cannot be checked" in old.archive.run("verify", "--max-age", "2d", status=1).stderr
 
 

@@ -1,5 +1,6 @@
 import BackupArchive
 import ClusterModel
+import Foundation
 import ObjectProtocol
 import Routing
 
@@ -26,6 +27,14 @@ enum ArchiveLocation: Sendable, CustomStringConvertible {
         switch self {
         case .folder(let path): FolderStore(path: path)
         case .bucket(let address, let credentials): BucketStore(client: BucketClient(address, credentials))
+        }
+    }
+
+    /// Differs between copies of an archive, unlike `description`.
+    var identity: String {
+        switch self {
+        case .folder(let path): URL(fileURLWithPath: path).resolvingSymlinksInPath().path
+        case .bucket(let address, _): "\(address.endpoint) \(address)"
         }
     }
 

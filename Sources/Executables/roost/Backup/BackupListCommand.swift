@@ -1,6 +1,7 @@
 import ArgumentParser
 import BackupArchive
 import ClusterModel
+import Routing
 
 struct BackupListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -16,6 +17,10 @@ struct BackupListCommand: AsyncParsableCommand {
             let archive = try self.archive.open().archive
             let listing = try await ArchiveListing(self.readableClusters(in: archive))
             if listing.clusters.isEmpty { Roost.complain(try await ArchiveListing.explainEmpty(archive)) }
+            let newest = listing.clusters.last?.ranges.last?.to
+            if let warning = newest.flatMap({ PointAge.futureWarning(for: $0, now: .wallClock) }) {
+                ProgressLine.warn(warning)
+            }
             if self.json { print(listing.json) } else if !listing.clusters.isEmpty { print(listing.table) }
         } catch let error as ArchiveError {
             Roost.complain(error.description)

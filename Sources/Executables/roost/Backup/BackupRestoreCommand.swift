@@ -115,6 +115,8 @@ struct BackupRestoreCommand: AsyncParsableCommand {
     }
 
     private static func leaveUnfinished(_ folder: RestoreFolder) {
+        // A signal can arrive just after the end.
+        guard RestoreFolder.isIncomplete(folder.path) else { return }
         do {
             try folder.leaveUnfinished()
         } catch {
@@ -126,6 +128,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
             : ("nothing was restored", "it accepts this directory")
         Roost.complain(
             "\(state), and no node starts from \(folder.path). Correct the cause and run the restore again; \(next). "
-                + "To give up and start an empty workspace instead, empty the directory")
+                + "To give up and start an empty workspace instead, empty the directory, except for old data that "
+                + "you have set aside in it")
     }
 }

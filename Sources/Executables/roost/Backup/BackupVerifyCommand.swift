@@ -38,7 +38,13 @@ struct BackupVerifyCommand: AsyncParsableCommand {
     private func verify(_ found: PointTask.Found, maxAge: TimeSpan?) async throws -> PointTask.Outcome {
         // Before the work, which can take hours.
         let age = PointAge(of: found.point.time, at: .wallClock)
-        let losses = try await Verifier(found.cluster, progress: found.progress).verify(found.point)
+        let journal = try VerifyJournal(of: found.cluster.id, in: found.location.identity, now: .wallClock)
+        if let start = journal?.earlierStart {
+            ProgressLine.note(
+                "Continuing the verification that began at \(CalendarTime(start).text). The file chunks that it found "
+                    + "good are not read again.")
+        }
+        let losses = try await Verifier(found.cluster, progress: found.progress).verify(found.point, journal: journal)
         var problems: [String] = []
         if let first = (losses.damaged + losses.damagedPreviews).first {
             problems.append("\(first.reason); 'roost backup restore' goes on without the damaged files")

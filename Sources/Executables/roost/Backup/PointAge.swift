@@ -7,7 +7,7 @@ struct PointAge: CustomStringConvertible {
     let seconds: Int
 
     /// Machines whose clocks differ by less are not worth a warning.
-    private static let clockTolerance = 300
+    private static let clockTolerance = 60
     /// Six times the default time between points.
     private static let gapMax = 60
 
@@ -25,17 +25,20 @@ struct PointAge: CustomStringConvertible {
         return "\(count) \(name)\(count == 1 ? "" : "s")"
     }
 
+    static func futureWarning(for point: Timestamp, now: Timestamp) -> String? {
+        guard PointAge(of: point, at: now).isInFuture else { return nil }
+        return "a point is dated \(CalendarTime(point).text), which is in the future; the clock of the writer or of "
+            + "this machine is wrong"
+    }
+
     /// Why `point` may not hold the state that the operator expects.
     ///
     /// - Parameter time: the value of `--at`.
     static func warning(
         for point: Timestamp, at time: Timestamp?, in cluster: ClusterArchive, now: Timestamp
     ) async throws -> String? {
-        let (text, age) = (CalendarTime(point).text, PointAge(of: point, at: now))
-        if age.isInFuture {
-            return
-                "the point \(text) is dated \(age) in the future; the clock of its writer or of this machine is wrong"
-        }
+        if let warning = Self.futureWarning(for: point, now: now) { return warning }
+        let text = CalendarTime(point).text
         guard let time, let next = try await cluster.pointTimes().first(where: { $0 > point }) else { return nil }
         let (gap, nextText) = (PointAge(of: point, at: time), CalendarTime(next).text)
         if PointAge(of: next, at: now).isInFuture {
