@@ -115,13 +115,14 @@ def test_compose_backs_up_and_restores(sandbox, compose):
         return [DOCKER + block.replace("/mnt/backup", f"{sandbox.folder}/disk") for block in blocks]
 
     def assert_restored():
+        sandbox.run(start)
         reader = login(Server().wait_ready(), "ada")
         wait_healthy(reader, 3)
         assert [message["text"] for message in reader.history(channel)] == ["plan.txt"]
         assert download(reader, file) == b"the plan"
 
     prepare, give_key, verify = steps("Back up with Compose")
-    set_aside, restore = steps("Restore with Compose")
+    set_aside, restore, start = steps("Restore with Compose")
     sandbox.run(steps("Run three nodes with Compose")[0])
     ada = register(Server(), "ada")
     wait_healthy(ada, 3)
@@ -131,10 +132,11 @@ def test_compose_backs_up_and_restores(sandbox, compose):
     for step in prepare, give_key, steps("Upgrade or change settings")[0]:
         sandbox.run(step)
     eventually(lambda: "can be restored: 33 shards, 1 file" in sandbox.attempt(verify).stdout, "a restore point")
+    assert sandbox.attempt(verify.replace("--from", "--cluster 0000 --from")).returncode == 1
 
     sandbox.run(set_aside)
     refused = sandbox.attempt(restore.replace("--data", "--cluster 0000 --data"))
-    assert refused.returncode == 1 and sandbox.run("podman ps -q") == ""
+    assert "nothing was restored" in refused.stderr
     assert "Restored" in sandbox.run(restore)
     assert_restored()
 
