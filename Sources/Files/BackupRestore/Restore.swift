@@ -27,14 +27,15 @@ package struct RestoreReport: Sendable {
     package var names = AccessNames()
 }
 
-/// Founds a cluster of one node from a restore point, in three steps over all shards.
+/// Founds a cluster of one node from a restore point, in four steps over all shards.
 ///
-/// 1. Rebuild the states. This finds any damage that stops the restore, and measures the space, before the long part.
-/// 2. Copy the files and build the search index.
-/// 3. Turn the states into those of a new cluster.
+/// 1. Rebuild the states. This finds any damage that stops the restore, and measures the files, before the long parts.
+/// 2. Build the search index. After this, the space that the restore needs is known.
+/// 3. Copy the files.
+/// 4. Turn the states into those of a new cluster.
 ///
-/// The first two depend only on the point, so a later run keeps their results. The last depends on the time and on the
-/// archive's newest point, so each run does it anew.
+/// The first three depend only on the point, so a later run keeps their results. The last depends on the time and on the
+/// archive's newest point, so each run does it again.
 package struct Restore: Sendable {
     /// The new cluster.
     package let cluster: ClusterID
@@ -88,6 +89,9 @@ package struct Restore: Sendable {
         let built = try await self.source.eachShard(self.point.shards, step: "messages") { point in
             try await self.build(point, space: space, countingFiles: bucket == nil)
         }
+        _ = try await self.source.eachShard(self.point.shards, step: "search") { point in
+            try await self.index(built[Int(point.shard.rawValue)], space: space)
+        }
         let losses = try await self.copyFiles(of: built, into: bucket)
         let report = try await self.refound(built, losses, at: now())
         try self.folder.finish()
@@ -117,9 +121,8 @@ package struct Restore: Sendable {
         }
         try self.folder.journal.forget(point.shard)
         let (built, files) = try await self.source.withState(of: point, in: self.shards) { replay, projection in
-            try Self.sync(projection, at: point.index)
-            let size = try FileManager.default.attributesOfItem(atPath: projection.path)[.size] as? UInt64
-            let built = RestoreJournal.Shard(point: point, incarnation: replay.machine.incarnation, bytes: size ?? 0)
+            let bytes = try Self.sync(projection, at: point.index)
+            let built = RestoreJournal.Shard(point: point, incarnation: replay.machine.incarnation, bytes: bytes)
             return (built, try await fileBytes(&replay, projection))
         }
         try self.folder.journal.save(built)
@@ -127,10 +130,28 @@ package struct Restore: Sendable {
         return built
     }
 
-    private static func sync(_ projection: ShardProjection, at index: LogIndex) throws {
-        guard try projection.checkpoint() == index else {
+    /// - Returns: the size of the file.
+    @discardableResult private static func sync(_ projection: ShardProjection, at index: LogIndex) throws -> UInt64 {
+        var status = stat()
+        guard try projection.checkpoint() == index, stat(projection.path, &status) == 0 else {
             throw RestoreFailure.folder("cannot sync \(projection.path)")
         }
+        return UInt64(status.st_size)
+    }
+
+    // MARK: Search
+
+    private func index(_ built: RestoreJournal.Shard, space: RestoreSpace) async throws {
+        let bytes = try await self.source.withState(of: built, in: self.shards) { replay, projection in
+            try Self.index(projection)
+            return try Self.sync(projection, at: replay.index)
+        }
+        try space.grow(shardBytes: built.bytes, to: bytes)
+    }
+
+    /// Search is complete from the first start.
+    private static func index(_ projection: ShardProjection) throws {
+        while try projection.index() { try Task.checkCancellation() }
     }
 
     // MARK: Files
@@ -144,13 +165,11 @@ package struct Restore: Sendable {
             logger: self.logger)
         let target = bucket ?? DiskTarget(chunks: chunks)
         do {
-            let losses = try await self.source.eachShard(self.point.shards, step: "files and search") { point in
+            let losses = try await self.source.eachShard(self.point.shards, step: "files") { point in
                 try await self.source.withState(of: built[Int(point.shard.rawValue)], in: self.shards) {
                     replay, projection in
-                    let losses = try await ShardFiles(at: point, replay.machine, projection)
+                    try await ShardFiles(at: point, replay.machine, projection)
                         .read(from: self.source, into: target, isResuming: self.isResuming)
-                    try Self.index(projection)
-                    return losses
                 }
             }
             await chunks.close()
@@ -159,11 +178,6 @@ package struct Restore: Sendable {
             await chunks.close()
             throw error
         }
-    }
-
-    /// Search is complete from the first start.
-    private static func index(_ projection: ShardProjection) throws {
-        while try projection.index() { try Task.checkCancellation() }
     }
 
     // MARK: The new cluster

@@ -4,8 +4,8 @@ import WriteAheadLog
 
 /// The disk space that a restore needs in the data directory.
 ///
-/// The archive's listings give only an estimate from above: they include deleted files. So a restore is refused only by
-/// what it has measured, which it does before it copies any file.
+/// The archive gives only an estimate from above: it includes deleted files, and no search index. So a restore is refused
+/// only by what it has measured, which it does before it copies any file.
 package final class RestoreSpace: Sendable {
     /// The data directory's volume is too small.
     package struct Shortage: Error {
@@ -23,13 +23,15 @@ package final class RestoreSpace: Sendable {
 
     /// The first segment, and the spare one that a node prepares.
     private static let logBytes = 2 * UInt64(WALSettings(shardCount: 1).segmentBytes)
+    /// How much the search index makes a shard grow. English prose gives about 3.
+    private static let growthMax: UInt64 = 5
     private static let blockBytes: UInt64 = 4_096
 
     /// - Parameter fileBytes: of the archive's chunks; 0 if they go into a bucket.
     package init(for point: RestorePoint, fileBytes: UInt64, in folder: RestoreFolder) throws {
         self.baseBytes = point.shards.reduce(0) { $0 + $1.chain.baseBytes }
         let entryBytes = point.shards.reduce(0) { $0 + $1.chain.weight }
-        self.messageBytes = Self.withIndex(self.baseBytes + entryBytes) + Self.logBytes
+        self.messageBytes = (self.baseBytes + entryBytes) * Self.growthMax + Self.logBytes
         self.fileBytes = fileBytes
         self.availableBytes = try folder.availableBytes()
     }
@@ -40,12 +42,21 @@ package final class RestoreSpace: Sendable {
     }
 
     /// Refuses before anything is downloaded, if the bases alone are too large.
-    func checkBases() throws(Shortage) { try self.check(Self.withIndex(self.baseBytes) + Self.logBytes) }
+    func checkBases() throws(Shortage) { try self.check(Self.indexedMin(self.baseBytes) + Self.logBytes) }
 
     /// - Parameter shardBytes: of the shard's file, without a search index.
     func add(shardBytes: UInt64, fileBytes: UInt64) throws(Shortage) {
+        try self.add(Self.indexedMin(shardBytes) + fileBytes)
+    }
+
+    /// Counts what the search index takes beyond the least that `add` has assumed.
+    func grow(shardBytes: UInt64, to indexedBytes: UInt64) throws(Shortage) {
+        try self.add(indexedBytes - min(Self.indexedMin(shardBytes), indexedBytes))
+    }
+
+    private func add(_ bytes: UInt64) throws(Shortage) {
         let total = self.measured.withLock { total in
-            total += Self.withIndex(shardBytes) + fileBytes
+            total += bytes
             return total
         }
         try self.check(total)
@@ -55,6 +66,6 @@ package final class RestoreSpace: Sendable {
         guard bytes <= self.availableBytes else { throw Shortage(bytesMin: bytes) }
     }
 
-    /// A base has no search index. The other half also covers SQLite's temporary files.
-    private static func withIndex(_ bytes: UInt64) -> UInt64 { bytes + bytes / 2 }
+    /// Even with little text, SQLite needs room for its own log.
+    private static func indexedMin(_ bytes: UInt64) -> UInt64 { bytes + bytes / 2 }
 }

@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import random
 import re
 import subprocess
 import threading
@@ -14,7 +15,7 @@ from roostkit import clock
 from roostkit.archives import OPTIONS, Archive, BucketArchive, download, flip_bit, seconds, take_point
 from roostkit.faulty_proxy import FaultyProxy, response
 from roostkit.load import until
-from roostkit.nodes import Cluster
+from roostkit.nodes import ROOT, Cluster
 from roostkit.rest import login, register
 from roostkit.rights import ok
 from roostkit.team import picture, upload
@@ -355,7 +356,7 @@ def test_a_disk_that_is_too_small_is_refused_early_and_suffices_with_a_bucket(ol
         assert "not enough space" in said and not any("/bases/" in head for head in proxy.heads)
         subprocess.run(["mount", "-o", f"remount,size={BARE_MIB}m", node.data], check=True)
         said = store.run("restore", "--data", node.data, status=1).stderr
-        assert re.search(r"needs up to \d+ MB of space .* and 21 MB for files", said)
+        assert re.search(r"needs up to about \d+ MB of space .* and 21 MB for files", said)
         assert "not enough space" in said and "--files-store" in said
         assert not any(map(is_chunk_read, proxy.heads))
         store.restore(node, *with_files_in_bucket(store, node))
@@ -368,6 +369,20 @@ def test_files_of_other_points_do_not_count_against_the_disk(old, tmp_path):
     first = old.archive.clusters()[0]["ranges"][0]["from"]
     with disk(tmp_path / "data", BARE_MIB) as data:
         assert "may not fit" in old.archive.run("restore", "--data", data, "--at", first).stderr
+
+
+@pytest.mark.long
+def test_the_estimate_covers_the_search_index(tmp_path):
+    archive, words = Archive(tmp_path), (ROOT / "docs/admin/backup.md").read_text().split()
+    with archive.cluster(1) as cluster:
+        ada = register(cluster.start().nodes[0], "ada")
+        room = ada.channel()["id"]
+        for _ in range(500):
+            ada.say(room, " ".join(random.choices(words, k=300)))
+        take_point(ada)
+    said = archive.run("restore", "--data", tmp_path / "data").stderr
+    used = sum(file.stat().st_size for file in (tmp_path / "data").rglob("*"))
+    assert used <= int(re.search(r"up to about (\d+) MB", said)[1]) * 10**6 <= used * 1.2
 
 
 # Times

@@ -104,7 +104,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
             bucket.map { "; the files go to \($0)" }
             ?? ": \(FileSize(space.messageBytes)) for messages and \(FileSize(space.fileBytes)) for files"
         ProgressLine.note(
-            "The restore needs up to \(FileSize(total)) of space in \(self.data)\(parts). "
+            "The restore needs up to about \(FileSize(total)) of space in \(self.data)\(parts). "
                 + "\(FileSize(space.availableBytes)) is free.")
         if total > space.availableBytes {
             ProgressLine.warn("that may not fit; the exact size is checked before any file is copied")
