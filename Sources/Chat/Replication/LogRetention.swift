@@ -62,6 +62,8 @@ struct LogRetention: Sendable {
     private var checkpoint: (index: LogIndex, bytes: Int)
     private var pendingSince: (milliseconds: UInt64, nodeBytes: UInt64)?
     private(set) var isCheckpointing = false
+    /// Makes the next checkpoint due at once.
+    var isCheckpointRequested = false
 
     /// - Parameter ages: of what stands in the log already.
     init(
@@ -124,7 +126,9 @@ struct LogRetention: Sendable {
     }
 
     func isCheckpointDue(milliseconds: UInt64, nodeBytes: UInt64) -> Bool {
-        guard !self.isCheckpointing, let since = self.pendingSince else { return false }
+        guard !self.isCheckpointing else { return false }
+        guard !self.isCheckpointRequested else { return true }
+        guard let since = self.pendingSince else { return false }
         return self.appliedIndex.count(since: min(self.checkpoint.index, self.appliedIndex))
             >= self.settings.checkpointEntries
             || self.bytes - self.checkpoint.bytes >= self.settings.checkpointBytes
@@ -134,6 +138,7 @@ struct LogRetention: Sendable {
 
     mutating func beginCheckpoint() {
         self.isCheckpointing = true
+        self.isCheckpointRequested = false
         self.checkpoint = (self.appliedIndex, self.bytes)
         self.pendingSince = nil
     }

@@ -20,6 +20,11 @@ extension ReplicationHost {
         }
     }
 
+    /// On the loop. Only a checkpoint returns the pages of deleted rows to the file system.
+    package func requestCheckpoints() {
+        for case let replica? in self.replicas { replica.retention.isCheckpointRequested = true }
+    }
+
     /// On the loop, once a second: what is too old goes from the log although nothing comes after it, and the segment in
     /// which it stands is left, so that it can go.
     func releaseWhatIsOld() {
