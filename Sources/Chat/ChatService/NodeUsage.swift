@@ -8,6 +8,8 @@ package struct NodeUsage: Sendable, Hashable, Wire {
     /// The load average of the last minute; 100 is one core's work.
     package let loadPercent: UInt64
     package let cores: UInt64
+    /// Set only from the fifth data version on, because older nodes cannot decode it.
+    package var disk: DiskStatus?
 
     package init(diskBytes: UInt64, diskFreeBytes: UInt64, loadPercent: UInt64, cores: UInt64) {
         self.diskBytes = diskBytes
@@ -20,11 +22,44 @@ package struct NodeUsage: Sendable, Hashable, Wire {
         for figure in [self.diskBytes, self.diskFreeBytes, self.loadPercent, self.cores] {
             writer.writeVariable(figure)
         }
+        self.disk?.encode(into: &writer)
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
         self.init(
             diskBytes: try reader.readVariable(), diskFreeBytes: try reader.readVariable(),
             loadPercent: try reader.readVariable(), cores: try reader.readVariable())
+        if !reader.isAtEnd { self.disk = try DiskStatus(from: &reader) }
+    }
+}
+
+/// Whether a node's disk takes writes, and what is left of its reserve.
+package struct DiskStatus: Sendable, Hashable, Wire {
+    package enum Reserve: String, Sendable, Hashable, CaseIterable {
+        /// The disk has so much room that the node holds no reserve.
+        case unneeded
+        case held
+        /// An operator has released it, or the disk has never had room for it.
+        case released
+    }
+
+    package let state: NodeCondition.Disk
+    package let reserve: Reserve
+
+    package init(state: NodeCondition.Disk, reserve: Reserve) {
+        self.state = state
+        self.reserve = reserve
+    }
+
+    package func encode(into writer: inout ByteWriter) {
+        writer.write(self.state.rawValue)
+        writer.write(self.reserve.rawValue)
+    }
+
+    package init(from reader: inout ByteReader) throws(WireError) {
+        guard let state = NodeCondition.Disk(rawValue: try reader.read(String.self, max: 32)),
+            let reserve = Reserve(rawValue: try reader.read(String.self, max: 32))
+        else { throw .invalid("disk status") }
+        self.init(state: state, reserve: reserve)
     }
 }

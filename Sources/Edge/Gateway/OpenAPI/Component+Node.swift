@@ -52,6 +52,10 @@ extension Component {
     private static let usageSchema = Schema.object([
         .init("disk_bytes", .described(.count, "The size of the file system that contains the data directory.")),
         .init("disk_free_bytes", .count),
+        .init("disk_state", .described(.nullable(.text), "`ok`, `slow` or `full`. Null before data version 5.")),
+        .init(
+            "disk_reserve",
+            .described(.nullable(.text), "`unneeded`, `held` or `released`. Null before data version 5.")),
         .init("load_percent", .described(.count, "The one-minute load average; 100 is one busy core.")),
         .init("cores", .count),
     ])

@@ -10,6 +10,8 @@ struct ClusterReport: Codable, Sendable {
         /// How often it has started.
         let boot: UInt64?
         let versions: VersionRange?
+        /// Absent if the node does not respond.
+        let usage: DiskReport?
     }
     struct VersionRange: Codable, Sendable {
         let lowest: UInt16
@@ -107,12 +109,12 @@ extension ClusterReport {
     var nodeTable: TextTable {
         let led = self.summary.leaders
         return TextTable(
-            header: ["NODE", "NAME", "ADDRESS", "STATE", "GOSSIP", "LEADS", "VOTES", "BOOT", "VERSIONS"],
+            header: ["NODE", "NAME", "ADDRESS", "STATE", "GOSSIP", "LEADS", "VOTES", "BOOT", "VERSIONS", "DISK"],
             rows: self.nodes.map { node in
                 [
                     Self.short(node.id), node.name, node.address, node.state, node.gossip ?? "-",
                     String(led[node.id] ?? 0), String(self.votes(of: node.id)), node.boot.map(String.init) ?? "?",
-                    node.versions.map { "\($0.lowest)-\($0.highest)" } ?? "?",
+                    node.versions.map { "\($0.lowest)-\($0.highest)" } ?? "?", node.usage?.summary ?? "?",
                 ]
             })
     }

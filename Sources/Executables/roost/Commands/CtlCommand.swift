@@ -249,6 +249,9 @@ struct CtlCommand: AsyncParsableCommand {
 
     private func show(_ report: ClusterReport, backup: BackupReport?) throws {
         backup?.warnIfFailing()
+        for node in report.nodes {
+            for warning in node.usage?.warnings(node: node.name) ?? [] { complain("warning: \(warning)") }
+        }
         if self.options.json { try self.showJSON(report, backup) } else { self.showTables(report, backup) }
     }
 

@@ -168,6 +168,8 @@ extension JSONWriter {
         self.beginObject()
         self.field("disk_bytes", usage.diskBytes)
         self.field("disk_free_bytes", usage.diskFreeBytes)
+        self.field("disk_state", usage.disk?.state.rawValue)
+        self.field("disk_reserve", usage.disk?.reserve.rawValue)
         self.field("load_percent", usage.loadPercent)
         self.field("cores", usage.cores)
         self.endObject()
