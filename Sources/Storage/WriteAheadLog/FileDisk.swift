@@ -53,6 +53,9 @@ final class FileDisk: LogDisk {
         #if DEBUG || ROOST_CHAOS
             try ChaosDisk.checkSpace(number)
         #endif
+        guard self.hasRoom(for: blockCount * BlockFormat.blockBytes) else {
+            throw DiskFailure(.create, segment: number, errorNumber: ENOSPC)
+        }
         let temporary = self.temporaryPath(number)
         let descriptor = Glibc.open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw DiskFailure(.create, segment: number, errorNumber: errno) }
@@ -101,6 +104,15 @@ final class FileDisk: LogDisk {
     }
 
     // MARK: Helpers
+
+    /// An allocation that fails holds all free space for a moment, and one that barely fits leaves none. Either would make
+    /// SQLite fail. If the file system does not report its space, the allocation decides.
+    private func hasRoom(for bytes: Int) -> Bool {
+        var volume = statvfs()
+        guard statvfs(self.directory, &volume) == 0, volume.f_blocks > 0 else { return true }
+        let blocks = geteuid() == 0 ? volume.f_bfree : volume.f_bavail
+        return UInt64(blocks) &* UInt64(volume.f_frsize) >= UInt64(bytes + (4 << 20))
+    }
 
     private func rename(_ temporary: String, to number: SegmentNumber) throws(DiskFailure) {
         guard Glibc.rename(temporary, self.path(number)) == 0 else {
