@@ -54,6 +54,11 @@ export default {
   // Signing in
   starting: "Roost startet …",
   firstAccount: "Es gibt noch keine Konten. Das erste Konto wird Administrator.",
+  earlierWorkspace:
+    "Auf diesem Server gab es schon einen Workspace. Falls seine Daten verloren gingen, erstelle kein Konto: Der Betreiber kann das Backup wiederherstellen. Für einen Neuanfang brauchst du den Einrichtungscode.",
+  setupCode: "Einrichtungscode",
+  setupCodeHint: "Er steht in der Datei setup-code im Datenverzeichnis des Servers.",
+  setupCodeWrong: "Der Einrichtungscode ist falsch.",
   welcomeToRoost: "Willkommen bei Roost",
   signInTo: (name) => `Bei ${name} anmelden`,
   joinWorkspace: (name) => `${name} beitreten`,
@@ -986,6 +991,8 @@ export default {
   behind: (number) => count(number, { other: "# im Rückstand" }),
   version: (number) => `Datenformat ${number}`,
   diskFree: (free, all) => `Speicher: ${free} von ${all} frei`,
+  diskIsFull: "Der Speicher ist voll: Dieser Knoten lehnt Schreibzugriffe ab",
+  reserveReleased: "Die Speicherreserve ist freigegeben",
   load: (load, cores) => `Last: ${load} auf ${count(cores, { one: "# Kern", other: "# Kernen" })}`,
   shardsLeft: (number) => count(number, { one: "Noch # Shard", other: "Noch # Shards" }),
   thisOne: "(dieser)",
@@ -1421,6 +1428,7 @@ export default {
     unsupported_version: "Das geht erst, wenn ein Administrator das Upgrade des Servers abgeschlossen hat.",
     mail_not_configured: "Dieser Workspace versendet keine E-Mails.",
     registration_closed: "Die Registrierung ist geschlossen.",
+    setup_code_required: "Für das erste Konto brauchst du den Einrichtungscode vom Server.",
     user_deactivated: "Das Konto ist deaktiviert.",
     forbidden: "Dir fehlt die Berechtigung dafür.",
     quota: "Das Limit ist erreicht.",

@@ -673,6 +673,8 @@ export default {
   behind: (number) => count(number, { other: "# behind" }),
   version: (number) => `data format ${number}`,
   diskFree: (free, all) => `Disk: ${free} of ${all} free`,
+  diskIsFull: "The disk is full: this node refuses writes",
+  reserveReleased: "The disk reserve is released",
   load: (load, cores) => `Load: ${load} on ${count(cores, { one: "# core", other: "# cores" })}`,
   shardsLeft: (number) => count(number, { one: "# shard left to move", other: "# shards left to move" }),
   thisOne: "(this one)",

@@ -45,6 +45,11 @@ export default {
   // Signing in
   starting: "Roost is starting…",
   firstAccount: "There are no accounts yet. The first account becomes the administrator.",
+  earlierWorkspace:
+    "This server has had a workspace before. If its data was lost, do not create an account: the operator can restore the backup. Starting over needs the setup code.",
+  setupCode: "Setup code",
+  setupCodeHint: "It is in the file setup-code in the server’s data directory.",
+  setupCodeWrong: "The setup code is wrong.",
   welcomeToRoost: "Welcome to Roost",
   signInTo: (name) => `Sign in to ${name}`,
   joinWorkspace: (name) => `Join ${name}`,
@@ -399,6 +404,7 @@ export default {
     unsupported_version: "This is available once an administrator has finished upgrading the server.",
     mail_not_configured: "This workspace does not send email.",
     registration_closed: "Registration is closed.",
+    setup_code_required: "The first account needs the setup code from the server.",
     user_deactivated: "The account is deactivated.",
     forbidden: "You do not have permission to do this.",
     quota: "Limit reached.",

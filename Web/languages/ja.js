@@ -54,6 +54,11 @@ export default {
   // Signing in
   starting: "Roost を起動しています…",
   firstAccount: "アカウントはまだありません。最初のアカウントが管理者になります。",
+  earlierWorkspace:
+    "このサーバーには以前ワークスペースがありました。データが失われた場合は、アカウントを作成しないでください。運用担当者がバックアップから復元できます。新しく始めるにはセットアップコードが必要です。",
+  setupCode: "セットアップコード",
+  setupCodeHint: "サーバーのデータディレクトリにあるファイル setup-code に記載されています。",
+  setupCodeWrong: "セットアップコードが正しくありません。",
   welcomeToRoost: "Roost へようこそ",
   signInTo: (name) => `${name} にサインイン`,
   joinWorkspace: (name) => `${name} に参加`,
@@ -955,6 +960,8 @@ export default {
   behind: (number) => count(number, { other: "遅れ #個" }),
   version: (number) => `データ形式 ${number}`,
   diskFree: (free, all) => `ディスク: 空き ${free} / ${all}`,
+  diskIsFull: "ディスクがいっぱいです: このノードは書き込みを受け付けません",
+  reserveReleased: "ディスクの予備領域は解放されています",
   load: (load, cores) => `負荷: ${load}（${cores}コア）`,
   shardsLeft: (number) => count(number, { other: "残りのシャード #個" }),
   thisOne: "（接続中）",
@@ -1378,6 +1385,7 @@ export default {
     unsupported_version: "管理者がサーバーのアップグレードを完了すると利用できます。",
     mail_not_configured: "このワークスペースはメールを送信しません。",
     registration_closed: "新規登録は受け付けていません。",
+    setup_code_required: "最初のアカウントには、サーバーのセットアップコードが必要です。",
     user_deactivated: "このアカウントは無効になっています。",
     forbidden: "この操作は許可されていません。",
     quota: "上限に達しました。",

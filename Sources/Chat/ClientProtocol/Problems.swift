@@ -29,6 +29,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     case emailTaken = "email_taken"
     case mailNotConfigured = "mail_not_configured"
     case registrationClosed = "registration_closed"
+    case setupCodeRequired = "setup_code_required"
     case userDeactivated = "user_deactivated"
     case quota
     case notFound = "not_found"
@@ -70,7 +71,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .totpRequired, .totpInvalid: 401
         case .secondFactorRequired, .passwordRequired: 403
         case .signOnInvalid: 400
-        case .passwordLoginDisabled, .signOnRefused: 403
+        case .passwordLoginDisabled, .signOnRefused, .setupCodeRequired: 403
         case .linkRequired, .identityTaken, .lastSignInMethod: 409
         case .providerUnavailable: 503
         case .forbidden, .inviteRequired, .inviteInvalid, .registrationClosed, .userDeactivated, .quota,
@@ -124,6 +125,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .emailTaken: "Another account has verified this email address."
         case .mailNotConfigured: "Mail is not configured."
         case .registrationClosed: "Registration is closed."
+        case .setupCodeRequired: "The first account needs the setup code from the server."
         case .userDeactivated: "The account is deactivated."
         case .quota: "Limit reached."
         case .notFound: "Not found."

@@ -10,6 +10,7 @@ package struct RegisterRequest: Sendable, Hashable {
     package let email: String?
     package let displayName: String
     package let invite: String?
+    package let setupCode: String?
 
     package init(_ object: JSONObject) throws(Problem) {
         var fields = FieldReader(object)
@@ -18,6 +19,7 @@ package struct RegisterRequest: Sendable, Hashable {
         let email = fields.optionalString("email", .emailAddress)
         let displayName = fields.optionalString("display_name", .displayName)
         let invite = fields.optionalString("invite")
+        let setupCode = fields.optionalString("setup_code")
         if let complaint = username.flatMap({ ReservedUsername.complaint(about: $0) }) {
             fields.refuse("username", complaint)
         }
@@ -28,6 +30,7 @@ package struct RegisterRequest: Sendable, Hashable {
         self.email = email
         self.displayName = displayName ?? username
         self.invite = invite
+        self.setupCode = setupCode
     }
 }
 

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import Identity
 import Logging
 
 /// What a new account needs, whoever makes it. The texts keep the rules of `TextRule`.
@@ -15,6 +16,7 @@ package struct NewAccount: Sendable {
     package let invite: InviteID?
     /// That of the client, for mails to an account that has not chosen one.
     package var language: MailLanguage?
+    package var setupCode: String?
 
     package init(username: String, displayName: String, email: String?, passwordHash: String, invite: InviteID?) {
         self.username = username
@@ -33,6 +35,7 @@ extension ChatActions {
     ///
     /// Where a step's outcome stays unknown the name stays reserved, and the directory's leader decides it later.
     package func createAccount(_ new: NewAccount, _ logger: Logger) async throws -> UserRecord {
+        try self.checkSetupCode(new.setupCode)
         let id: UserID = self.newID()
         let name = UniqueName(kind: .user, name: new.username)
         let role = try await self.performRepeatedly(
@@ -48,6 +51,21 @@ extension ChatActions {
         let user = try await self.open(record, name, logger)
         await self.awaitDefaultChannels(of: user, logger)
         return user
+    }
+
+    /// Call this before reserving an account that could become the first administrator.
+    func checkSetupCode(_ given: String?) throws(Problem) {
+        let directory = self.chat.directory
+        // Without the secrets, this node cannot tell whether a code is required.
+        guard directory.secrets != nil else { throw Problem(.notReady) }
+        guard let code = SetupCode(requiredIn: directory) else { return }
+        guard let given else {
+            throw Problem(
+                .setupCodeRequired,
+                detail: "This server has had a workspace before. If its data was lost, restore the backup. To start a "
+                    + "new workspace, sign up with the code from the file setup-code in a node's data directory.")
+        }
+        guard code.matches(given) else { throw Problem(.setupCodeRequired, detail: "The setup code is wrong.") }
     }
 
     /// Before the fourth version the directory accepts the invite of a former administrator. Such an invite is replaced

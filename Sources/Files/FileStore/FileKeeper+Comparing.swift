@@ -9,7 +9,7 @@ import Synchronization
 /// The chunks that the files of one shard name, by the first eight bytes of their hashes: 16 bytes of memory each. One that
 /// is taken for another stays on the disk for nothing, which does no harm.
 struct NamedChunks {
-    private var names: Set<UInt64> = []
+    private(set) var names: Set<UInt64> = []
 
     mutating func insert(_ chunk: FileChunk) { self.names.insert(chunk.digest.first) }
     func contains(_ digest: Digest) -> Bool { self.names.contains(digest.first) }

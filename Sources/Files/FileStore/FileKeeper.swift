@@ -22,6 +22,8 @@ package struct FileKeeperSettings: Sendable {
     package var unnamedMilliseconds: Int64 = 24 * 3_600 * 1_000
     /// In which all chunks are read once.
     package var scrubMilliseconds: Int64 = 14 * 24 * 3_600 * 1_000
+    /// While this is true, the chunks of a deleted file are removed at once, however young they are.
+    package var isShortOfSpace: @Sendable () -> Bool = { false }
 
     package init() {}
 }
@@ -47,6 +49,7 @@ package struct FileKeeperStatistics: Sendable, Hashable {
 /// `+Comparing` fetches what is missing and removes what no file names, `+Leaving` hands over the shards that went to other
 /// nodes, `+Scrubbing` reads everything in turn, `+Delivering` brings others what they missed a moment ago. With a bucket,
 /// `+Moving` brings the disk's chunks there and `+Sweeping` compares it with the logs; `+Emptying` is the way back.
+/// `+Reclaiming` removes deleted files early when the disk is almost full.
 package final class FileKeeper: Sendable {
     struct State {
         var statistics = FileKeeperStatistics()
@@ -102,6 +105,7 @@ package final class FileKeeper: Sendable {
             tasks.addTask { await self.repeating(self.deliverMissed) }
             tasks.addTask { await self.repeating(self.leaveAll) }
             tasks.addTask { await self.repeating(self.scrubSlot) }
+            tasks.addTask { await self.repeating(self.reclaimWhileShort) }
             if self.store.bucket != nil { tasks.addTask { await self.repeating(self.emptyAll) } }
         }
     }

@@ -25,7 +25,7 @@ function keep({ user, access_token, refresh_token, expires_in }) {
   return access_token
 }
 
-/** Who may make an account here: `{registration, first_account}`. */
+/** Who may make an account here: `{registration, first_account, setup_code_required}`. */
 export const signUpOptions = () => exchange("GET", `/auth/options${cookieWish()}`)
 
 export const isSignedIn = () => read() !== null

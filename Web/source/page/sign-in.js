@@ -151,12 +151,16 @@ function showLinkChoice(flow, credentials, back) {
 function showSignUp(flow, invite) {
   const { options, show, done } = flow
   const isFirst = options.first_account
+  const needsCode = options.setup_code_required
 
   async function send(values) {
     try {
       // People paste the whole link as often as its code.
       await register(filled({ ...values, invite: invite ?? values.invite?.trim().split("/").at(-1) }))
     } catch (problem) {
+      if (problem.code === "setup_code_required" && needsCode) {
+        throw Object.assign(problem, { errors: [{ field: "setup_code", message: phrases.setupCodeWrong }] })
+      }
       // Somebody else may have been the first meanwhile: then an invite may be needed.
       if (isFirst) Object.assign(options, await signUpOptions().catch(() => options))
       if (options.first_account === isFirst) throw problem
@@ -169,6 +173,13 @@ function showSignUp(flow, invite) {
   const needsInvite = !invite && !isFirst && options.registration === "invite"
   const fields = [
     element("p.quiet", {}, isFirst ? phrases.firstAccount : phrases.welcome),
+    needsCode && element("p.caution", {}, phrases.earlierWorkspace),
+    needsCode &&
+    field(
+      phrases.setupCode,
+      element("input", { name: "setup_code", required: true, autocomplete: "off", spellcheck: "false" }),
+      phrases.setupCodeHint,
+    ),
     ...(isFirst ? [] : providersAboveForm(options)),
     field(phrases.username, usernameInput({ minlength: 2, maxlength: 32 }), phrases.fieldErrors.usernameLetters),
     field(

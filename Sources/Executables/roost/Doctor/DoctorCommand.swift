@@ -12,7 +12,7 @@ struct DoctorCommand: AsyncParsableCommand {
 
     private static let checks: [any DoctorCheck] = [
         NodeCheck(), ClockCheck(), DataCheck(), DiskCheck(), DescriptorCheck(), KeyCheck(), CertificateCheck(),
-        ACMECheck(), MetricsCheck(),
+        ACMECheck(), MetricsCheck(), WorkspaceCheck(),
         PublicURLCheck(), PeerCheck(), MailCheck(), PushCheck(), ProviderCheck(), ScannerCheck(), BucketCheck(),
         PreviewCheck(), BackupCheck(), ZipCheck(),
     ]

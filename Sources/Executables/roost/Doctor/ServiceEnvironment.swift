@@ -7,6 +7,7 @@ enum ServiceEnvironment {
     private static let packagedFile = "/etc/roost/roost.env"
     private static let packagedDefaults = [
         "ROOST_DATA": "/var/lib/roost", "ROOST_CLUSTER_KEY_FILE": "/etc/roost/cluster.key",
+        "ROOST_WORKSPACE_MARKER": "/var/lib/roost-machine/workspace",
     ]
     private static let fileBytesMax = 1 << 20
 

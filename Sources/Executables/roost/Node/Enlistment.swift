@@ -8,6 +8,7 @@ import LDAP
 import Logging
 import Membership
 import NIOPosix
+import ObjectProtocol
 import PeerTransport
 import Placement
 import Push
@@ -60,7 +61,8 @@ struct Enlistment {
         self.logger = logger
     }
 
-    func run() async throws -> Member {
+    /// - Parameter clearance: for a node without an identity.
+    func run(_ clearance: BootstrapGate.Clearance) async throws -> Member {
         let file = IdentityFile(dataDirectory: self.dataDirectory)
         if var identity = try file.load() {
             identity.boot = identity.boot.next()
@@ -77,7 +79,7 @@ struct Enlistment {
             let (system, executor) = self.makeSystem(identity.node)
             return try await self.member(identity, file, system, executor, registry: nil)
         }
-        return try await self.foundOrJoin(file)
+        return try await self.foundOrJoin(file, clearance)
     }
 
     /// Stores this run, then the identity. In that order no boot counter is used that the history lacks.
@@ -117,7 +119,7 @@ struct Enlistment {
         }
     }
 
-    private func foundOrJoin(_ file: IdentityFile) async throws -> Member {
+    private func foundOrJoin(_ file: IdentityFile, _ clearance: BootstrapGate.Clearance) async throws -> Member {
         let prober = TransportProber(transport: self.transport)
         let founder = Founder(
             machine: FoundingMachine(
@@ -142,6 +144,7 @@ struct Enlistment {
         while true {
             switch try await founder.decide() {
             case .found:
+                try await self.prepareBootstrap(clearance, isRequested: request.wantsNewWorkspace)
                 let identity = NodeIdentity(
                     cluster: .random(using: &random), node: node, boot: BootCounter(1),
                     shardCount: self.settings.shardCount, isFounding: true)
@@ -157,6 +160,30 @@ struct Enlistment {
                 try await Task.sleep(for: .milliseconds(200))
             }
         }
+    }
+
+    /// Decides whether the first account needs the setup code.
+    private func prepareBootstrap(_ clearance: BootstrapGate.Clearance, isRequested: Bool) async throws {
+        guard clearance != .joinOnly else {
+            throw NodeFailure("the cluster that this node was about to join is gone; start the node again")
+        }
+        let earlier = EarlierWorkspace(settings: self.settings)
+        if let folder = earlier.orphanedData {
+            throw UsageError(
+                "--data: \(folder) holds a node's data, but \(self.dataDirectory)/identity is missing; put that file "
+                    + "back, or move the data away and restore the backup")
+        }
+        var reason = earlier.traceOnMachine.map { "\($0) exists" }
+        if clearance == .newWorkspace || isRequested { reason = "an operator asked for a new workspace" }
+        do throws(BucketFailure) {
+            if reason == nil, try await earlier.hasFilesInBucket() { reason = "the bucket holds a cluster's files" }
+        } catch {
+            self.logger.warning("Cannot check the bucket for an earlier workspace", metadata: ["error": "\(error)"])
+        }
+        try Task.checkCancellation()
+        guard let reason else { return }
+        self.logger.warning("This server has had a workspace before", metadata: ["reason": "\(reason)"])
+        try SetupCodeFile(dataDirectory: self.dataDirectory).write("")
     }
 
     /// - Returns: nil when that member could not let us in now.
@@ -237,7 +264,9 @@ struct Enlistment {
             versions: self.settings.versions, posts: self.service.posts,
             mailer: self.service.mailer,
             push: self.push, apps: self.apps, nodeURL: self.nodeURL, syncs: self.syncs, inspector: self.inspector,
-            logger: self.logger)
+            usage: { [weak service = self.service, dataDirectory] in
+                service.flatMap { NodeUsage.report(of: $0, dataDirectory: dataDirectory) }
+            }, logger: self.logger)
         self.transport.become(.member(identity.cluster, identity.node, identity.boot))
         self.service.becameMember(
             member.router, files: member.files.store, webhooks: member.webhooks, backups: member.backup.client)

@@ -13,6 +13,20 @@ struct InitRequest: Sendable {
         try DurableFile.replace(self.path, with: Array("\(hash)\n".utf8))
     }
 
+    private var newWorkspacePath: String { self.path + ".new-workspace" }
+
+    func writeNewWorkspace() throws { try DurableFile.replace(self.newWorkspacePath, with: []) }
+
+    /// Whether the operator is asking for an empty workspace, whatever the archive holds.
+    var wantsNewWorkspace: Bool { access(self.newWorkspacePath, F_OK) == 0 }
+
+    func withdraw() {
+        unlink(self.path)
+        self.withdrawNewWorkspace()
+    }
+
+    func withdrawNewWorkspace() { unlink(self.newWorkspacePath) }
+
     /// What was asked for since the last look, once.
     func take() -> SeedListHash? {
         guard let data = FileManager.default.contents(atPath: self.path) else { return nil }

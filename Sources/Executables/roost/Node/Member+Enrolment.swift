@@ -13,6 +13,8 @@ struct Enrolment: Sendable {
     let clientAddress: String
     let registration: Registration
     let versions: FeatureRange
+    /// Counts only if this node bootstraps the cluster.
+    let requiresSetupCode: Bool
 }
 
 extension Member {
@@ -23,7 +25,12 @@ extension Member {
     func enrol(_ enrolment: Enrolment) async throws {
         // A founder asks only itself.
         let pause = Duration.milliseconds(self.identity.isFounding ? 10 : 50)
-        while try await !self.takeStep(enrolment) { try await Task.sleep(for: pause) }
+        while try await !self.takeStep(enrolment) {
+            // A full disk refuses the record of this start. The node serves reads, and `stay` asks again.
+            let readiness = self.router.readiness
+            if readiness.isReady, readiness.condition.disk == .full { break }
+            try await Task.sleep(for: pause)
+        }
         if self.identity.isFounding {
             var identity = self.identity
             identity.isFounding = false
@@ -62,7 +69,9 @@ extension Member {
                 await self.raiseVersion(to: enrolment.versions.highest)
                 return false
             }
-            try await self.ask(Initialise(ClusterSecrets.generate(), enrolment.registration))
+            var secrets = ClusterSecrets.generate()
+            if enrolment.requiresSetupCode { secrets = SetupCode.required(in: secrets) }
+            try await self.ask(Initialise(secrets, enrolment.registration))
         }
         guard let record = directory.registry[node] else {
             if self.identity.isFounding {

@@ -53,7 +53,7 @@ final class Member: Sendable {
         advertised: PeerAddress, steward: StewardSettings, upkeep: UpkeepSettings, versions: FeatureRange,
         posts: any OutgoingPosts, mailer: Mailer?,
         push: PushDuty, apps: AppSender, nodeURL: String, syncs: [LDAPSyncDuty], inspector: any FileInspecting,
-        logger: Logger
+        usage: @escaping @Sendable () -> NodeUsage?, logger: Logger
     ) async throws {
         self.identity = identity
         self.identityFile = identityFile
@@ -87,7 +87,7 @@ final class Member: Sendable {
         var routing = RouterSettings()
         routing.steward = steward
         routing.scrubMilliseconds = Int64(upkeep.scrubHours) * 3_600_000
-        routing.usage = { NodeUsage.measure(dataDirectory: dataDirectory) }
+        routing.usage = usage
         let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) {
             router in
             [

@@ -30,6 +30,7 @@ import Synchronization
 import Telemetry
 import UnixSignals
 import UseCases
+import WriteAheadLog
 
 /// One running node: built part by part from the disk upwards, taken down from the sockets downwards.
 final class Node: Sendable {
@@ -267,6 +268,14 @@ final class Node: Sendable {
     private var clientAddress: String { self.settings.publicURL ?? self.httpAddress }
 
     private func becomeMember() async throws {
+        var clearance = BootstrapGate.Clearance.noObjection
+        if let identity = try IdentityFile(dataDirectory: self.dataDirectory).load() {
+            try self.makeRoomToStart(shardCount: identity.shardCount)
+        } else {
+            clearance = try await BootstrapGate(
+                settings: self.settings, transport: self.transport, service: self.service, logger: self.logger
+            ).wait()
+        }
         let bound = try await Self.bind("--peer-listen \(self.settings.peerListen)") {
             try await self.transport.start()
         }
@@ -278,13 +287,18 @@ final class Node: Sendable {
             inspector: FileInspector(store: self.service, scanner: self.settings.scanner, group: self.group),
             advertised: advertised, clientAddress: self.clientAddress, loopGroup: self.replicationLoop,
             logger: self.logger)
-        let member = try await enlistment.run()
+        let member = try await self.enlist(enlistment, clearance)
         self.member.withLock { $0 = member }
+        let setupCode = SetupCodeFile(dataDirectory: self.dataDirectory)
         let enrolment = Enrolment(
             advertised: advertised, clientAddress: self.clientAddress, registration: self.settings.registration,
-            versions: self.settings.versions)
-        let orders = Task { await member.obeyOrders(dataDirectory: self.dataDirectory) }
-        defer { orders.cancel() }
+            versions: self.settings.versions, requiresSetupCode: setupCode.exists)
+        let background = [
+            Task { await member.obeyOrders(dataDirectory: self.dataDirectory) },
+            Task { await member.awaitFirstAccount(setupCode, marker: self.settings.workspaceMarker) },
+            Task { await member.keep(self.reserve) },
+        ]
+        defer { for task in background { task.cancel() } }
         try await member.enrol(enrolment)
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask {
@@ -300,6 +314,26 @@ final class Node: Sendable {
             try await tasks.next()
         }
         self.logger.info("Drained and removed")
+    }
+
+    private var reserve: DiskReserve { DiskReserve(dataDirectory: self.dataDirectory) }
+
+    private func makeRoomToStart(shardCount: Int) throws {
+        let bytes = try self.reserve.makeRoomToStart(shardCount: shardCount)
+        guard bytes > 0 else { return }
+        self.logger.warning("Disk full: starting with a part of the reserve", metadata: ["bytes": "\(bytes)"])
+    }
+
+    /// After a crash the log continues in a new segment. On a full disk, only the reserve has room for one.
+    private func enlist(_ enlistment: Enlistment, _ clearance: BootstrapGate.Clearance) async throws -> Member {
+        do {
+            return try await enlistment.run(clearance)
+        } catch ReplicationFailure.log(.disk(let failure)) where [ENOSPC, EDQUOT].contains(failure.errorNumber) {
+            let advice =
+                try self.reserve.release() > 0
+                ? "the disk reserve is now released, so start the node again" : "free space on the volume"
+            throw NodeFailure("\(ReplicationFailure.log(.disk(failure))); \(advice)")
+        }
     }
 
     private func stop(within deadline: StopDeadline) async {

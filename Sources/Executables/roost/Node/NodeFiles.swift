@@ -25,10 +25,11 @@ final class NodeFiles: Sendable {
         system: ClusterActorSystem
     ) throws {
         let logger = Logger(label: "roost.files")
+        let reserve = DiskReserve(dataDirectory: dataDirectory)
         do throws(ChunkError) {
             self.chunks = try FileChunks(
                 directory: "\(dataDirectory)/files", chunkBytesMax: FileChunk.bytesMax, logger: logger,
-                fault: Self.fault)
+                fault: { Self.fault(reserve) })
         } catch {
             throw NodeFailure("\(dataDirectory)/files: \(error)")
         }
@@ -41,16 +42,19 @@ final class NodeFiles: Sendable {
         self.store = FileStore(
             chunks: self.chunks, bucket: self.bucket, catalogue: FilePlaces(router: router, host: host), system: system,
             logger: logger)
-        self.keeper = FileKeeper(store: self.store, now: { .wallClock })
+        var keeping = FileKeeperSettings()
+        // `Member.keep` logs why a disk cannot be measured.
+        keeping.isShortOfSpace = { (try? reserve.measure().isShort) ?? false }
+        self.keeper = FileKeeper(store: self.store, settings: keeping, now: { .wallClock })
         PersistenceActor.host(on: system, disk: self.chunks, bucket: self.bucket, replicas: host, logger: logger)
     }
 
-    private static func fault() -> ChunkError? {
+    private static func fault(_ reserve: DiskReserve) -> ChunkError? {
         #if DEBUG || ROOST_CHAOS
-            ChaosDisk.isFull ? .diskFull : nil
-        #else
-            nil
+            if ChaosDisk.isFull { return .diskFull }
         #endif
+        // If the disk cannot be measured, the write itself reports what is wrong.
+        return (try? reserve.measure().refusesUploads) == true ? .diskFull : nil
     }
 
     /// Begins to compare, repair and check.

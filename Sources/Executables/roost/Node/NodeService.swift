@@ -20,6 +20,7 @@ final class NodeService: ChatService, FeedSource {
         var backups: (any BackupOperations)?
         var sink: (any FeedSink)?
         var waiting: [String] = ["starting"]
+        var isBootstrapBlocked = false
     }
     private let state = Mutex(State())
     private let descriptors: DescriptorReserve
@@ -58,7 +59,14 @@ final class NodeService: ChatService, FeedSource {
         if let sink { router.feeds.setSink(sink) }
     }
 
-    func isWaiting(for reasons: [String]) { self.state.withLock { $0.waiting = reasons } }
+    func isWaiting(for reasons: [String], isBootstrapBlocked: Bool = false) {
+        self.state.withLock { state in
+            state.waiting = reasons
+            state.isBootstrapBlocked = isBootstrapBlocked
+        }
+    }
+
+    var isBootstrapBlocked: Bool { self.state.withLock { $0.isBootstrapBlocked } }
 
     // MARK: ChatService
 

@@ -1,6 +1,7 @@
 import ChatService
 import ClusterModel
 import Foundation
+import Identity
 import Telemetry
 
 /// The metrics of the program and its machine. They are there from the start, also while the node waits for a cluster.
@@ -8,6 +9,12 @@ enum ProcessMetrics {
     static func register(service: NodeService, dataDirectory: String, in metrics: Metrics = .shared) {
         metrics.reading("roost_ready", "1 if the node is ready to serve requests.") {
             service.readiness.isReady ? 1 : 0
+        }
+        metrics.reading(
+            "roost_bootstrap_blocked", "1 while the node has no data and its backup archive may hold a workspace."
+        ) { service.isBootstrapBlocked ? 1 : 0 }
+        metrics.reading("roost_setup_code_required", "1 while the first account needs the setup code.") {
+            SetupCode(requiredIn: service.directory) == nil ? 0 : 1
         }
         metrics.gauge(
             "roost_build_info", "Always 1. The labels name the program's version and commit.",
@@ -25,12 +32,16 @@ enum ProcessMetrics {
     }
 
     private static func disk(_ dataDirectory: String) -> [Metrics.Reading] {
-        guard let usage = NodeUsage.measure(dataDirectory: dataDirectory) else { return [] }
+        guard let space = try? DiskReserve(dataDirectory: dataDirectory).measure() else { return [] }
         return [
-            .init("roost_disk_size_bytes", "Size of the data directory's file system.", Double(usage.diskBytes)),
+            .init("roost_disk_size_bytes", "Size of the data directory's file system.", Double(space.size)),
             .init(
                 "roost_disk_free_bytes", "Space on the data directory's file system that the node can still use.",
-                Double(usage.diskFreeBytes)),
+                Double(space.free)),
+            .init("roost_disk_reserve_bytes", "Space that the node holds in reserve.", Double(space.held)),
+            .init(
+                "roost_disk_reserve_released", "1 while the node needs a disk reserve and has none to release.",
+                space.state == .released ? 1 : 0),
         ]
     }
 

@@ -5,7 +5,7 @@ import Founding
 struct NodeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "node", abstract: "Run a manual recovery operation on one node.",
-        subcommands: [Init.self, ForceQuorum.self, ResetPasswordCommand.self])
+        subcommands: [Init.self, ForceQuorum.self, ResetPasswordCommand.self, ReleaseReserveCommand.self])
 
     /// Where a majority of a group's nodes is gone for good, nobody may ever lead it again by itself.
     struct ForceQuorum: AsyncParsableCommand {
@@ -64,44 +64,63 @@ struct NodeCommand: AsyncParsableCommand {
         }
     }
 
-    /// Where a seed is gone for good before the first start, nobody would ever found.
+    /// Where a seed is gone for good before the first start, or the archive holds a workspace, nobody would ever found.
     struct Init: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "init",
-            abstract: "Bootstrap the cluster when the first seed cannot reach the other seeds.",
+            abstract: "Bootstrap the cluster when the first seed does not do so by itself.",
             discussion: """
-                Run this on the first seed's machine while that node is waiting. Pass the hash of the seed list \
-                from the node's log ("seeds.hash") to --confirm. Never run this if a node of an earlier cluster \
-                with these seeds might return: you would have two clusters.
+                Run this on the first seed's machine while that node is waiting.
+
+                If it cannot reach the other seeds, pass the hash of the seed list from its log ("seeds.hash") to \
+                --confirm. Never do this if a node of an earlier cluster with these seeds might return: you would \
+                have two clusters.
+
+                If a backup archive holds a workspace or cannot be read, and you want an empty workspace instead of \
+                a restore, pass --new-workspace. With several seeds, pass both options. The first account then needs \
+                the setup code, which this command prints.
                 """)
 
-        @Option(help: ArgumentHelp("The waiting node's data directory.", valueName: "dir"))
-        var data = "./roost-data"
+        @OptionGroup var directory: NodeDataOption
         @Option(help: ArgumentHelp("The hash of the seed list: 16 hexadecimal digits.", valueName: "hash"))
-        var confirm: String
+        var confirm: String?
+        @Flag(help: "Start an empty workspace although the backup archive may hold one.")
+        var newWorkspace = false
 
         func run() async throws {
-            guard let hash = SeedListHash(self.confirm) else {
-                throw UsageError("--confirm: '\(self.confirm)' is not 16 hexadecimal digits")
-            }
-            try DataDirectory.actAsOwner(of: self.data)
-            guard FileManager.default.fileExists(atPath: self.data + "/lock") else {
-                throw UsageError("--data: no node has been started with \(self.data)")
-            }
-            guard !FileManager.default.fileExists(atPath: self.data + "/identity") else {
-                throw NodeFailure("\(self.data) already belongs to a cluster")
-            }
-            let request = InitRequest(dataDirectory: self.data)
-            try request.write(hash)
-            for _ in 0..<50 {
-                if FileManager.default.fileExists(atPath: self.data + "/identity") {
-                    print("founded")
-                    return
+            let hash = try self.confirm.map { text in
+                guard let hash = SeedListHash(text) else {
+                    throw UsageError("--confirm: '\(text)' is not 16 hexadecimal digits")
                 }
-                try await Task.sleep(for: .milliseconds(100))
+                return hash
             }
-            unlink(request.path)
-            throw NodeFailure("the node did not bootstrap a cluster within 5 s; check its log")
+            guard hash != nil || self.newWorkspace else { throw UsageError("--confirm or --new-workspace is required") }
+            let data = try self.directory.enter()
+            guard FileManager.default.fileExists(atPath: data + "/lock") else {
+                throw UsageError("--data: no node has been started with \(data)")
+            }
+            guard !FileManager.default.fileExists(atPath: data + "/identity") else {
+                throw NodeFailure("\(data) already belongs to a cluster")
+            }
+            let request = InitRequest(dataDirectory: data)
+            defer { request.withdraw() }
+            if self.newWorkspace { try request.writeNewWorkspace() }
+            if let hash { try request.write(hash) }
+            guard try await Self.wait(seconds: 5, for: { FileManager.default.fileExists(atPath: data + "/identity") })
+            else {
+                let advice = hash == nil ? ". With several seeds, also pass --confirm" : ""
+                throw NodeFailure("the node did not bootstrap a cluster within 5 s; check its log\(advice)")
+            }
+            print("founded")
+            let file = SetupCodeFile(dataDirectory: data)
+            guard file.exists else { return }
+            _ = try await Self.wait(seconds: 30) { file.code != nil }
+            print("The first account needs the setup code: \(file.code ?? "see \(file.path) once the node is ready")")
+        }
+
+        private static func wait(seconds: Int, for condition: () -> Bool) async throws -> Bool {
+            for _ in 0..<seconds * 10 where !condition() { try await Task.sleep(for: .milliseconds(100)) }
+            return condition()
         }
     }
 }

@@ -6,6 +6,14 @@ struct ServeOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The node's data directory (default: ./roost-data).", valueName: "dir"))
     var data: String?
     @Option(
+        help: ArgumentHelp(
+            """
+            A file outside the data directory that the node creates once the workspace has an account. If it exists \
+            at bootstrap, the first account needs a setup code (default: none).
+            """,
+            valueName: "file"))
+    var workspaceMarker: String?
+    @Option(
         help: ArgumentHelp("The address to listen on for clients (default: 127.0.0.1:8080).", valueName: "host:port"))
     var listen: String?
     @Option(

@@ -16,6 +16,7 @@ import SignOn
 /// What a node runs with: command line, then environment, then file, then default; all of it checked.
 struct ServeSettings: Sendable {
     var dataDirectory = "./roost-data"
+    var workspaceMarker: String?
     var listen = PeerAddress(host: "127.0.0.1", port: 8080)
     var peerListen = PeerAddress(host: "127.0.0.1", port: 7400)
     var peerAdvertise: PeerAddress?
@@ -74,6 +75,9 @@ struct ServeSettings: Sendable {
         settings.warnings = source.warnings
         if let data = source[.data, options.data] { settings.dataDirectory = data }
         guard !settings.dataDirectory.isEmpty else { throw UsageError("--data: the path is empty") }
+        if let path = source[.workspaceMarker, options.workspaceMarker], !path.isEmpty {
+            settings.workspaceMarker = path
+        }
         settings.acme = try ACMESettings.resolve(source, options.acme)
         if settings.acme != nil { settings.listen = PeerAddress(host: "0.0.0.0", port: 443) }
         if let text = source[.listen, options.listen] { settings.listen = try ownAddress(text, "listen") }
@@ -314,7 +318,7 @@ struct ServeSettings: Sendable {
             ("clamd", self.scanner?.description ?? ""),
             ("link-previews", self.linkPreviews ? "on" : "off"),
             ("http-listen", self.httpListen.map { "\($0)" } ?? ""),
-            ("providers", self.providersFile ?? ""),
+            ("providers", self.providersFile ?? ""), ("workspace-marker", self.workspaceMarker ?? ""),
             ("ca-file", self.caFile ?? ""), ("delivery-retry-seconds", "\(self.deliveryRetries)"),
             (
                 "preview-allow",

@@ -1,6 +1,7 @@
 /// The options of `roost serve` as keys of the configuration file; as variables they are `ROOST_PEER_LISTEN`.
 enum SettingName: String, CaseIterable {
     case data
+    case workspaceMarker = "workspace-marker"
     case listen
     case peerListen = "peer-listen"
     case peerAdvertise = "peer-advertise"

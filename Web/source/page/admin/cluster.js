@@ -119,11 +119,13 @@ function gauges({ id, state, usage }, shards) {
   const left = shards.filter(({ replicas }) => replicas.some(({ node_id }) => node_id === id)).length
   const drain = state === "draining" ? [gauge(phrases.shardsLeft(left), 1 - left / shards.length)] : []
   if (!usage) return drain
-  const { disk_bytes, disk_free_bytes, load_percent, cores } = usage
+  const { disk_bytes, disk_free_bytes, disk_state, disk_reserve, load_percent, cores } = usage
   const load = load_percent / 100
   const full = 1 - disk_free_bytes / disk_bytes
   return [
     gauge(phrases.diskFree(sizeOf({ size: disk_free_bytes }), sizeOf({ size: disk_bytes })), full, full > 0.9),
+    ...(disk_state === "full" ? [element("p.caution", {}, phrases.diskIsFull)] : []),
+    ...(disk_reserve === "released" ? [element("p.caution", {}, phrases.reserveReleased)] : []),
     gauge(phrases.load(tenths.format(load), cores), load / cores, load > cores),
     ...drain,
   ]

@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import HTTPTypes
+import Identity
 import SignOn
 import UseCases
 
@@ -33,6 +34,7 @@ extension RestService {
             writer.field("password_login", directory.workspace.passwordLogin.name)
             writer.field("public_url", self.configuredBaseURL?.description)
             writer.field("first_account", directory.accounts.count == 0)
+            writer.field("setup_code_required", SetupCode(requiredIn: directory) != nil)
             writer.field("workspace_name", directory.workspace.name)
             writer.endObject()
         }

@@ -27,6 +27,9 @@ extension RouteDoc {
                     .init(
                         "first_account",
                         .described(.bool, "True if no account exists yet. The first account needs no invite.")),
+                    .init(
+                        "setup_code_required",
+                        .described(.bool, "True if the first account needs `setup_code`.")),
                     .init("workspace_name", .described(.text, "Empty until an administrator has set it.")),
                 ]))
         ],
@@ -40,11 +43,14 @@ extension RouteDoc {
             .optional("email", TextRule.emailAddress.schema),
             .optional("display_name", TextRule.displayName.schema),
             .optional("invite", .text),
+            .optional(
+                "setup_code",
+                .described(.text, "From the file `setup-code` in a node's data directory, if one is required.")),
         ]),
         answers: [.created(.ref(.grant), "The account and its first session.")],
         refusals: [
             .inviteRequired, .inviteInvalid, .registrationClosed, .nameTaken, .alreadyExists, .aborted, .rateLimited,
-            .passwordLoginDisabled,
+            .passwordLoginDisabled, .setupCodeRequired,
             .notReady, .unavailable, .outcomeUnknown, .overloaded, .diskFull,
         ])
 
@@ -74,7 +80,7 @@ extension RouteDoc {
             .invalidCredentials, .totpRequired, .totpInvalid, .secondFactorRequired, .publicURLMissing,
             .unsupportedVersion, .userDeactivated, .rateLimited, .notReady, .unavailable, .outcomeUnknown, .overloaded,
             .diskFull, .passwordLoginDisabled, .signOnInvalid, .signOnRefused, .linkRequired, .identityTaken,
-            .providerUnavailable, .conflict, .nameTaken, .aborted, .forbidden,
+            .providerUnavailable, .conflict, .nameTaken, .aborted, .forbidden, .setupCodeRequired,
         ])
 
     static let refresh = RouteDoc(

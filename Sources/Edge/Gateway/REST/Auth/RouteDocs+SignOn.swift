@@ -17,7 +17,7 @@ extension RouteDoc {
     private static let ofResponses: [ProblemCode] =
         Self.ofFlows + [
             .signOnRefused, .userDeactivated, .linkRequired, .identityTaken, .nameTaken, .aborted, .conflict,
-            .rateLimited, .unavailable, .outcomeUnknown, .overloaded, .diskFull,
+            .setupCodeRequired, .rateLimited, .unavailable, .outcomeUnknown, .overloaded, .diskFull,
         ]
     private static let errorPage = "With `Accept: text/html`, an error redirects to `/#/sign-on?error=CODE`."
     private static let ticketPage = Answer(

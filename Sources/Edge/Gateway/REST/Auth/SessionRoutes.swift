@@ -40,6 +40,7 @@ extension RestService {
             // What is no id names an invite that nobody has: the directory says whether one was needed at all.
             invite: request.invite.map { InviteID($0) ?? InviteID(high: 0, low: 0) })
         account.language = call.language
+        account.setupCode = request.setupCode
         return Self.response(try await self.signIn.signUp(account, from: call.client), cookie, status: .created)
     }
 

@@ -1,3 +1,4 @@
+import ChatService
 import Foundation
 import NIOPosix
 
@@ -21,18 +22,32 @@ struct DiskCheck: DoctorCheck {
             // `DataCheck` reports that.
             guard directory.whyNotWritable == nil else { return [] }
             let path = directory.path
-            return [try Self.space(at: path), Self.syncTime(at: path)] + Self.fileSystem(at: path)
+            return try Self.space(at: path, hasData: subject.identity != nil) + [Self.syncTime(at: path)]
+                + Self.fileSystem(at: path)
         }
     }
 
-    private static func space(at path: String) throws -> Finding {
-        var volume = statvfs()
-        guard statvfs(path, &volume) == 0 else { throw NodeFailure("\(path): \(String(cString: strerror(errno)))") }
-        let (free, size) = (UInt64(volume.f_bavail * volume.f_frsize), UInt64(volume.f_blocks * volume.f_frsize))
-        let message = "\(FileSize(free)) of \(FileSize(size)) are free."
-        let advice = "Free space or enlarge the volume. Delete nothing inside the data directory."
-        if free < Self.freeBytes.failure { return .failure(message, advice: advice) }
-        return free < max(Self.freeBytes.warning, size / 20) ? .warning(message, advice: advice) : .ok(message)
+    private static func space(at path: String, hasData: Bool) throws -> [Finding] {
+        let space = try DiskReserve(dataDirectory: path).measure()
+        let isHeld = hasData && space.state == .held
+        let message =
+            "\(FileSize(space.free)) of \(FileSize(space.size)) are free."
+            + (isHeld ? " The node holds \(FileSize(space.held)) more in reserve." : "")
+        let advice =
+            "Free space or enlarge the volume. Delete nothing inside the data directory."
+            + (isHeld ? " If writes fail, run 'roost node release-reserve' and delete files in Roost." : "")
+        let status: Finding.Status =
+            if space.free < Self.freeBytes.failure {
+                .failure
+            } else if space.free < max(Self.freeBytes.warning, space.size / 20) { .warning } else { .ok }
+        let finding = Finding(status: status, message: message, advice: status == .ok ? nil : advice)
+        guard hasData, space.state == .released, space.free < space.freeToRefill else { return [finding] }
+        return [
+            finding,
+            .warning(
+                "The disk reserve is released until \(FileSize(space.freeToRefill)) are free.",
+                advice: "See \"The disk reserve is released\" in the runbook."),
+        ]
     }
 
     private static func syncTime(at path: String) -> Finding {

@@ -1,0 +1,27 @@
+/// Whether this server has lost a workspace, and who could create the first account of the next one.
+struct WorkspaceCheck: DoctorCheck {
+    let name = "workspace"
+
+    private static let advice = "See \"A server has lost its data\" in the runbook."
+
+    func run(_ subject: DoctorSubject) async -> [Finding] {
+        guard subject.identity == nil else {
+            let file = SetupCodeFile(dataDirectory: subject.settings.dataDirectory)
+            guard file.exists else { return [] }
+            let message = "The workspace is empty, and its first account needs the setup code in \(file.path)."
+            return [.warning(message, advice: Self.advice)]
+        }
+        let earlier = EarlierWorkspace(settings: subject.settings)
+        if let folder = earlier.orphanedData {
+            return [.failure("\(folder) holds a node's data, but its identity is unusable.", advice: Self.advice)]
+        }
+        // A node with seeds may be about to join its cluster.
+        let status: Finding.Status = subject.settings.seeds.isEmpty ? .failure : .warning
+        if let objection = await earlier.archiveObjection() {
+            let message = "The node has no data, and will not bootstrap a workspace: \(objection)."
+            return [Finding(status: status, message: message, advice: Self.advice)]
+        }
+        guard let trace = earlier.traceOnMachine else { return [] }
+        return [.warning("The node has no data, but \(trace) shows an earlier workspace.", advice: Self.advice)]
+    }
+}

@@ -1,0 +1,46 @@
+import ChatService
+import ClusterModel
+import Foundation
+import Identity
+import Logging
+import Membership
+import Routing
+
+extension Member {
+    /// Shows the setup code in the data directory while it is required. Then records that this machine has a workspace.
+    func awaitFirstAccount(_ file: SetupCodeFile, marker: String?) async {
+        while !Task.isCancelled {
+            var pause = Duration.milliseconds(250)
+            do {
+                let directory = self.router.directory
+                if directory.accounts.anyAdministrator != nil {
+                    try file.remove()
+                    if let marker { try self.create(marker: marker) }
+                    return
+                }
+                if let code = SetupCode(requiredIn: directory), file.code != code.text {
+                    try file.write(code.text)
+                    self.logger.warning("The first account needs the setup code", metadata: ["file": "\(file.path)"])
+                }
+            } catch {
+                self.logger.error(
+                    "Cannot update the setup code or the workspace marker", metadata: ["error": "\(error)"])
+                pause = .seconds(60)
+            }
+            try? await Task.sleep(for: pause)
+        }
+    }
+
+    private func create(marker: String) throws(NodeFailure) {
+        guard access(marker, F_OK) != 0 else { return }
+        let text = "This machine has served a Roost workspace, in cluster \(self.identity.cluster).\n"
+        let url = URL(fileURLWithPath: marker)
+        do {
+            try FileManager.default.createDirectory(
+                at: url.deletingLastPathComponent(), withIntermediateDirectories: true)
+            try DurableFile.replace(url.path, with: Array(text.utf8))
+        } catch {
+            throw NodeFailure("--workspace-marker: cannot write \(marker): \(error)")
+        }
+    }
+}
