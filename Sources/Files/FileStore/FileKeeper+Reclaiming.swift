@@ -11,6 +11,8 @@ struct DeletedChunks {
     /// When each chunk was first seen in a file. A chunk that was written again since then belongs to a new upload.
     private var namedSince: [UInt64: Timestamp] = [:]
 
+    var count: Int { self.namedSince.count }
+
     /// - Parameter named: all that the shard's files named in a listing that began at `time`.
     /// - Returns: the chunks that only earlier listings named, each with the time when it was first seen.
     mutating func update(named: Set<UInt64>, at time: Timestamp) -> [UInt64: Timestamp] {
@@ -28,12 +30,22 @@ extension FileKeeper {
     func reclaimWhileShort() async throws(CancellationError) {
         var watched: [ShardID: DeletedChunks] = [:]
         while self.settings.isShortOfSpace() {
-            let began = ContinuousClock.now
             let shards = await self.catalogue.shardsKept()
-            watched = watched.filter { shards[$0.key] != nil }
-            for shard in shards.keys { try await self.reclaim(in: shard, &watched[shard, default: DeletedChunks()]) }
-            // With many files, listing them must not take more than a fifth of the time.
-            let pause = max(self.settings.lookInterval, min((ContinuousClock.now - began) * 4, .seconds(60)))
+            // All at once: a shard whose rows wait for space takes seconds to respond, and must not delay the others.
+            watched = await withTaskGroup(of: (ShardID, DeletedChunks).self) { [watched] tasks in
+                for shard in shards.keys {
+                    tasks.addTask {
+                        var chunks = watched[shard] ?? DeletedChunks()
+                        // It throws only when cancelled, which the pause below reports.
+                        try? await self.reclaim(in: shard, &chunks)
+                        return (shard, chunks)
+                    }
+                }
+                return await tasks.reduce(into: [:]) { $0[$1.0] = $1.1 }
+            }
+            // Listing many files takes time.
+            let count = watched.values.reduce(0) { $0 + $1.count }
+            let pause = self.settings.lookInterval + .seconds(min(count / 20_000, 60))
             guard (try? await Task.sleep(for: pause)) != nil else { throw CancellationError() }
         }
     }

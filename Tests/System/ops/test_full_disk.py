@@ -50,12 +50,13 @@ def attach(person, room, size):
 
 
 def fill(nodes, person, room):
-    """Until all nodes refuse writes. A read makes the leader write its rows, which find no room."""
+    """Until all nodes refuse writes. A read makes a node write its rows, which find no room."""
     def is_full():
         for node in nodes:
             node.volume.fill()
-        post(person, room, text=os.urandom(1_500).hex())
-        for node in nodes:
+        for node in (node for node in nodes if disk(node) != "full"):
+            for _ in range(20):
+                post(person.on(node), room, text=os.urandom(1_900).hex())
             person.on(node).get(f"/v1/channels/{room}/messages", params={"consistency": "local"})
         return all(disk(node) == "full" for node in nodes)
 
