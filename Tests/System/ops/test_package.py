@@ -279,6 +279,13 @@ def test_two_commands_give_an_https_address(debian):
     assert "does not trust" not in debian.run(f"update-ca-certificates; {setup}")
     assert debian.run("stat -c %a /etc/roost/*; sort /etc/roost/roost.env") == settings
 
+    # After the data is lost, a visitor cannot take the public server, and the operator can.
+    debian.run("systemctl stop roost; rm -r /var/lib/roost; systemctl start roost")
+    options = eventually(lambda: sandbox.https("/auth/options"), "a new certificate")
+    assert json.loads(options)["setup_code_required"]
+    assert "has had a workspace before" in debian.run(setup, f"ada\n{password}\n{password}\n")
+    assert json.loads(sandbox.https("/auth/login", f"--json {credentials}"))["user"]["role"] == "admin"
+
 
 def test_the_backup_steps_work_under_systemd(debian):
     debian.run(INSTALL)

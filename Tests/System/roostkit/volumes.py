@@ -45,7 +45,7 @@ def volume(folder, megabytes, kind="tmpfs"):
         source = ["-o", "loop", image]
     mounted = subprocess.run(["mount", *source, folder], capture_output=True, text=True)
     if mounted.returncode:
-        pytest.skip(f"needs the right to mount a file system: {mounted.stderr.strip()}")
+        pytest.skip(f"only root may mount: {mounted.stderr.strip()}")
     try:
         yield Volume(folder)
     finally:
