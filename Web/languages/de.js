@@ -56,9 +56,9 @@ export default {
   firstAccount: "Es gibt noch keine Konten. Das erste Konto wird Administrator.",
   earlierWorkspace:
     "Auf diesem Server gab es schon einen Workspace. Falls seine Daten verloren gingen, erstelle kein Konto: Der Betreiber kann das Backup wiederherstellen. Für einen Neuanfang brauchst du den Einrichtungscode.",
-  setupCode: "Einrichtungscode",
-  setupCodeHint: "Er steht in der Datei setup-code im Datenverzeichnis des Servers.",
-  setupCodeWrong: "Der Einrichtungscode ist falsch.",
+  serverCode: "Einrichtungscode",
+  serverCodeHint: "Er steht in der Datei setup-code im Datenverzeichnis des Servers.",
+  serverCodeWrong: "Der Einrichtungscode ist falsch.",
   welcomeToRoost: "Willkommen bei Roost",
   signInTo: (name) => `Bei ${name} anmelden`,
   joinWorkspace: (name) => `${name} beitreten`,

@@ -47,9 +47,9 @@ export default {
   firstAccount: "There are no accounts yet. The first account becomes the administrator.",
   earlierWorkspace:
     "This server has had a workspace before. If its data was lost, do not create an account: the operator can restore the backup. Starting over needs the setup code.",
-  setupCode: "Setup code",
-  setupCodeHint: "It is in the file setup-code in the server’s data directory.",
-  setupCodeWrong: "The setup code is wrong.",
+  serverCode: "Setup code",
+  serverCodeHint: "It is in the file setup-code in the server’s data directory.",
+  serverCodeWrong: "The setup code is wrong.",
   welcomeToRoost: "Welcome to Roost",
   signInTo: (name) => `Sign in to ${name}`,
   joinWorkspace: (name) => `Join ${name}`,

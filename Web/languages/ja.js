@@ -56,9 +56,9 @@ export default {
   firstAccount: "アカウントはまだありません。最初のアカウントが管理者になります。",
   earlierWorkspace:
     "このサーバーには以前ワークスペースがありました。データが失われた場合は、アカウントを作成しないでください。運用担当者がバックアップから復元できます。新しく始めるにはセットアップコードが必要です。",
-  setupCode: "セットアップコード",
-  setupCodeHint: "サーバーのデータディレクトリにあるファイル setup-code に記載されています。",
-  setupCodeWrong: "セットアップコードが正しくありません。",
+  serverCode: "セットアップコード",
+  serverCodeHint: "サーバーのデータディレクトリにあるファイル setup-code に記載されています。",
+  serverCodeWrong: "セットアップコードが正しくありません。",
   welcomeToRoost: "Roost へようこそ",
   signInTo: (name) => `${name} にサインイン`,
   joinWorkspace: (name) => `${name} に参加`,

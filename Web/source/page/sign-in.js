@@ -159,7 +159,7 @@ function showSignUp(flow, invite) {
       await register(filled({ ...values, invite: invite ?? values.invite?.trim().split("/").at(-1) }))
     } catch (problem) {
       if (problem.code === "setup_code_required" && needsCode) {
-        throw Object.assign(problem, { errors: [{ field: "setup_code", message: phrases.setupCodeWrong }] })
+        throw Object.assign(problem, { errors: [{ field: "setup_code", message: phrases.serverCodeWrong }] })
       }
       // Somebody else may have been the first meanwhile: then an invite may be needed.
       if (isFirst) Object.assign(options, await signUpOptions().catch(() => options))
@@ -176,9 +176,9 @@ function showSignUp(flow, invite) {
     needsCode && element("p.caution", {}, phrases.earlierWorkspace),
     needsCode &&
     field(
-      phrases.setupCode,
+      phrases.serverCode,
       element("input", { name: "setup_code", required: true, autocomplete: "off", spellcheck: "false" }),
-      phrases.setupCodeHint,
+      phrases.serverCodeHint,
     ),
     ...(isFirst ? [] : providersAboveForm(options)),
     field(phrases.username, usernameInput({ minlength: 2, maxlength: 32 }), phrases.fieldErrors.usernameLetters),
