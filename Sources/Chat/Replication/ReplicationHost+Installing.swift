@@ -75,7 +75,9 @@ extension ReplicationHost {
         self.snapshots.forgetArrival(of: replica.shard)
         self.repairFailed(error, of: replica)
         // Its rows are wrong now, so a restart must not serve them.
-        if error.damage == Self.replayDiffers { self.markDamaged(replica, DamageNote(Self.replayDiffers, isDiverged: true)) }
+        if error.damage == Self.replayDiffers {
+            self.markDamaged(replica, DamageNote(Self.replayDiffers, isDiverged: true))
+        }
     }
 
     /// Brings a file that replaces a damaged one up to the entries that were applied before. It happens off the loop, so

@@ -29,7 +29,9 @@ extension ShardProjection {
                     let (id, count): (Int64, Int64) = (row[0], row[1])
                     let first = EventRow.seq(id)
                     let entries = try EventRun.entries(Self.bytes(row, 2), first: first, count: count)
-                    if row[3] as Int64? == 0 { HistoryGap.add(entries.map(\.mark), from: first, of: channel, to: &gaps) }
+                    if row[3] as Int64? == 0 {
+                        HistoryGap.add(entries.map(\.mark), from: first, of: channel, to: &gaps)
+                    }
                     try loaded.restore(.run(channel, first: first, entries.map(\.mark)))
                     for (place, entry) in entries.enumerated() where entry.mark.at > horizon {
                         guard let key = entry.key else { continue }

@@ -224,7 +224,8 @@ import Testing
     @Test func `records that follow a trim stay, whatever the batches are`() throws {
         let key = ItemKey.of(MessageID(channel: general, seq: 5))
         let changes: [RowChange] = [
-            .put(kind: .reaction, key: key, value: [1]), .trim(general, through: 9), .put(kind: .thread, key: key, value: [2]),
+            .put(kind: .reaction, key: key, value: [1]), .trim(general, through: 9),
+            .put(kind: .thread, key: key, value: [2]),
         ]
         let (one, other) = (try Folder(), try Folder())
         let (together, apart) = (try Shard.withHistory(one.file), try Shard.withHistory(other.file))

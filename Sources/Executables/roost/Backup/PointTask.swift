@@ -69,6 +69,11 @@ struct PointTask: Sendable {
             let point = try await cluster.point(at: time)
             let warning = try await PointAge.warning(for: point.time, at: time, in: cluster, now: .wallClock)
             if let warning { ProgressLine.warn(warning) }
+            if let clock = point.clockTime {
+                ProgressLine.warn(
+                    "the writer's clock was wrong at this point (it showed \(CalendarTime(clock).text)); the point is from "
+                        + "\(CalendarTime(point.time).text) or earlier")
+            }
             let found = Found(point: point, cluster: cluster, location: location, progress: progress, warning: warning)
             let title = "\(self.activity) \(CalendarTime(point.time).text)"
             outcome = try await ProgressLine.showing(progress, as: title) { try await work(found) }

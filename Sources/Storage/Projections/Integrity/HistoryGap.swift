@@ -28,7 +28,8 @@ package struct HistoryGap: Hashable, Sendable, CustomStringConvertible {
 
     /// Writes the runs of lost events from `first` on.
     static func write(_ marks: [MessageIndex.Mark], from first: UInt64, of number: Int64, _ db: Database) throws {
-        let insert: Statement = try db.cachedStatement(sql: "INSERT INTO run (id, count, head, body) VALUES (?, ?, ?, X'')")
+        let insert: Statement = try db.cachedStatement(
+            sql: "INSERT INTO run (id, count, head, body) VALUES (?, ?, ?, X'')")
         for start in stride(from: 0, to: marks.count, by: EventRun.countMax) {
             var run = EventRun()
             for (seq, mark) in zip((first + UInt64(start))..., marks[start...].prefix(EventRun.countMax)) {
@@ -39,7 +40,9 @@ package struct HistoryGap: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Adds a run of lost events, and joins it with the gap that it continues.
-    static func add(_ marks: [MessageIndex.Mark], from first: UInt64, of channel: ChannelID, to gaps: inout [HistoryGap]) {
+    static func add(
+        _ marks: [MessageIndex.Mark], from first: UInt64, of channel: ChannelID, to gaps: inout [HistoryGap]
+    ) {
         var gap = HistoryGap(
             channel: channel, seqs: first...first + UInt64(marks.count) - 1,
             isExact: !marks.contains { $0.author == Self.nobody })

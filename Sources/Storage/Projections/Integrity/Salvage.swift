@@ -37,7 +37,9 @@ struct Salvage {
         try self.copy.copy(ShardCopy.stateTables.filter { $0 != "run" || !findsGaps })
         var machine = ShardMachine(shard: shard)
         try ShardProjection.loadRecords(self.copy.target, into: &machine)
-        for (channel, number) in try ShardProjection.readChannelNumbers(self.copy.target).sorted(by: { $0.value < $1.value }) {
+        for (channel, number) in try ShardProjection.readChannelNumbers(self.copy.target).sorted(by: {
+            $0.value < $1.value
+        }) {
             guard findsGaps else {
                 try self.decodeRuns(of: channel, number)
                 continue
