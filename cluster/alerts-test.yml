@@ -37,6 +37,28 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="RoostNodeNotReady",alertstate="firing"})
         eval_time: 35m
         exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostBootstrapBlocked
+    interval: 1m
+    input_series:
+      - {series: 'roost_bootstrap_blocked{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBootstrapBlocked",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostBootstrapBlocked",alertstate="firing"})
+        eval_time: 32m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostWorkspaceEmpty
+    interval: 1m
+    input_series:
+      - {series: 'roost_setup_code_required{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostWorkspaceEmpty",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostWorkspaceEmpty",alertstate="firing"})
+        eval_time: 32m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
   - name: RoostNodeRestarting
     interval: 1m
     input_series:
@@ -224,6 +246,17 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="RoostDiskFull",alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostDiskReserveReleased
+    interval: 1m
+    input_series:
+      - {series: 'roost_disk_reserve_released{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostDiskReserveReleased",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostDiskReserveReleased",alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
   - name: RoostDiskSpaceLow
     interval: 1m
     input_series:
@@ -362,6 +395,105 @@ tests:
         exp_samples: []
       - expr: count by (job) (ALERTS{alertname="RoostBackupBehind",alertstate="firing"})
         eval_time: 40m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupFailing
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_failing{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupFailing",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupFailing",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupOtherWriter
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_other_writer{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupOtherWriter",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupOtherWriter",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupArchiveLost
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_archive_lost{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupArchiveLost",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupArchiveLost",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupDamaged
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_damaged_objects{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupDamaged",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupDamaged",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupOldPointsDamaged
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_damaged_old_objects{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupOldPointsDamaged",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupOldPointsDamaged",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupShardUnreadable
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_unreadable_shards{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupShardUnreadable",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupShardUnreadable",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupFuturePoints
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_future_points{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupFuturePoints",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupFuturePoints",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupExpiryFailing
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_expiry_failing{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupExpiryFailing",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupExpiryFailing",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{job="roost"}', value: 1}]
+  - name: RoostBackupScrubOverdue
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_scrub_overdue{job="roost",instance="n1"}', values: 0x29 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostBackupScrubOverdue",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="RoostBackupScrubOverdue",alertstate="firing"})
+        eval_time: 60m
         exp_samples: [{labels: '{job="roost"}', value: 1}]
   - name: RoostBackupIncomplete
     interval: 1m

@@ -24,6 +24,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running but not ready"
           runbook_url: RUNBOOK.md#a-node-is-not-ready
+      - alert: RoostBootstrapBlocked
+        expr: roost_bootstrap_blocked == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no data, and its archive may hold a workspace"
+          runbook_url: RUNBOOK.md#a-server-has-lost-its-data
+      - alert: RoostWorkspaceEmpty
+        expr: roost_setup_code_required == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has had a workspace before, and now serves an empty one"
+          runbook_url: RUNBOOK.md#a-server-has-lost-its-data
       - alert: RoostNodeRestarting
         expr: changes(process_start_time_seconds{job=~"roost.*"}[30m]) > 3
         labels: {severity: warning}
@@ -140,6 +154,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full"
           runbook_url: RUNBOOK.md#a-nodes-disk-is-full
+      - alert: RoostDiskReserveReleased
+        expr: roost_disk_reserve_released == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no disk reserve"
+          runbook_url: RUNBOOK.md#the-disk-reserve-is-released
       - alert: RoostDiskSpaceLow
         expr: roost_disk_free_bytes / roost_disk_size_bytes < 0.1
         for: 10m
@@ -236,6 +257,69 @@ groups:
         annotations:
           summary: "The backup is {{ $value | humanizeDuration }} behind"
           runbook_url: RUNBOOK.md#the-backup-fails
+      - alert: RoostBackupFailing
+        expr: max by (job) (roost_backup_failing) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup is failing"
+          runbook_url: RUNBOOK.md#the-backup-fails
+      - alert: RoostBackupOtherWriter
+        expr: max by (job) (roost_backup_other_writer) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Another copy of the cluster uses the backup archive"
+          runbook_url: RUNBOOK.md#another-copy-of-the-cluster-uses-the-archive
+      - alert: RoostBackupArchiveLost
+        expr: max by (job) (roost_backup_archive_lost) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup archive is missing or was found empty"
+          runbook_url: RUNBOOK.md#the-archive-is-lost
+      - alert: RoostBackupDamaged
+        expr: max by (job) (roost_backup_damaged_objects) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "The last restore point needs objects that are damaged"
+          runbook_url: RUNBOOK.md#the-archive-is-damaged
+      - alert: RoostBackupOldPointsDamaged
+        expr: max by (job) (roost_backup_damaged_old_objects) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Some earlier restore points are damaged"
+          runbook_url: RUNBOOK.md#the-archive-is-damaged
+      - alert: RoostBackupShardUnreadable
+        expr: max by (job) (roost_backup_unreadable_shards) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup cannot copy a shard"
+          runbook_url: RUNBOOK.md#the-backup-cannot-copy-a-shard
+      - alert: RoostBackupFuturePoints
+        expr: max by (job) (roost_backup_future_points) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Restore points are dated in the future"
+          runbook_url: RUNBOOK.md#restore-points-are-dated-in-the-future
+      - alert: RoostBackupExpiryFailing
+        expr: max by (job) (roost_backup_expiry_failing) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Old restore points cannot be removed"
+          runbook_url: RUNBOOK.md#the-archive-is-not-expired-or-scrubbed
+      - alert: RoostBackupScrubOverdue
+        expr: max by (job) (roost_backup_scrub_overdue) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup archive has not been reread in time"
+          runbook_url: RUNBOOK.md#the-archive-is-not-expired-or-scrubbed
       - alert: RoostBackupIncomplete
         expr: max by (job) (roost_backup_chunks_missing) > 0
         for: 30m
