@@ -218,6 +218,9 @@ def fill(node):
     done(eve.post("/v1/reminders", {"text": "sow", "at": due}))
     done(eve.patch("/v1/users/me", {"status_text": "hibernating", "status_until": due}))
 
+    done(ada.post("/v1/cluster/scrub"))
+    load.until(lambda: all(shard["scrub"] for shard in done(ada.get("/v1/cluster"))["shards"]), 60, "the scrub")
+
     more, kept = sample_fourth.fill(ada, ben, carl, room, said[0])
 
     until = {f"eve /v1/{path}": due for path in ("scheduled", "reminders", "users/me", "users/me/channels")}
