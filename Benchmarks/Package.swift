@@ -55,11 +55,14 @@ let package = Package(
         .target(
             name: "CSearchTokenizer", dependencies: ["CSearchWords"], path: "Sources/Storage/CSearchTokenizer",
             linkerSettings: [.linkedLibrary("sqlite3")]),
+        .target(
+            name: "CPageChecksums", dependencies: ["CChecksum"], path: "Sources/Storage/CPageChecksums",
+            linkerSettings: [.linkedLibrary("sqlite3")]),
         module(
             "Storage", "Projections",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer", "CSearchWords", crypto,
-                grdb, sqlite, log,
+                "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer", "CSearchWords",
+                "CPageChecksums", crypto, grdb, sqlite, log,
             ]),
         module(
             "Cluster", "PeerTransport",
