@@ -101,6 +101,25 @@ def test_the_marker_makes_the_first_account_need_the_code(tmp_path):
 
 
 @pytest.mark.long
+def test_the_empty_workspace_under_a_volume_that_is_not_mounted_is_refused(tmp_path):
+    marker = tmp_path / "marker"
+    with Cluster(1, [*OPTIONS, "--workspace-marker", str(marker)]) as cluster:
+        node, = cluster.start().nodes
+        node.terminate()
+        hidden = node.data.rename(cluster.folder / "hidden")
+        register(node.start().wait_ready(), "ada")
+        until(marker.exists, 30, "the marker")
+        node.kill()
+        login(node.start().wait_ready(), "ada")
+
+        lose_data(node)
+        hidden.rename(node.data)
+        assert node.start().process.wait(60) == 2 and "mount the data volume" in node.tail()
+        shutil.rmtree(node.data)
+        assert needs_code(node.start().wait_ready())
+
+
+@pytest.mark.long
 @pytest.mark.skipif(not SLAPD, reason="slapd is missing; run scripts/setup --tests")
 def test_a_provider_cannot_create_the_first_account_without_the_code(tmp_path):
     with Slapd(tmp_path) as slapd, Cluster(1, OPTIONS) as cluster:

@@ -31,6 +31,20 @@ extension Member {
         }
     }
 
+    /// A volume that is not mounted can reveal the empty workspace that the package started at its installation. That
+    /// one needs no setup code. Call this after `enrol`.
+    func refuseUnguardedWorkspace(in dataDirectory: String, marker: String?) throws {
+        guard let marker, access(marker, F_OK) == 0 else { return }
+        let directory = self.router.directory
+        // With the record of this start, the directory has all earlier accounts too.
+        guard directory.registry[self.identity.node]?.life.nonce == self.nonce, directory.registry.nodes.count == 1,
+            directory.accounts.count == 0, SetupCode(requiredIn: directory) == nil
+        else { return }
+        throw UsageError(
+            "--data: \(dataDirectory) holds a workspace without accounts, but \(marker) shows an earlier one; mount "
+                + "the data volume, or empty the directory to restore the backup or to start over")
+    }
+
     private func create(marker: String) throws(NodeFailure) {
         guard access(marker, F_OK) != 0 else { return }
         let text = "This machine has served a Roost workspace, in cluster \(self.identity.cluster).\n"

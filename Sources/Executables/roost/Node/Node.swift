@@ -300,6 +300,7 @@ final class Node: Sendable {
         ]
         defer { for task in background { task.cancel() } }
         try await member.enrol(enrolment)
+        try member.refuseUnguardedWorkspace(in: self.dataDirectory, marker: self.settings.workspaceMarker)
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask {
                 while !self.service.readiness.isReady { try await Task.sleep(for: .milliseconds(20)) }
