@@ -217,6 +217,10 @@ def test_one_seeds_archive_stops_the_whole_cluster_and_every_node_asks_for_the_c
         check_problem(sign_up(first), 503)
 
         command = re.findall(r"roost (node init --new-workspace --confirm [0-9a-f]{16})", third.tail())[-1]
+        assert "on the first" in roost(*command.split(), "--data", third.data, status=1).stderr
+        wait_blocked(third)
+        check_problem(sign_up(first), 503)
+
         code = roost(*command.split(), "--data", first.data).stdout.split()[-1]
         for node in cluster.nodes:
             check_problem(sign_up(node.wait_ready(120)), 403, "setup_code_required")

@@ -41,7 +41,8 @@ struct BootstrapGate: Sendable {
             sink.yield(objection.map(Event.objection) ?? .cleared(.noObjection))
         }
         let operatorRequest = Self.every(.milliseconds(200)) {
-            if request.wantsNewWorkspace { sink.yield(.cleared(.newWorkspace)) }
+            guard request.wantsNewWorkspace, await self.mayBeFirstSeed() else { return }
+            sink.yield(.cleared(.newWorkspace))
         }
         let probes = self.settings.seeds.map { seed in
             Self.every(.seconds(1)) {
@@ -65,6 +66,16 @@ struct BootstrapGate: Sendable {
             }
         }
         throw CancellationError()
+    }
+
+    /// If another seed gave way, the first one would bootstrap without knowing that a setup code is required.
+    private func mayBeFirstSeed() async -> Bool {
+        let own = self.settings.peerAdvertise ?? self.settings.peerListen
+        let seeds = self.seeds
+        if seeds.addresses.contains(own) { return seeds.first == own }
+        // The list may have another name for this node. It does not listen yet, so whoever responds is another node.
+        if case .success = await self.transport.probe(seeds.first) { return false }
+        return true
     }
 
     private func report(_ objection: String) {

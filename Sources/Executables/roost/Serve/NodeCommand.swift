@@ -108,7 +108,7 @@ struct NodeCommand: AsyncParsableCommand {
             if let hash { try request.write(hash) }
             guard try await Self.wait(seconds: 5, for: { FileManager.default.fileExists(atPath: data + "/identity") })
             else {
-                let advice = hash == nil ? ". With several seeds, also pass --confirm" : ""
+                let advice = ". With several seeds, run this on the first" + (hash == nil ? ", with --confirm" : "")
                 throw NodeFailure("the node did not bootstrap a cluster within 5 s; check its log\(advice)")
             }
             print("founded")
