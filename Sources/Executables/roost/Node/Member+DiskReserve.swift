@@ -9,7 +9,9 @@ extension Member {
     /// After a release, the log and SQLite first take the space that they were waiting for.
     private static let refillDelay = Duration.seconds(10)
     private static let retryDelay = Duration.seconds(60)
-    private static let checkpointInterval = Duration.seconds(10)
+
+    /// The host begins 16 checkpoints a second, lowest shard first. Earlier requests would starve the last shards.
+    private var checkpointInterval: Duration { .seconds(max(10, self.identity.shardCount / 8)) }
 
     /// Until the task is cancelled: holds the reserve while the disk has room for it, and returns the space of deleted
     /// messages early while it has not.
@@ -25,7 +27,7 @@ extension Member {
                 if space.state != previous { self.report(space, after: previous) }
                 previous = space.state
                 if space.state == .released, nextCheckpoint <= .now {
-                    nextCheckpoint = .now + Self.checkpointInterval
+                    nextCheckpoint = .now + self.checkpointInterval
                     self.host.loop.execute { self.host.requestCheckpoints() }
                 }
                 if !space.isNeeded { pause = .seconds(5) }
