@@ -7,7 +7,7 @@ import Logging
 import Routing
 import Telemetry
 
-/// Expires old points and scrubs the archive, in turns. It starts after the writer's first point.
+/// Expires old points and scrubs the archive, in turns. It starts after the writer's first attempt at a point.
 struct Caretaker {
     private let archive: ArchiveWriter
     private let context: WriterContext

@@ -13,6 +13,8 @@ import Routing
 actor PointWriter {
     nonisolated let archive: ArchiveWriter
     nonisolated let isClaimed: Bool
+    /// Whether the archive's last point was this cluster's own at the start, and had all parts of its chains.
+    nonisolated let continuesLastPoint: Bool
     private let context: WriterContext
     private let epoch: UInt64
     /// In the order of the shards.
@@ -36,14 +38,17 @@ actor PointWriter {
     ) async {
         let last = continuesChains ? await archive.lastPoint : nil
         var copiers: [ShardCopier] = []
+        var continuesLastPoint = true
         for shard in ([.directory] + context.router.channelShards).sorted() {
             let archiver = await archive.shard(shard)
             let chain = await archiver.chain
             let resumed = last?[shard].flatMap { $0.chain == chain && $0.index == $0.chain.lastIndex ? $0 : nil }
+            if resumed == nil { continuesLastPoint = false }
             copiers.append(ShardCopier(archiver, resumed: resumed, context: context))
         }
         self.archive = archive
         self.isClaimed = isClaimed
+        self.continuesLastPoint = continuesLastPoint
         self.context = context
         self.epoch = epoch
         self.copiers = copiers

@@ -83,19 +83,28 @@ struct WriterLoop {
         // A point that hangs must show as lag, even if it began on an idle cluster.
         self.context.progress.setPending(since: self.completeAt)
         self.nextPoint = .now + self.context.settings.interval
-        self.completeAt = try await writer.writePoint()
+        do {
+            self.completeAt = try await writer.writePoint()
+        } catch ArchiveError.unavailable(let reason) {
+            // On a full disk, only expiry can make room for the first point.
+            if writer.continuesLastPoint { self.startCaretaker(of: writer) }
+            throw ArchiveError.unavailable(reason)
+        }
         self.context.progress.setPending(since: self.completeAt)
         self.nextCheck = .now + self.context.settings.checkInterval
         await self.context.publishHealth(of: writer.archive)
-        self.caretaker =
-            self.caretaker
-            ?? Task { [context, epoch] in
-                var caretaker = Caretaker(writer.archive, context, epoch: epoch)
-                try await caretaker.run()
-            }
+        self.startCaretaker(of: writer)
         // The point stands. If the cluster has just failed, the next step reports it.
         _ = try? await self.measureLag(writer)
         return true
+    }
+
+    private mutating func startCaretaker(of writer: PointWriter) {
+        guard self.caretaker == nil else { return }
+        self.caretaker = Task { [context, epoch] in
+            var caretaker = Caretaker(writer.archive, context, epoch: epoch)
+            try await caretaker.run()
+        }
     }
 
     /// - Returns: whether there are writes that are in no point.

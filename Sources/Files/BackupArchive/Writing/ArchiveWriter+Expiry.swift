@@ -47,7 +47,7 @@ extension ArchiveWriter {
         }
         let expired = names[..<kept.startIndex].map(cluster.names.point)
         if !expired.isEmpty {
-            try await self.confirm(beforeChange: true)
+            try await self.confirmRemoval()
             try await cluster.store.remove(all: expired)
             self.points.removeAll { $0 < kept[kept.startIndex] }
         }
@@ -59,7 +59,7 @@ extension ArchiveWriter {
         for shard in last.shards {
             let needed = oldest.compactMap { $0?[shard.shard]?.chain.id }.reduce(shard.chain.id, min)
             guard try await cluster.hasChain(of: shard.shard, before: needed) else { continue }
-            try await self.confirm(beforeChange: true)
+            try await self.confirmRemoval()
             do {
                 let chunks = try await live(shard.shard)
                 report.objects += try await self.shard(shard.shard).removeChains(before: needed, live: chunks)
@@ -74,6 +74,16 @@ extension ArchiveWriter {
         }
         if let firstFailure { throw firstFailure }
         return report
+    }
+
+    /// A full disk takes no new claim, and only a removal can end that. The last claim then does, if nobody contests it.
+    private func confirmRemoval() async throws {
+        do {
+            try await self.confirm(beforeChange: true)
+        } catch ArchiveError.unavailable(let reason) {
+            try await self.confirm(beforeChange: false)
+            if let claim, try await claim.isContested() { throw ArchiveError.unavailable(reason) }
+        }
     }
 }
 
