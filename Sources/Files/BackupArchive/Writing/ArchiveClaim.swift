@@ -47,6 +47,11 @@ package actor ArchiveClaim {
     private var record: Record?
     /// A write whose outcome is unknown. The next attempt must recognize it.
     private var attempt: Record?
+    /// Whether all claims before `number` are known to be removed.
+    private var isSwept = false
+
+    /// Bounds the requests for each point in a store that refuses removals.
+    private static let sweptMax: UInt64 = 16
 
     package init(_ cluster: ClusterArchive) { self.cluster = cluster }
 
@@ -113,7 +118,17 @@ package actor ArchiveClaim {
             found = try await self.offer(record, as: number)
         }
         guard found == .record(record) else { throw self.otherWriter }
-        try await self.settle(record, as: number)
+        guard try await self.isStillLast(before: number) else { return try await self.settle(record, as: number) }
+        let older = (self.number..<number).map(self.cluster.names.claim)
+        (self.number, self.record, self.attempt, self.isSwept) = (number, record, nil, false)
+        self.isSwept = try await self.remove(older)
+    }
+
+    /// Whether nobody has passed this process, without a listing. In a versioned bucket, a listing walks over the delete
+    /// marker of every earlier claim. A successor removes this process's claim before it goes on to further numbers.
+    private func isStillLast(before number: UInt64) async throws -> Bool {
+        guard self.isSwept, let record = self.record, try await self.read(number + 1) == .empty else { return false }
+        return try await self.read(self.number) == .record(record)
     }
 
     private func requireOwnRecord() async throws {
@@ -128,14 +143,30 @@ package actor ArchiveClaim {
 
     /// Old numbers are removed, so a process that was paused can win one that others have long passed.
     private func settle(_ record: Record, as number: UInt64) async throws {
-        let names = try await self.cluster.store.names(self.cluster.names.claims)
+        self.isSwept = false
+        let oldest = number - min(number, Self.sweptMax)
+        let isOld: @Sendable (String) -> Bool = { name in ObjectNames.claimNumber(name).map { $0 < oldest } ?? false }
+        let names = try await self.cluster.store.names(self.cluster.names.claims, until: isOld)
         let last = names.compactMap(ObjectNames.claimNumber).max() ?? 0
         if last > number {
             guard last == number + 1, try await self.read(last).kind == .asked else { throw self.otherWriter }
         }
         (self.number, self.record, self.attempt) = (number, record, nil)
         let older = names.filter { ObjectNames.claimNumber($0.prefix { $0 != "." }).map { $0 < number } ?? false }
-        try await self.cluster.store.remove(all: older)
+        let isRemoved = try await self.remove(older)
+        self.isSwept = isRemoved && !names.contains(where: isOld)
+    }
+
+    /// A store that refuses removals must still get points. Expiry reports that fault.
+    ///
+    /// - Returns: whether the claims are gone.
+    private func remove(_ names: [String]) async throws -> Bool {
+        do {
+            try await self.cluster.store.remove(all: names)
+            return true
+        } catch ArchiveError.unavailable {
+            return false
+        }
     }
 
     /// - Returns: what the number holds afterwards.
@@ -161,7 +192,8 @@ package actor ArchiveClaim {
 
     /// 0 if there is no claim.
     private func lastNumber() async throws -> UInt64 {
-        try await self.cluster.store.names(self.cluster.names.claims).compactMap(ObjectNames.claimNumber).max() ?? 0
+        let names = try await self.cluster.store.names(self.cluster.names.claims) { ObjectNames.claimNumber($0) != nil }
+        return names.compactMap(ObjectNames.claimNumber).max() ?? 0
     }
 
     private var otherWriter: ArchiveError { .otherWriter(location: self.cluster.store.description) }
