@@ -68,7 +68,7 @@ package struct FolderStore: ArchiveStore {
 
     package func get(_ name: String) async throws -> [UInt8]? {
         try await ArchiveThreads.run {
-            guard let file = try ArchiveFile(reading: "\(self.root)/\(name)") else {
+            guard let file = try Self.file(at: "\(self.root)/\(name)") else {
                 try self.requireRoot()
                 return nil
             }
@@ -77,6 +77,14 @@ package struct FolderStore: ArchiveStore {
             }
             return bytes
         }
+    }
+
+    /// NFS remembers for up to a minute that a name is absent, unless its folder is opened.
+    private static func file(at path: String) throws -> ArchiveFile? {
+        if let file = try ArchiveFile(reading: path) { return file }
+        guard let slash = path.lastIndex(of: "/"), let folder = opendir(String(path[...slash])) else { return nil }
+        closedir(folder)
+        return try ArchiveFile(reading: path)
     }
 
     package func remove(_ name: String) async throws {
