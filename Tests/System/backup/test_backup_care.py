@@ -27,6 +27,7 @@ from roostkit.metrics import metric
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register
 from roostkit.rights import ok
+from roostkit.volumes import volume
 
 OLD = os.environ.get("ROOST_OLD_BIN")
 long = pytest.mark.long
@@ -194,6 +195,49 @@ def test_a_shard_that_cannot_be_copied_is_a_fault(tmp_path):
         assert "cannot read shard 0" in wait_for(ada, "unreadable_shards", "failing")
         obstacle.rmdir()
         until(lambda: status(ada)["state"] == "ok", 60, "a new base")
+
+
+# A store that refuses
+
+@long
+@pytest.mark.parametrize("restarted", [False, True])
+def test_expiry_makes_room_on_a_full_backup_disk(tmp_path, restarted):
+    archive = Archive(tmp_path)
+    with volume(archive.path, 64) as disk, archive.cluster(1, "--backup-keep", "20s") as cluster:
+        node = cluster.start().nodes[0]
+        ada = register(node, "ada")
+        room = ada.channel()["id"]
+        for number in range(10):
+            ada.say(room, f"message {number}")
+            take_point(ada)
+        if restarted:
+            node.terminate()
+        before = points(archive)
+        disk.fill()
+        if restarted:
+            # Room for the claim, but not for a point.
+            os.truncate(disk.folder / "ballast", (disk.folder / "ballast").stat().st_size - 4096)
+            ada = restart(node)
+        upload(ada, room, "large.bin", os.urandom(1_000_000))
+        until(lambda: status(ada)["state"] == "failing", 60, "the full disk")
+        # The writer's attempts must not leave room for a claim.
+        disk.fill()
+        until(lambda: len(before - points(archive)) > 5, 60, "an expiry")
+
+
+@long
+def test_points_go_on_if_an_old_claim_cannot_be_removed(tmp_path):
+    archive = Archive(tmp_path)
+    with archive.cluster(1) as cluster:
+        node = cluster.start().nodes[0]
+        take_point(register(node, "ada"))
+        node.terminate()
+        # As in a bucket that denies deletions.
+        (next(archive.path.glob("*/claims")) / "fffffffffffffffe.stuck").mkdir()
+        ada = restart(node)
+        until(lambda: status(ada)["state"] == "ok", 30, "a point")
+        ada.channel()
+        take_point(ada)
 
 
 # The clock
