@@ -60,7 +60,7 @@ extension FileKeeper {
             for part in Set(deleted.keys.map { UInt8($0 >> 56) }) {
                 for chunk in try await self.chunks.chunks(of: shard, part: part) where !proven.contains(chunk.digest) {
                     guard let since = deleted[chunk.digest.first], chunk.writtenAt < since else { continue }
-                    try await self.chunks.remove([chunk.digest], of: shard, writtenBefore: since)
+                    guard try await self.chunks.reclaim(chunk.digest, of: shard, writtenBefore: since) else { continue }
                     self.state.withLock { $0.statistics.removed += 1 }
                 }
             }

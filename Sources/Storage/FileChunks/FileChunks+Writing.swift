@@ -41,6 +41,7 @@ extension FileChunks {
                     Result { () throws(ChunkError) in
                         let old = try self.folder.adopt(draft, as: arrival.digest, of: arrival.shard)
                         self.tell(of: arrival.shard) { $0.add(bytes: arrival.bytes.count, insteadOf: old) }
+                        if old != nil { self.state.withLock { $0.rewritten.note(arrival.digest, at: .now) } }
                         folders.insert(self.folder.folder(of: arrival.shard, arrival.digest.part))
                         return arrival.digest
                     }

@@ -19,6 +19,7 @@ package final class FileChunks: Sendable {
         var tally = ChunkTally()
         /// Shards whose chunks from before the start are not in the tally yet.
         var uncounted: Set<ShardID> = []
+        var rewritten: RewrittenChunks = RewrittenChunks()
     }
 
     let folder: ChunkFolder
@@ -144,6 +145,21 @@ package final class FileChunks: Sendable {
                 guard let size = try self.folder.remove(digest, of: shard, writtenBefore: time) else { continue }
                 self.tell(of: shard) { $0.remove(bytes: size) }
             }
+        }.get()
+    }
+
+    /// Removes a chunk of a file that was just deleted, unless another upload may have written it too.
+    ///
+    /// - Returns: whether it was removed.
+    package func reclaim(
+        _ digest: Digest, of shard: ShardID, writtenBefore time: Timestamp
+    ) async throws(ChunkError) -> Bool {
+        try await self.finish(self.writer) { () throws(ChunkError) in
+            guard !self.state.withLock({ $0.rewritten.mayContain(digest, at: .now) }),
+                let size = try self.folder.remove(digest, of: shard, writtenBefore: time)
+            else { return false }
+            self.tell(of: shard) { $0.remove(bytes: size) }
+            return true
         }.get()
     }
 
