@@ -29,7 +29,8 @@ enum ZeroFill {
             throw DiskFailure(.create, segment: segment, errorNumber: errno)
         }
         let allocated = posix_fallocate(descriptor, 0, bytes)
-        guard allocated == 0 || allocated == EOPNOTSUPP || allocated == EINVAL else {
+        // Where the file system cannot allocate, the C library's fallback fails with EBADF on a write-only descriptor.
+        guard [0, EOPNOTSUPP, EINVAL, EBADF].contains(allocated) else {
             throw DiskFailure(.create, segment: segment, errorNumber: allocated)
         }
         try self.write(to: descriptor, segment, bytes: bytes)
