@@ -27,7 +27,9 @@ extension RestService {
             RestRoute(.post, "/v1/cluster/upgrade/finalize", .admin, doc: .finalizeUpgrade) {
                 try await self.finalizeUpgrade($0)
             },
-            RestRoute(.post, "/v1/cluster/scrub", .admin, doc: .scrubCluster) { _ in try await self.requestScrub() },
+            RestRoute(.post, "/v1/cluster/scrub", .admin, keying: .ignored, doc: .scrubCluster) { _ in
+                try await self.requestScrub()
+            },
         ]
     }
 
