@@ -1,5 +1,6 @@
 import ChatService
 import Logging
+import Membership
 import NIOCore
 import NIOPosix
 import Replication
