@@ -192,6 +192,7 @@ export default {
   searchHere: "Hier suchen",
   members: "Mitglieder",
   messagesIn: (title) => `Nachrichten in ${title}`,
+  historyRefused: (reason) => `Diese Nachrichten können nicht geladen werden. ${reason}`,
   begunOn: (date) => `Seit ${date}.`,
   new: "Neu",
   newCount: (number) => count(number, { one: "# neue", other: "# neue" }),

@@ -121,6 +121,7 @@ export default {
   searchHere: "Search here",
   members: "Members",
   messagesIn: (title) => `Messages in ${title}`,
+  historyRefused: (reason) => `Cannot load these messages. ${reason}`,
   begunOn: (date) => `Since ${date}.`,
   new: "New",
   newCount: (number) => count(number, { other: "# new" }),

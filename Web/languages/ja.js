@@ -191,6 +191,7 @@ export default {
   searchHere: "このチャンネル内を検索",
   members: "メンバー",
   messagesIn: (title) => `${title} のメッセージ`,
+  historyRefused: (reason) => `これらのメッセージを読み込めません。${reason}`,
   begunOn: (date) => `${date}に開始。`,
   new: "新着",
   newCount: (number) => count(number, { other: "新着#件" }),

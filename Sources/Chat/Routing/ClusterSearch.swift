@@ -133,6 +133,7 @@ private final class ServedSearch: @unchecked Sendable {
 
     func take(_ outcome: ReadOutcome, of shard: ShardID) {
         guard self.completion != nil, self.open.remove(shard) != nil else { return }
+        if case .damaged = outcome { self.reply.isDamaged = true }
         switch outcome {
         case .positions(let positions, let isComplete):
             self.gathered.take(positions, from: self.node)

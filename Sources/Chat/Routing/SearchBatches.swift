@@ -41,6 +41,8 @@ package struct SearchReply: Sendable, Hashable {
     /// Too many searches wait there.
     package var isOverloaded = false
     package var unanswered: [Unanswered] = []
+    /// A hit is in damaged rows of a shard's only copy. Not sent to other nodes, which see the shard as unanswered.
+    package var isDamaged: Bool = false
 }
 
 /// How many replicas make their index anew.

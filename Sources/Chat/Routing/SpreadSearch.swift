@@ -122,6 +122,7 @@ final class SpreadSearch: @unchecked Sendable {
         self.open -= 1
         guard self.completion != nil else { return }
         guard let reply else { return self.lost(node, shards) }
+        guard !reply.isDamaged else { return self.end(.failure(.damaged)) }
         guard !reply.isOverloaded else { return self.end(.failure(.overloaded)) }
         guard reply.isComplete else { return self.end(.success(.hits([], isComplete: false))) }
         self.gathered.take(reply.positions, from: node)
@@ -159,6 +160,7 @@ final class SpreadSearch: @unchecked Sendable {
         self.open -= 1
         guard self.completion != nil else { return }
         if reply == nil, self.late.contains(node) { return self.end(.failure(Self.unavailable)) }
+        if reply?.isDamaged == true { return self.end(.failure(.damaged)) }
         if reply?.isOverloaded == true { return self.end(.failure(.overloaded)) }
         if reply?.isComplete == false { return self.end(.success(.hits([], isComplete: false))) }
         for hit in reply?.hits ?? [] { self.read[hit.message.id] = hit }

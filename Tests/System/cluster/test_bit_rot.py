@@ -129,6 +129,7 @@ def test_a_single_node_refuses_only_the_damaged_rows(aged):
         ada.say(aged.channel, "A write while the file is damaged")
         check_refuses_only_the_damage(aged, ada, shard)
         assert b"pay 9000" in file.read_bytes(), "the only copy stays in its place"
+        assert "backup" in check_problem(ada.get("/v1/search/messages", params={"q": "euros"}), 503)["detail"]
 
         node.terminate()
         node.start().wait_ready()

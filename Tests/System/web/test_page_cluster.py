@@ -1,6 +1,7 @@
 """The web client while a node is drained or fails."""
 import pytest
 from roostkit.browser import OTHER_NAME, Browser
+from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 
@@ -20,6 +21,16 @@ window.fetch = async (...request) => {
   status.shards[3].replicas[0].damage = "page 7 is damaged"
   return Response.json(status)
 }
+"""
+REFUSE_HISTORY = """
+const real = window.fetch
+const problem = { code: "unavailable", title: "Unavailable", detail: "The stored data is damaged." }
+window.fetch = async (url, options) =>
+  String(url).includes("/v1/messages?") ? Response.json(problem, { status: 503 }) : real(url, options)
+"""
+REFUSAL = """
+const page = document.querySelector(".page[data-refusal]")
+return page && getComputedStyle(page, "::before").content
 """
 RECORD = """
 window.fetched = []
@@ -84,3 +95,18 @@ def test_an_administrator_checks_the_data_and_sees_damage():
             page.execute_script(DAMAGE)
             page.sees("1 shard is damaged.", ".summary")
             page.sees("No copy is whole. Restore from a backup.", ".integrity .caution")
+
+
+def test_history_that_the_server_refuses_says_why():
+    with Cluster(1) as cluster:
+        node = cluster.start().nodes[0]
+        admin = register(node)
+        channel = admin.channel()["id"]
+        for number in range(40):
+            admin.say(channel, f"Message {number}")
+        with Browser(f"{node.http}/#/admin/cluster") as page:
+            page.sign_in(admin.name)
+            page.sees("Check now")
+            page.execute_script(REFUSE_HISTORY + f"location.hash = '#/c/{channel}'")
+            shown = until(lambda: page.execute_script(REFUSAL), 20, "the reason")
+            assert "Cannot load these messages. The stored data is damaged." in shown

@@ -293,7 +293,11 @@ export class MessageList {
   async #show(page) {
     const sheet = this.sheets.at(page)
     sheet.rows ??= new Rows(sheet.element, { endEdit: () => this.edit(null) })
-    if (!(await this.channel.pages.load(page))) return
+    const isLoaded = await this.channel.pages.load(page)
+    const refusal = this.channel.pages.refusals.get(page)
+    if (refusal) sheet.element.dataset.refusal = phrases.historyRefused(refusal)
+    else delete sheet.element.dataset.refusal
+    if (!isLoaded) return
     await people.know((this.channel.pages.at(page) ?? []).flatMap(peopleIn))
     this.draw()
   }

@@ -158,9 +158,13 @@ extension ReplicationHost {
         let note = DamageNote(detail)
         replica.damage = ReplicaDamage(note: note, localRepair: .failed, staleChannels: replica.damage?.staleChannels)
         self.store(note, of: replica.shard)
-        self.logger.critical(
-            "No replica of a shard is whole; restore from a backup",
-            metadata: ["shard": "\(replica.shard)", "reason": "\(detail)"])
+        let metadata: Logger.Metadata = ["shard": "\(replica.shard)", "reason": "\(detail)"]
+        if replica.hasOtherVoters {
+            // Another damaged replica may still repair itself, and then this one.
+            self.logger.error("Cannot repair a shard's file alone; waiting for a whole replica", metadata: metadata)
+        } else {
+            self.logger.critical("No replica of a shard is whole; restore from a backup", metadata: metadata)
+        }
     }
 
     /// The replica has a new file.

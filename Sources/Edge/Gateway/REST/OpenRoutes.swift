@@ -41,7 +41,7 @@ extension RestService {
         let readiness = chat.readiness
         guard readiness.isReady, chat.directory.secrets != nil else {
             let reasons = readiness.reasons.isEmpty ? ["The directory shard is not available yet."] : readiness.reasons
-            throw Problem(.notReady, detail: reasons.joined(separator: " "))
+            throw Problem(.notReady, detail: reasons.joined(separator: "; "))
         }
         return .json { writer in
             writer.beginObject()

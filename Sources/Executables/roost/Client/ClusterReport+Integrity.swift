@@ -24,8 +24,10 @@ extension ClusterReport {
             let isLost: Bool = shard.replicas.allSatisfy { $0.role != "voter" || $0.damage != nil }
             let remedy: String = isLost ? "No replica is whole; restore from a backup." : "Another replica repairs it."
             let damage: [String] = shard.replicas.compactMap { replica in
-                replica.damage.map {
-                    "shard \(shard.id) is damaged on \(self.name(of: replica.nodeID)): \($0). \(remedy)"
+                replica.damage.map { reason in
+                    let line: String = "shard \(shard.id) is damaged on \(self.name(of: replica.nodeID)): \(reason)."
+                    // The reason of an offline shard names the remedy itself.
+                    return isLost && reason.hasSuffix("restore from a backup") ? line : "\(line) \(remedy)"
                 }
             }
             guard damage.isEmpty, shard.scrub?.result == "conflict" else { return damage }

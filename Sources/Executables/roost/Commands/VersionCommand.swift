@@ -4,7 +4,7 @@ import ClusterModel
 
 /// The version of this program. Raise it with each release.
 enum RoostVersion {
-    static let text = "0.2.0"
+    static let text = "0.3.0"
 
     /// nil if the program was built outside a git checkout, or without `scripts/build`.
     static var commit: String? {

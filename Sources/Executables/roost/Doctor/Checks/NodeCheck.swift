@@ -27,7 +27,8 @@ struct NodeCheck: DoctorCheck {
         }
         guard let id = response.nodeID else {
             let detail = response.body["detail"]?.asString ?? "status \(response.status)"
-            return [.failure("The node is not ready: \(detail)", advice: "See \"Symptoms\" in the runbook.")]
+            let advice: String = "See \"A node is not ready\" in the runbook."
+            return [.failure("The node is not ready: \(detail)", advice: advice)]
         }
         guard id == subject.identity?.node.description else {
             let message = "The node at \(listen) does not use the data directory \(subject.settings.dataDirectory)."
@@ -42,13 +43,16 @@ struct NodeCheck: DoctorCheck {
             findings.append(
                 .failure("The node's disk is \(disk).", advice: "See \"A node's disk is \(disk)\" in the runbook."))
         }
-        for state in ["refused", "damaged", "behind"] {
+        let sections: [(String, String)] = [
+            ("refused", "A shard is refused"), ("damaged", "A shard is damaged"),
+            ("behind", "Replicas stay damaged or behind"),
+        ]
+        for (state, section) in sections {
             guard let count = body["shards"]?.asObject?[state]?.asInteger, count > 0 else { continue }
             findings.append(
                 Finding(
                     status: state == "behind" ? .warning : .failure, message: "Replicas that are \(state): \(count).",
-                    advice: "See \"\(state == "damaged" ? "A shard is damaged" : "Nodes and shards")\" in the runbook.")
-            )
+                    advice: "See \"\(section)\" in the runbook."))
         }
         for (service, page) in [("mail", "mail"), ("push", "push"), ("bucket", "files")] {
             guard let state = body[service]?.asString, !["ok", "off"].contains(state) else { continue }
