@@ -411,14 +411,15 @@ def test_a_missing_folder_is_not_created_again(tmp_path):
 
 
 @long
-@pytest.mark.parametrize("store", ["folder", "s3"])
-def test_an_emptied_archive_is_filled_but_fails_until_the_loss_is_accepted(tmp_path, store):
+@pytest.mark.parametrize("store, keeps_marker", [("folder", False), ("folder", True), ("s3", False)])
+def test_an_emptied_archive_is_filled_but_fails_until_the_loss_is_accepted(tmp_path, store, keeps_marker):
     with archive_in(store, tmp_path) as archive, archive.cluster(1) as cluster:
         node = cluster.start().nodes[0]
         take_point(register(node, "ada"))
         node.terminate()
         for name in archive.objects():
-            remove(archive, name)
+            if not (keeps_marker and "clusters/" in str(name)):
+                remove(archive, name)
         for _ in range(2):
             ada = restart(node)
             take_point(ada)

@@ -67,7 +67,7 @@ def test_every_message_that_the_runbook_quotes_is_in_the_sources():
     # Long string literals are continued with a backslash or joined with a plus.
     sources = re.sub(r'\\\n\s*|"\s*\+\s*"', "", sources)
     quotes = [quote for quote in re.findall(r"`([^`]+)`", prose(ROOT / "RUNBOOK.md"))
-              if quote.count(" ") >= 2 and not quote.startswith(("roost ", "scripts/", "curl ", "hooks "))]
+              if quote.count(" ") >= 2 and not quote.startswith(("roost ", "sudo ", "scripts/", "curl ", "hooks "))]
     assert len(quotes) > 15
     from_elsewhere = {"No space left on device", "write-ahead log: disk(", "errorNumber: 5)"}
     parts = {part.strip(" :") for quote in quotes for part in quote.split("…")} - from_elsewhere

@@ -22,8 +22,11 @@ extension ClusterArchive {
         for name in later.reversed().prefix(16) where point == nil {
             point = try await unlessDamaged { try await self.point(name) }
         }
+        // The marker is outside the cluster's folder, so it outlasts that folder's removal.
+        var isEmpty: Bool = names.isEmpty
+        if isEmpty, isMarked { isEmpty = try await self.store.names(self.names.bases(.directory)).isEmpty }
         return ArchiveSurvey(
-            isEmpty: names.isEmpty && !isMarked,
+            isEmpty: isEmpty,
             unrecordedCount: known == nil ? later.count { $0.time > recorded ?? .zero } : later.count,
             unknownPoint: point)
     }
