@@ -35,6 +35,11 @@ ELSEWHERE = {
     "scripts/chaos --mix crash": ("Tests/System/cluster/test_chaos.py", '"--faults", "F1,F4,F5"'),
     "roost ctl backup status": ("Tests/System/backup/test_backup_manual.py", "shell.run(status, admin=ada)"),
     "roost ctl backup now": ("Tests/System/roostkit/archives.py", 'ctl_backup(admin, "now"'),
+    "roost ctl backup scrub": ("Tests/System/backup/test_backup_care.py", 'ctl(ada, "scrub")'),
+    "roost ctl backup accept": ("Tests/System/backup/test_backup_writer.py", 'ctl(ada, "backup", "accept")'),
+    "roost backup restore": ("Tests/System/backup/test_backup_restore.py", 'archive.run("restore"'),
+    "roost backup verify": ("Tests/System/backup/test_backup_disaster.py", 'archive.run("verify"'),
+    "roost node init --new-workspace": ("Tests/System/security/test_lost_data.py", '"--new-workspace"'),
     "scripts/package deb dist": ("Tests/System/ops/test_package.py", '"scripts/package", "deb"'),
     "scripts/test --long": ("scripts/test", "--long)"),
     "roost doctor": ("Tests/System/ops/test_doctor.py", 'roost("doctor", *options_of(node))'),
@@ -118,7 +123,7 @@ class Desk:
         text = self.run("roost ctl --server http://127.0.0.1:8080 --user ada status")
         rows = [line.split() for line in text.splitlines()]
         shards = next(line for line in text.splitlines() if line.startswith("shards "))
-        return [row for row in rows if len(row) == 9 and row[3] not in ("STATE", "removed")], shards
+        return [row for row in rows if len(row) > 9 and ":" in row[2] and row[3] != "removed"], shards
 
     def is_well(self):
         """As the page says: every node active and alive, no shard short of replicas or without a leader."""
