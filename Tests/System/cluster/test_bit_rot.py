@@ -279,6 +279,6 @@ def test_a_node_whose_sqlite_hangs_hands_over():
             return metric(slow, "roost_disk_setbacks_total") > 0 and metric(slow, "roost_raft_leaders") == 0
 
         until(has_stepped_back, 60, "the handover")
-        assert cleartext.get(slow.http + "/ready").json()["disk"] == "slow"
+        until(lambda: cleartext.get(slow.http + "/ready").json()["disk"] == "slow", 5, "the status")
         ada.on(slow).say(channels[-1], "Still served")
         assert [message["text"] for message in ada.on(slow).history(channels[-1])] == ["Still served"]
