@@ -6,6 +6,7 @@ extension ClusterStatus {
     package struct Warning: Sendable, Hashable {
         package enum Code: String, Sendable, CaseIterable {
             case shardsUnavailable = "shards_unavailable"
+            case nodesDown = "nodes_down"
             case clock
             case disk
             case zoneMissing = "zone_missing"
@@ -35,13 +36,24 @@ extension ClusterStatus {
 
     private var availabilityWarnings: [Warning] {
         let stopped: [ShardID] = self.shards.filter { !$0.isAvailable }.map(\.id)
-        guard !stopped.isEmpty else { return [] }
+        guard !stopped.isEmpty else { return self.absenceWarnings }
         let message: String = """
             \(stopped.count) of \(self.shards.count) shards \(stopped.count == 1 ? "is" : "are") unavailable \
             (\(stopped.listed)). Start the nodes that are down. If they are lost, see "Recover from a lost \
             majority" in the runbook.
             """
         return [Warning(.shardsUnavailable, message)]
+    }
+
+    /// A replacement at a new address does not take a lost node's place, so the operator has to remove that node.
+    private var absenceWarnings: [Warning] {
+        let down: [NodeRecord] = self.nodes.filter { $0.gossip == "dead" && $0.record.state == .active }.map(\.record)
+        guard !down.isEmpty else { return [] }
+        let message: String = """
+            \(down.map(\.name).joined(separator: ", ")) \(down.count == 1 ? "is" : "are") down. Start each node \
+            again, or run 'roost ctl remove' for one that is permanently lost.
+            """
+        return [Warning(.nodesDown, message)]
     }
 
     private var zoneWarnings: [Warning] {

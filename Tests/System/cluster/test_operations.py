@@ -162,6 +162,7 @@ def test_after_two_of_three_are_gone_for_good_an_operator_goes_on_from_the_survi
 
         assert force("--shards", "all").returncode == 2, "without saying that data may be lost"
         assert force("--shards", "1-x", "--accept-data-loss").returncode == 2
+        assert "shards 0 to 32" in force("--shards", "99", "--accept-data-loss").stderr
         done = force("--shards", "all", "--accept-data-loss")
         assert done.returncode == 0 and done.stdout.startswith("33 groups"), done.stdout + done.stderr
         assert [m["id"] for m in ada.history(channel)] == said

@@ -147,6 +147,29 @@ def test_a_dead_zones_replicas_are_rebuilt_and_move_back():
 
 
 @pytest.mark.long
+def test_a_lost_zone_is_replaced_at_new_addresses():
+    with Cluster(6, OPTIONS) as cluster:
+        for node in cluster.nodes:
+            label(cluster, node)
+        workspace = lived_in(cluster.start(), **SIZES)
+        ada = login(cluster.nodes[0], "ada")
+        settled(ada, 6)
+        lost = cluster.nodes[2::3]
+        for node in lost:
+            node.kill()
+        until(lambda: all(node.name in ctl(cluster, ada, "status").stderr for node in lost), 60, "the warning")
+        assert "roost ctl remove" in ctl(cluster, ada, "status").stderr
+        for node in lost:
+            new = cluster.add([cluster.nodes[0].peer])
+            new.environment["ROOST_ZONE"] = "d"
+            new.start().wait_ready()
+            assert ctl(cluster, ada, "remove", node.peer).returncode == 0
+        assert settled(ada, 6)["survives"] == "zone"
+        assert "was removed" in ctl(cluster, ada, "undrain", lost[0].peer).stderr
+        workspace.check()
+
+
+@pytest.mark.long
 def test_a_rolling_restart_gives_a_cluster_its_zones():
     with Cluster(6, OPTIONS) as cluster:
         workspace = lived_in(cluster.start(), **SIZES)

@@ -180,7 +180,7 @@ extension RestService {
             let account: AccountRecord
             do {
                 account = try await self.account(actor.user)
-            } catch let problem as Problem where problem.code == .unavailable && route.worksWithoutDirectory {
+            } catch ServiceError.unavailable where route.worksWithoutDirectory {
                 return (actor, scopes)
             }
             guard account.deactivatedAt == nil else { throw AuthFailure.revoked.problem }

@@ -181,6 +181,10 @@ extension ClusterReport {
         let exact = self.nodes.filter { $0.state != "removed" && [$0.id, $0.name, $0.address].contains(text) }
         if let node = exact.first { return node }
         let found = self.nodes.filter { $0.id.hasPrefix(text) || Self.short($0.id).hasPrefix(text) }
+        if found.isEmpty, self.nodes.contains(where: { [$0.name, $0.address].contains(text) }) {
+            throw ClientFailure.refused(
+                status: 404, code: "not_found", detail: "'\(text)' was removed; it can only join as a new node")
+        }
         guard let node = found.first, found.count == 1, !text.isEmpty else {
             throw ClientFailure.refused(
                 status: 404, code: "not_found",

@@ -41,6 +41,11 @@ struct NodeOperations {
         let left: [ClusterReport.Node] = active.filter { $0.id != node.id }
         let zones: Int = Set(left.map { $0.zone ?? $0.id }).count
         let remedy: String = "'roost ctl undrain \(node.name)' cancels the drain until it has ended"
+        let down: [String] = left.filter { $0.gossip == "dead" }.map(\.name)
+        if !down.isEmpty {
+            return "shards cannot move to nodes that are down (\(down.joined(separator: ", "))), so the drain may not "
+                + "end until they return or are removed; \(remedy)"
+        }
         if left.count < 3 {
             return "fewer than three nodes will remain, so the cluster will not survive the loss of one; \(remedy)"
         }

@@ -10,7 +10,7 @@ import Routing
 
 extension RecoveryRun {
     mutating func forceQuorum(_ list: ShardList, acceptsOutdated: Bool) async throws {
-        let shards = list.members(of: self.member.host.shardMap)
+        let shards = try self.shards(in: list)
         let others = try await self.findSurvivors()
         let unsurveyed = Set(others.keys)
         let ledElsewhere = Set(others.values.flatMap(\.groups).map(\.shard))
@@ -48,14 +48,24 @@ extension RecoveryRun {
     }
 
     mutating func acceptLoss(_ list: ShardList) async throws {
+        let shards = try self.shards(in: list)
         _ = try await self.findSurvivors()
         let host = self.member.host
         let accepted = try await host.loop.submit {
-            list.members(of: host.shardMap).filter { host.acceptDataLoss(of: $0, at: .wallClock) }
+            shards.filter { host.acceptDataLoss(of: $0, at: .wallClock) }
         }.get()
         try await self.conclude(
             "group.accept_loss", Dictionary(uniqueKeysWithValues: accepted.map { ($0, .founding) }))
         if accepted.isEmpty { throw NodeFailure("nothing was resumed: this node refuses none of these shards") }
+    }
+
+    private func shards(in list: ShardList) throws -> [ShardID] {
+        let map: ShardMap = self.member.host.shardMap
+        let shards: [ShardID] = list.members(of: map)
+        guard !shards.isEmpty else {
+            throw NodeFailure("no such shard: this cluster has shards 0 to \(map.shardsAndDirectory.count - 1)")
+        }
+        return shards
     }
 
     private mutating func conclude(_ action: String, _ old: [ShardID: GroupIncarnation])

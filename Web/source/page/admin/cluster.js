@@ -60,8 +60,9 @@ export function clusterPart() {
     redraw(headline, [element("span", {}, title ?? phrases.cluster)])
     redraw(summary, sentences(members, shards))
     redraw(notes, stoppedNotes(stopped, members))
-    // The verdict has said more about stopped shards.
-    redraw(warnings, (status.warnings ?? []).filter(({ code }) => code !== "shards_unavailable").map(warning))
+    // The verdict and its summary already name stopped shards and nodes that are down.
+    const isNew = ({ code }) => code !== "shards_unavailable" && code !== "nodes_down"
+    redraw(warnings, (status.warnings ?? []).filter(isNew).map(warning))
     shardMap.draw(shards)
     nodes.draw(members, shards, status.versions)
     picture.hidden = members.length > skyNodesMax
