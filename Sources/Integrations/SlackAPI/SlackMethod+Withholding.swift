@@ -5,6 +5,7 @@ extension SlackMethod {
         "type", "subtype", "ts", "thread_ts", "team", "user", "bot_id", "app_id", "bot_profile", "edited",
     ]
     private static let contentFields: Set = ["text", "blocks", "attachments", "metadata"]
+    private static let namingMethods: Set = ["conversations.create", "conversations.rename"]
 
     /// A response for a token without the scope `read`: channels and messages keep only their ids and what the call
     /// itself contained.
@@ -16,9 +17,8 @@ extension SlackMethod {
         }
         // An update keeps the parts of the old message that it does not name.
         let content = Self.contentFields.filter { self.name != "chat.update" || isGiven($0) }
-        let shown = [
-            "channel": isGiven("name") ? ["id", "name"] : ["id"], "message": Self.ownMessageFields.union(content),
-        ]
+        let channel: Set<String> = Self.namingMethods.contains(self.name) ? ["id", "name"] : ["id"]
+        let shown = ["channel": channel, "message": Self.ownMessageFields.union(content)]
         let members = response.members.filter { $0.name != "text" || content.contains("text") }.map { member in
             guard let names = shown[member.name], let object = member.value.asObject else { return member }
             let rest = JSONObject(object.members.filter { names.contains($0.name) })
