@@ -47,7 +47,8 @@ struct Attribute: Sendable, Hashable {
         // Its documentation has the manager as a list of one.
         case (.complex, .array(let values)) where values.count == 1 && !self.isMultiValued:
             return try self.normalizedElement(values[0])
-        case (.string, .integer(let number)): return .string(String(number))
+        // Ids and phone numbers may come as numbers. A number in place of the unique name is a wrong mapping.
+        case (.string, .integer(let number)) where !self.isRequired: return .string(String(number))
         case (.complex, .object(let object)):
             var result = JSONObject()
             for child in self.children where child.mutability != .readOnly {

@@ -72,8 +72,28 @@ extension SCIMCall {
     func deleteUser(_ resource: SCIMResource) async throws {
         // The user stays, so that the repeated request finds the second account.
         if try await self.setSecondAccounts(of: resource, isActive: false) { throw Problem(ProblemCode.lastOwner) }
+        try await self.linkIdentity(of: resource)
         try await self.actions.restrictingBots(of: [resource.id.user]) {
             try await self.actions.performRepeatedly(DeleteSCIMUser(resource.id, token: self.token.digest))
+        }
+    }
+
+    /// Once the user is deleted, only this link keeps somebody who has never signed in from getting a new account.
+    private func linkIdentity(of resource: SCIMResource) async throws {
+        guard let provider = self.provider, provider.scimMatch == .id, let id = resource.externalID else { return }
+        let (user, identity) = (resource.id.user, IdentityKey(provider: provider.name, subject: Array(id.utf8)))
+        let linked = try await self.actions.answer(FindIdentities.ofUser(user)).flatMap(\.identities)
+        guard identity.subject.count <= IdentityKey.subjectBytesMax,
+            !linked.contains(where: { $0.key.provider == provider.name }),
+            try await self.actions.accounts(withSubjectOf: resource, at: provider.name).isEmpty
+        else { return }
+        do {
+            try await self.actions.performRepeatedly(LinkIdentity(identity, to: user, isOwnAction: false))
+        } catch let problem as Problem where problem.code.status < 500 {
+            // That must not block the deactivation.
+            self.logger.warning(
+                "A deleted SCIM user could not be linked to their identity",
+                metadata: ["user": "\(user)", "error": "\(problem.text)"])
         }
     }
 
