@@ -81,7 +81,7 @@ package final class LDAPProvider: PasswordProvider {
         guard let entry else { return nil }
         if let failure = entry.groupsFailure { self.warnOfGroups(failure) }
         var identity = try self.mapping.identity(of: entry, at: self.environment.now())
-        self.settings.completeProfile(of: &identity, from: self.mapping.claims(of: entry), self.environment.logger)
+        self.settings.completeProfile(of: &identity, from: self.mapping.claims(of: entry))
         return identity
     }
 

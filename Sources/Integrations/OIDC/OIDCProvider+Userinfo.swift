@@ -49,7 +49,7 @@ extension OIDCProvider {
         }
         // `trust_email` stands in for a provider that is silent, and does not overrule one that objects.
         if claims["email_verified"] == "false", identity.email == claims["email"] { identity.isEmailVerified = false }
-        self.settings.completeProfile(of: &identity, from: claims, self.logger)
+        self.settings.completeProfile(of: &identity, from: claims)
         return identity
     }
 

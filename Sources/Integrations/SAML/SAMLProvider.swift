@@ -118,7 +118,7 @@ package struct SAMLProvider: RedirectProvider, MetadataProvider {
         }
         // Google and Okta send only an address as the NameID until attributes are configured.
         if identity.username == nil, let nameID, nameID.contains("@") { identity.username = nameID }
-        self.settings.completeProfile(of: &identity, from: claims, self.environment.logger)
+        self.settings.completeProfile(of: &identity, from: claims)
         return identity
     }
 }

@@ -75,11 +75,17 @@ extension SignOnActions {
         guard let settings = self.providers[identity.provider]?.settings, settings.allowsSignUp else {
             throw refusal("the identity has no account, and sign_up is false")
         }
-        return try await self.actions.createManagedAccount(
+        let user = try await self.actions.createManagedAccount(
             username: identity.username ?? identity.fallbackUsername, displayName: identity.displayName,
             email: identity.email, role: try self.roleOfNewAccount(for: identity, settings, logger),
             identity: identity.key, logger
         ).id
+        if let received = identity.claimsWithoutName {
+            logger.warning(
+                "The provider sent no usable name, so a new account is called 'user'; check claims.username",
+                metadata: ["provider": "\(identity.provider)", "user": "\(user)", "received": "\(received)"])
+        }
+        return user
     }
 
     /// An address that was only typed into a profile does not count, so that nobody can block a colleague with it.

@@ -1,5 +1,4 @@
 import ClientProtocol
-import Logging
 
 /// Where providers put names and addresses if they do not use the claims of `ClaimNames.standard`.
 ///
@@ -43,9 +42,8 @@ extension ProviderSettings {
         return names.contains { claims[$0] != nil }
     }
 
-    /// Fills the names and the address that `identity` lacks, unless the settings name their own claim for them. Warns
-    /// if no username can be derived.
-    package func completeProfile(of identity: inout VerifiedIdentity, from claims: Claims, _ logger: Logger) {
+    /// Fills the names and the address that `identity` lacks, unless the settings name their own claim for them.
+    package func completeProfile(of identity: inout VerifiedIdentity, from claims: Claims) {
         let (standard, fallback) = (ClaimNames.standard(for: self.type), FallbackClaims(for: self.type))
         func first(_ names: [String]) -> String? { names.lazy.compactMap { claims[$0] }.first }
         if identity.username == nil, self.claims.username == standard.username {
@@ -60,8 +58,6 @@ extension ProviderSettings {
         }
         let names = [identity.username, identity.fallbackUsername, identity.email, identity.displayName]
         guard names.allSatisfy({ $0.flatMap(ManagedProfile.username(in:)) == nil }) else { return }
-        logger.warning(
-            "The provider sent no usable name, so a new account is called 'user'; check claims.username",
-            metadata: ["provider": "\(self.name)", "received": "\(claims.names.prefix(40).map { $0.prefix(100) })"])
+        identity.claimsWithoutName = claims.names.prefix(40).map { String($0.prefix(100)) }
     }
 }

@@ -12,6 +12,8 @@ package struct VerifiedIdentity: Sendable, Hashable {
     package var email: String?
     /// From a claim that the settings do not name. It names a new account, and identifies nobody.
     package var fallbackUsername: String?
+    /// The names of the claims that arrived, if no username can be derived from them.
+    var claimsWithoutName: [String]?
     /// By the claim `email_verified`, or by `trust_email`.
     package var isEmailVerified: Bool
     /// The highest role that one of the groups names.
