@@ -188,6 +188,7 @@ export default {
   unread: "ungelesen",
   mentions: (number) => form(number, { one: "Erwähnung", other: "Erwähnungen" }),
   yourself: (name) => `${name} (du)`,
+  deletedUser: "Gelöschter Benutzer",
 
   // Going somewhere
   jumpTo: "Gehe zu",
@@ -968,6 +969,8 @@ export default {
   forEver: "Immer",
   notAtAll: "Gar nicht",
   forMinutes: (number) => count(number, { one: "# Minute lang", other: "# Minuten lang" }),
+  forHours: (number) => count(number, { one: "# Stunde lang", other: "# Stunden lang" }),
+  forDays: (number) => count(number, { one: "# Tag lang", other: "# Tage lang" }),
   forSeconds: (number) => count(number, { one: "# Sekunde lang", other: "# Sekunden lang" }),
   forAnHour: "Eine Stunde lang",
   forADay: "Einen Tag lang",
@@ -1180,6 +1183,8 @@ export default {
   mayRead: "lesen",
   mayWrite: "schreiben",
   mayManage: "Kanäle verwalten",
+  readingCovers:
+    "„lesen“ umfasst alle Nachrichten und Dateien in den Kanälen der App, auch wenn ihr Manifest weniger verlangt.",
   tokenForAssistant: (url) => `Ein KI-Assistent kann dieses Token mit dem MCP-Server unter ${url} verwenden.`,
   tokenNamed: (name) => `Token von ${name}`,
   newToken: "Neues Token",

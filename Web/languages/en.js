@@ -122,6 +122,7 @@ export default {
   unread: "unread",
   mentions: (number) => form(number, { one: "mention", other: "mentions" }),
   yourself: (name) => `${name} (you)`,
+  deletedUser: "Deleted user",
 
   // Going somewhere
   unreadCount: (number) => count(number, { other: "# unread" }),

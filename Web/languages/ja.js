@@ -182,6 +182,7 @@ export default {
   unread: "未読",
   mentions: () => "件のメンション",
   yourself: (name) => `${name}（自分）`,
+  deletedUser: "削除されたユーザー",
 
   // Going somewhere
   jumpTo: "移動",
@@ -938,6 +939,8 @@ export default {
   forEver: "無期限",
   notAtAll: "編集不可",
   forMinutes: (number) => count(number, { other: "#分間" }),
+  forHours: (number) => count(number, { other: "#時間" }),
+  forDays: (number) => count(number, { other: "#日間" }),
   forSeconds: (number) => count(number, { other: "#秒間" }),
   forAnHour: "1時間",
   forADay: "1日間",
@@ -1144,6 +1147,8 @@ export default {
   mayRead: "読み取り",
   mayWrite: "書き込み",
   mayManage: "チャンネルの管理",
+  readingCovers:
+    "「読み取り」を許可すると、マニフェストの要求がより狭くても、アプリは参加チャンネルのすべてのメッセージとファイルを読めます。",
   tokenForAssistant: (url) => `AI アシスタントは、このトークンで MCP サーバー ${url} を利用できます。`,
   tokenNamed: (name) => `${name} のトークン`,
   newToken: "新しいトークン",

@@ -1,7 +1,7 @@
 // A name, and behind it a small word where no person bears it.
 
 import { channels } from "../log/channel.js"
-import { people } from "../log/people.js"
+import { nameOf, people } from "../log/people.js"
 import { get } from "../log/rest.js"
 import { phrases } from "../phrases.js"
 import { faceOf } from "./avatar.js"
@@ -9,9 +9,11 @@ import { element, named } from "./element.js"
 import { addressOf } from "./route.js"
 import { briefTime, fullTime } from "./times.js"
 
-export function signed({ display_name, is_bot, is_tool }) {
+export function signed(person) {
+  const { is_bot, is_tool } = person
+  const name = named(nameOf(person))
   const kind = is_tool ? phrases.tool : is_bot && phrases.bot
-  return kind ? [named(display_name), " ", element("span.kind", {}, kind)] : [named(display_name)]
+  return kind ? [name, " ", element("span.kind", {}, kind)] : [name]
 }
 
 /** Who wrote a message, and where. A conversation that has the name of its author needs no second one. */

@@ -7,7 +7,7 @@ import { channelName } from "../hooks/channel-name.js"
 import { briefTime, dateOf, fullTime } from "../times.js"
 import { pagedList } from "./paged-list.js"
 import { roles } from "./roles.js"
-import { settingChoices, settingNames } from "./setting-names.js"
+import { durationText, settingChoices, settingNames } from "./setting-names.js"
 
 export const auditPart = () => pagedList("/v1/admin/audit", { row, peopleOf, empty: phrases.nothingRecorded })
 
@@ -82,7 +82,7 @@ function settingValue(setting, text) {
   const choice = settingChoices[setting]?.[value]
   if (choice) return choice
   if (!value) return setting === "retention_days" ? phrases.never : phrases.notSet
-  if (setting.endsWith("_seconds")) return phrases.forSeconds(Number(value))
+  if (setting.endsWith("_seconds")) return durationText(Number(value))
   if (setting !== "default_channels") return named(value)
   return value.split(" ").flatMap((id, index) => (index ? [", ", channelName(id)] : [channelName(id)]))
 }

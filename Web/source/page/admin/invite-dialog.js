@@ -2,8 +2,9 @@
 
 import { about, allowsPassword, refreshAbout } from "../../log/about.js"
 import { watch } from "../../log/changes.js"
-import { post } from "../../log/rest.js"
+import { get, post } from "../../log/rest.js"
 import { phrases } from "../../all-phrases.js"
+import { attempt } from "../actions.js"
 import { copyText } from "../clipboard.js"
 import { openDialog } from "../dialog.js"
 import { element } from "../element.js"
@@ -21,7 +22,9 @@ const lifetimes = Object.fromEntries([1, 7, 30].map((days) => [days * day, phras
 /** One link serves a whole team of members. Other roles are usually given to one person at a time. */
 const usesFor = (role) => (role === "member" ? 50 : 1)
 
-export function openInviteDialog(oncreated) {
+export async function openInviteDialog(oncreated) {
+  const settings = await attempt(get("/v1/admin/settings"))
+  if (!settings) return
   openDialog(phrases.invitePeople, (close) => {
     const create = async ({ role, max_uses, expires_in, email }, made) => {
       if (addressesIn(email).length > 0) {
@@ -38,7 +41,7 @@ export function openInviteDialog(oncreated) {
       shown.querySelector("button").focus()
       oncreated?.()
     }
-    return form(fields(), element("button.primary", { autofocus: true }, phrases.createInvite), create)
+    return form(fields(settings), element("button.primary", { autofocus: true }, phrases.createInvite), create)
   })
 }
 
@@ -86,10 +89,10 @@ function addressField(uses) {
   return made
 }
 
-function fields() {
+function fields({ default_role = "member" }) {
   const uses = element("input", { name: "max_uses", type: "number", min: 1, max: 10_000, required: true })
   const offered = Object.fromEntries(Object.entries(roles).filter(([role]) => allowsPassword(role)))
-  const role = select(offered, "member", { name: "role" })
+  const role = select(offered, default_role, { name: "role" })
   const roleField = field(phrases.role, role, phrases.roleHints.member)
   const follow = () => {
     uses.defaultValue = usesFor(role.value) // A number that was typed stays.

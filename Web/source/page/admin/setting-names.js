@@ -26,6 +26,14 @@ const sessionAges = {
   "": phrases.accountAdmin.noLimit,
 }
 
+const units = [[86_400, phrases.forDays], [3600, phrases.forHours], [60, phrases.forMinutes]]
+
+/** A duration that is none of the choices, in the largest unit that states it exactly. */
+export function durationText(seconds) {
+  const [size, phrase] = units.find(([size]) => seconds % size === 0) ?? [1, phrases.forSeconds]
+  return phrase(seconds / size)
+}
+
 export const settingChoices = {
   registration: { open: phrases.everybody, invite: phrases.invited, closed: phrases.nobody },
   default_role: { member: phrases.member, guest: phrases.guest },

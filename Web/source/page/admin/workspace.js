@@ -13,7 +13,7 @@ import { notLoaded } from "./paged-list.js"
 import { publicURLField } from "./public-url.js"
 import { allowsRetention, retentionField } from "./retention.js"
 import { select } from "./select.js"
-import { settingChoices, settingNames } from "./setting-names.js"
+import { durationText, settingChoices, settingNames } from "./setting-names.js"
 
 const path = "/v1/admin/settings"
 const sessionAges = ["session_max_age_seconds", "provider_session_max_age_seconds"]
@@ -59,7 +59,7 @@ function settingsForm(settings) {
     field(settingNames[name], select({ ...settingChoices[name], ...more }, settings[name], { name }), hint)
   // The API accepts any number of seconds.
   const duration = (name, hint, seconds = settings[name] ?? "") =>
-    choice(name, hint, !(seconds in settingChoices[name]) && { [seconds]: phrases.forSeconds(seconds) })
+    choice(name, hint, !(seconds in settingChoices[name]) && { [seconds]: durationText(seconds) })
   const name = { name: "name", value: settings.name, maxlength: 64, required: Boolean(settings.name), dir: "auto" }
   const origins = element("textarea", { name: "allowed_origins", rows: 2 }, settings.allowed_origins.join("\n"))
   const fields = [

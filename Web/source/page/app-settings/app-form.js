@@ -110,6 +110,7 @@ function botFields() {
     field(phrases.name, element("input", { name: "display_name", maxlength: 64, dir: "auto", oninput })),
     field(phrases.username, username, phrases.fieldErrors.usernameLetters),
     checks(phrases.botMay, Object.entries(scopes).map(([value, text]) => check("scopes", value, text))),
+    element("p.field-hint", {}, phrases.readingCovers),
   ]
 }
 
