@@ -1,0 +1,58 @@
+import ChatModel
+import ClientProtocol
+import Foundation
+import HTTPTypes
+import Testing
+
+@testable import Gateway
+
+/// A change to a route's rights or to the OpenAPI document must show in a diff of `Tests/Edge/recorded`.
+@Suite struct RecordedAPITests {
+    @Test func `each route has its recorded rights and error details`() throws {
+        try Self.compare(RestNode().routes.map(Self.line), with: "routes.txt")
+    }
+
+    @Test func `the OpenAPI document is the recorded one`() async throws {
+        let document = try await RestNode().send(.get, "/openapi.json").json
+        try Self.compare(Self.lines(of: .object(document), at: []), with: "openapi.txt")
+    }
+
+    private static func line(_ route: RestRoute) -> String {
+        let operation = route.operation
+        let scopes = operation.scope.names.joined(separator: "+")
+        var facts = ["\(route.path) \(route.method)", operation.doc.operation, "\(route.access)"]
+        if route.access != .open { facts.append("scope=\(operation.scope == .account ? "account" : scopes)") }
+        if operation.takesKey { facts.append("key=\(route.keying)") }
+        if route.access != .open, operation.worksWithoutSecondFactor { facts.append("worksWithoutSecondFactor") }
+        if route.worksWithoutDirectory { facts.append("worksWithoutDirectory") }
+        if operation.isImport || operation.readsExport { facts.append("unlimitedForAdministrators") }
+        if operation.respondsWithStoredData { facts.append("respondsWithStoredData") }
+        for code in [ProblemCode.notFound, .forbidden, .quota] {
+            if let detail = ProblemDetails.explain(Problem(code), in: operation).detail {
+                facts.append("\(code): \(detail)")
+            }
+        }
+        return facts.joined(separator: " | ")
+    }
+
+    /// One line for each operation and each component.
+    private static func lines(of value: JSONValue, at path: [String]) -> [String] {
+        if case .object(let object) = value, path.count < 3, path.first != "info" {
+            return object.members.flatMap { Self.lines(of: $0.value, at: path + [$0.name]) }
+        }
+        var writer = JSONWriter()
+        writer.value(value)
+        return [path.joined(separator: " ") + " " + String(decoding: writer.bytes, as: UTF8.self)]
+    }
+
+    private static func compare(_ lines: [String], with name: String) throws {
+        let file = URL(filePath: #filePath).appending(path: "../../../recorded/\(name)").standardized
+        if ProcessInfo.processInfo.environment["ROOST_RECORD"] != nil {
+            try (lines.sorted().joined(separator: "\n") + "\n").write(to: file, atomically: true, encoding: .utf8)
+        }
+        let recorded = Set(try String(contentsOf: file, encoding: .utf8).split(separator: "\n").map(String.init))
+        let added = Set(lines).subtracting(recorded).sorted().map { "+ \($0.prefix(300))" }
+        let removed = recorded.subtracting(lines).sorted().map { "- \($0.prefix(300))" }
+        #expect(added + removed == [], "If this is intended, run 'ROOST_RECORD=1 scripts/test RecordedAPITests'.")
+    }
+}
