@@ -34,7 +34,12 @@ extension ShardMachine {
     {
         let (identity, user) = (request.identity, request.user)
         guard let account = self.directory.accounts[user], self.directory.bots[user] == nil else { throw .notFound }
-        guard account.deactivatedAt == nil else { throw .userDeactivated }
+        // A SCIM user's own id may be linked after a deactivation, so that it still leads here after a deletion.
+        let isProvisionedID =
+            self.rules >= .fifth && !request.isOwnAction
+            && self.directory.scim.users.resources[SCIMID(user)]?.externalID?.utf8.elementsEqual(identity.subject)
+                == true
+        guard account.deactivatedAt == nil || isProvisionedID else { throw .userDeactivated }
         if let owner = self.identities.users[identity] {
             guard owner == user else { throw .alreadyExists }
             return
