@@ -13,8 +13,9 @@ import Testing
     }
 
     @Test func `the OpenAPI document is the recorded one`() async throws {
-        let document = try await RestNode().send(.get, "/openapi.json").json
-        try Self.compare(Self.lines(of: .object(document), at: []), with: "openapi.txt")
+        let reply = try await RestNode().send(.get, "/openapi.json")
+        let document = try JSONSerialization.jsonObject(with: Data(reply.bytes))
+        try Self.compare(try Self.lines(of: document, at: []), with: "openapi.txt")
     }
 
     private static func line(_ route: RestRoute) -> String {
@@ -36,13 +37,13 @@ import Testing
     }
 
     /// One line for each operation and each component.
-    private static func lines(of value: JSONValue, at path: [String]) -> [String] {
-        if case .object(let object) = value, path.count < 3, path.first != "info" {
-            return object.members.flatMap { Self.lines(of: $0.value, at: path + [$0.name]) }
+    private static func lines(of value: Any, at path: [String]) throws -> [String] {
+        if let object = value as? [String: Any], path.count < 3 {
+            return try object.flatMap { try Self.lines(of: $0.value, at: path + [$0.key]) }
         }
-        var writer = JSONWriter()
-        writer.value(value)
-        return [path.joined(separator: " ") + " " + String(decoding: writer.bytes, as: UTF8.self)]
+        let json = try JSONSerialization.data(
+            withJSONObject: value, options: [.sortedKeys, .fragmentsAllowed, .withoutEscapingSlashes])
+        return [path.joined(separator: " ") + " " + String(decoding: json, as: UTF8.self)]
     }
 
     private static func compare(_ lines: [String], with name: String) throws {
