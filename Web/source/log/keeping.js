@@ -47,7 +47,7 @@ export async function recall() {
 
 function take(log) {
   Object.assign(me, log.get("me"))
-  for (const person of log.get("people") ?? []) people.learn(person)
+  for (const person of log.get("people") ?? []) people.recall(person)
   inbox.unread = inbox.rows = log.get("inbox") ?? 0
   customEmoji.recall(log.get("emoji") ?? [])
   if (log.has("nodes")) recallNodes(log.get("nodes"))
