@@ -209,7 +209,8 @@ def test_no_slack_method_shows_anything_to_a_token_without_read(team):
     app = create_app(team.ada, "chat:write", "channels:manage")
     names, wrong = scene(team, app), {}
     for method, (arguments, error) in METHODS.items():
-        response = slack(app, method, **fill(arguments, names))
+        # An argument that a method ignores must not make it show the stored value.
+        response = slack(app, method, **{"name": "stray", **fill(arguments, names)})
         if response.get("error") != error or leaks(json.dumps(response), team, arguments):
             wrong[method] = response
     others = set(re.findall(r"\b[a-z]+(?:\.\w+)+", json.dumps(slack(app, "no.method")))) - METHODS.keys()
@@ -245,6 +246,7 @@ def test_no_tool_frame_or_upload_address_shows_anything_to_a_token_without_read(
     (["chat:write"], ["write"]),
     (["commands", "calls:read"], ["write"]),
     (["channels:history"], ["read"]),
+    (["chat:write", "users:read"], ["read", "write"]),
     (["app_mentions:read", "chat:write"], ["read", "write"]),
     (["channels:manage"], ["manage"]),
 ])

@@ -191,6 +191,15 @@ def test_scim_match_says_whether_names_count(boss):
     assert enter(boss, "named", sub=unique("sub"), preferred_username=user["userName"]).id == user["id"]
 
 
+@pytest.mark.parametrize("is_active", [True, False])
+def test_a_user_who_is_deleted_before_their_first_sign_in_stays_out(boss, is_active):
+    scim, claims = SCIM(boss, provider="strict"), {"sub": unique("sub"), "hd": "example.org"}
+    user = scim.user(externalId=claims["sub"], active=is_active)
+    ok(scim.delete(user))
+    assert refusal(come_back(boss, "strict", **claims)) == (403, "user_deactivated")
+    assert scim.user(externalId=claims["sub"])["id"] == enter(boss, "strict", **claims).id == user["id"]
+
+
 @pytest.mark.parametrize("provider, match", [("acme", "id"), ("acme", "name"), ("company", "id"), ("company", "name")])
 def test_scim_closes_the_local_account_that_a_provisioned_person_has_linked(boss, provider, match):
     scim, local = SCIM(boss, provider=provider), register(boss.node)

@@ -139,10 +139,16 @@ def test_microsofts_attributes_give_a_profile(site):
 
 
 def test_a_claim_that_the_settings_name_has_no_fallback_and_the_log_lists_what_arrived(site):
-    person = by_oidc(site, "named", unique("lea"), upn="lea@corp.example.org", samaccountname="lea")
+    name = unique("lea")
+    person = by_oidc(site, "named", name, upn="lea@corp.example.org", samaccountname="lea")
     assert person.name.startswith("user")
     wait_for_log(site, "no usable name")
     wait_for_log(site, "samaccountname")
+    # The log keeps its order, so the last line shows that the sign-in to an existing account wrote none.
+    assert by_oidc(site, "named", name, came_back="yes").id == person.id
+    by_oidc(site, "named", unique("max"), came_last="yes")
+    wait_for_log(site, "came_last")
+    assert "came_back" not in (site.node.folder / "log").read_text()
 
 
 # Requests and tokens

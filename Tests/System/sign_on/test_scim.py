@@ -181,6 +181,8 @@ def test_bad_requests_name_the_cause_and_change_nothing(scim):
         ({"op": "replace", "path": "active", "value": "no"}, "invalidValue"),
         ({"op": "replace", "path": "active"}, "invalidValue"),
         ({"op": "replace", "path": "id", "value": "x"}, "mutability"),
+        ({"op": "replace", "path": "userName", "value": 42}, "invalidValue"),
+        ({"op": "replace", "value": {"userName": 42}}, "invalidValue"),
         ({"op": "replace", "path": "userName", "value": "x" * 600}, "invalidValue"),
         ({"op": "replace", "path": "nickName", "value": "x" * 20_000}, "invalidValue"),
         ({"op": "replace", "path": 'emails[value co "x"].type', "value": "work"}, "noTarget"),

@@ -7,7 +7,7 @@ from roostkit.accessibility import violations
 from roostkit.browser import Browser
 from roostkit.company import Employee, company
 from roostkit.directories import SLAPD
-from roostkit.rights import ok
+from roostkit.rights import add, ok
 
 pytestmark = [
     pytest.mark.usefixtures("chromium"),
@@ -85,11 +85,31 @@ def test_an_administrator_repairs_an_account(node, page):
     inspect(page, "providers")
 
 
+def test_an_erased_person_is_called_deleted_user(node, page):
+    gone, room = Employee(node).sign_in("oidc"), node.admin.channel()["id"]
+    ok(node.admin.put(f"/v1/admin/users/{gone.id}/role", {"role": "member"}))
+    add(node.admin, room, gone)
+    gone.say(room, "goodbye")
+    node.admin.say(room, f"thanks, @{gone.name}")
+    page.go(f"#/c/{room}")
+    page.sees(gone.name, ".message .author")
+    ok(node.admin.post(f"/v1/admin/users/{gone.id}/deactivate", {"policy": "anonymise"}))
+    page.until(lambda: ok(node.admin.get(f"/v1/users/{gone.id}"))["display_name"] == "")
+    page.driver.refresh()  # The device has stored the old name.
+    page.sees("Deleted user", ".message .author")
+    page.sees("@Deleted user", ".message .mention")
+    page.go("#/admin/people")
+    page.sees("Deleted user", "li.gone strong")
+
+
 def test_guests_keep_passwords_and_sessions_get_shorter(node, page):
     def settings():
         return ok(node.admin.get("/v1/admin/settings"))
 
+    ok(node.admin.put("/v1/admin/settings", {"session_max_age_seconds": 90 * 60, "edit_window_seconds": 2 * 3600}))
     page.go("#/admin/settings")
+    page.find("[name=edit_window_seconds] option", "For 2 hours")
+    page.find("[name=session_max_age_seconds] option", "For 90 minutes")
     page.find("[name=default_role] option", "Guest").click()
     page.find("[name=provider_session_max_age_seconds] option", "8 hours").click()
     inspect(page, "settings")
@@ -97,11 +117,16 @@ def test_guests_keep_passwords_and_sessions_get_shorter(node, page):
     page.sees("Shorten sessions?")
     page.click("Save", "dialog button")
     page.until(lambda: settings()["provider_session_max_age_seconds"] == 8 * 3600 and not page.all("dialog"))
+    page.go("#/admin/invites")
+    page.click("Invite people")
+    assert page.find("dialog [name=role]").get_property("value") == "guest"
+    page.click("Close", "dialog button")
+    page.go("#/admin/settings")
     page.find("[name=password_login] option", "Administrators and guests").click()
     page.click("Save")
     page.click("Save", "dialog button")
     page.until(lambda: settings()["password_login"] == "admins_and_guests")
-    assert (settings()["default_role"], settings()["session_max_age_seconds"]) == ("guest", None)
+    assert (settings()["default_role"], settings()["session_max_age_seconds"]) == ("guest", 90 * 60)
 
     page.go("#/admin/invites")
     page.click("Invite people")
