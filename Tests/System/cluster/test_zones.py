@@ -157,7 +157,7 @@ def test_a_lost_zone_is_replaced_at_new_addresses():
         lost = cluster.nodes[2::3]
         for node in lost:
             node.kill()
-        until(lambda: all(node.name in ctl(cluster, ada, "status").stderr for node in lost), 60, "the warning")
+        until(lambda: all(node.peer in ctl(cluster, ada, "status").stderr for node in lost), 60, "the warning")
         assert "roost ctl remove" in ctl(cluster, ada, "status").stderr
         for node in lost:
             new = cluster.add([cluster.nodes[0].peer])
