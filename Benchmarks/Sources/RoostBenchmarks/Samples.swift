@@ -5,7 +5,7 @@ import ClusterModel
 /// The things that the benchmarks work on: one user, some channels, texts of 256 bytes.
 enum Samples {
     static let user = UserID(high: 0x0193_0000_0000_0001, low: 7)
-    static let actor = Actor(user: Samples.user, role: .member, session: SessionID(high: 1, low: 1))
+    static let actor = Principal(user: Samples.user, role: .member, session: SessionID(high: 1, low: 1))
     static let text = String(repeating: "the quick brown fox jumps over it ", count: 8).prefix(256).description
 
     static func channel(_ number: Int) -> ChannelID { ChannelID(high: 0x0193_0000_0000_0002, low: UInt64(number)) }

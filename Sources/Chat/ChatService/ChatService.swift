@@ -63,7 +63,7 @@ package protocol ChatService: Sendable {
 
     /// Searches all shards that have a leader. Throws `unavailable` if none has.
     func searchAvailable(
-        _ request: SearchRequest, viewer: Actor, consistency: Consistency
+        _ request: SearchRequest, viewer: Principal, consistency: Consistency
     ) async throws(ServiceError) -> PartialSearch
 
     /// For `GET /v1/cluster`.

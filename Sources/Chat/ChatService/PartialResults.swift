@@ -61,7 +61,7 @@ extension ChatService {
 
     /// For services without shards that can stop.
     package func searchAvailable(
-        _ request: SearchRequest, viewer: Actor, consistency: Consistency
+        _ request: SearchRequest, viewer: Principal, consistency: Consistency
     ) async throws(ServiceError) -> PartialSearch {
         let found = try await self.answer(SearchMessages(.directory, request, viewer: viewer), consistency: consistency)
         return PartialSearch(hits: found.hits, isIndexed: found.isComplete, hasAllShards: true)

@@ -6,7 +6,7 @@ import ClusterModel
 
 extension DirectorySnapshot {
     /// Whether the workspace requires a second factor that, as far as this node knows, the session has not shown.
-    package func lacksSecondFactor(_ actor: Actor) -> Bool {
+    package func lacksSecondFactor(_ actor: Principal) -> Bool {
         guard self.workspace.secondFactor.applies(to: actor.role) else { return false }
         let isBot = actor.isBot
         return !isBot && !self.accounts.isVerified(actor.session, of: actor.user)
@@ -19,7 +19,7 @@ extension ChatService {
     ///
     /// A session that passes costs no query. Before a refusal the user's shard is asked, because this node's copy may not
     /// have a sign-in or enrolment of a moment ago.
-    package func lacksSecondFactor(_ actor: Actor) async throws(ServiceError) -> Bool {
+    package func lacksSecondFactor(_ actor: Principal) async throws(ServiceError) -> Bool {
         guard self.directory.lacksSecondFactor(actor) else { return false }
         if try await self.secondFactors(of: actor.user).verifiedSessions.contains(actor.session) { return false }
         return try await !self.answer(ListProviderSessions(actor.user)).contains { $0.session == actor.session }

@@ -10,7 +10,7 @@ package enum UserView: Sendable, Hashable {
     case full
     case others
 
-    package init(of user: UserID, by viewer: Actor) {
+    package init(of user: UserID, by viewer: Principal) {
         self = user == viewer.user || viewer.role == .admin ? .full : .others
     }
 }

@@ -6,13 +6,13 @@ import JWTKit
 
 /// Who a request comes from, as its access token proves.
 package struct Authenticated: Sendable, Hashable {
-    package let actor: Actor
+    package let actor: Principal
     package let issuedAt: Timestamp
     /// When the token ends; a socket that lives longer must have shown another one.
     package let expiresAt: Timestamp
     package let scopes: Scopes
 
-    package init(actor: Actor, issuedAt: Timestamp, expiresAt: Timestamp, scopes: Scopes = .ofPeople) {
+    package init(actor: Principal, issuedAt: Timestamp, expiresAt: Timestamp, scopes: Scopes = .ofPeople) {
         self.actor = actor
         self.issuedAt = issuedAt
         self.expiresAt = expiresAt
@@ -52,7 +52,7 @@ struct AccessTokens: Sendable {
 
     // MARK: Signing
 
-    func sign(_ actor: Actor, id: TokenID, at now: Timestamp, seconds: Int64 = Self.lifetimeSeconds) async throws
+    func sign(_ actor: Principal, id: TokenID, at now: Timestamp, seconds: Int64 = Self.lifetimeSeconds) async throws
         -> String
     {
         let issuedAt = now.milliseconds / 1_000
@@ -160,7 +160,7 @@ extension AccessTokens {
                 issuedAt < expiresAt
             else { return nil }
             return Authenticated(
-                actor: Actor(user: user, role: role, session: session), issuedAt: max(issuedAt, notBefore),
+                actor: Principal(user: user, role: role, session: session), issuedAt: max(issuedAt, notBefore),
                 expiresAt: expiresAt)
         }
     }

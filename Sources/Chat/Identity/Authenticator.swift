@@ -164,7 +164,7 @@ package final class Authenticator: Sendable {
         guard account.role != actor.role else { return .success(authenticated) }
         return .success(
             Authenticated(
-                actor: Actor(user: actor.user, role: account.role, session: actor.session),
+                actor: Principal(user: actor.user, role: account.role, session: actor.session),
                 issuedAt: authenticated.issuedAt, expiresAt: authenticated.expiresAt, scopes: authenticated.scopes))
     }
 
@@ -174,7 +174,7 @@ package final class Authenticator: Sendable {
     package static let accessTokenSeconds = AccessTokens.lifetimeSeconds
 
     /// A new access token for who has just proven to be `actor`.
-    package func issueAccessToken(for actor: Actor, seconds: Int64 = accessTokenSeconds) async throws(AuthFailure)
+    package func issueAccessToken(for actor: Principal, seconds: Int64 = accessTokenSeconds) async throws(AuthFailure)
         -> String
     {
         guard let secrets = self.directory().secrets, let tokens = await self.tokens(for: secrets) else {

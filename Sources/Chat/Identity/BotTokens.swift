@@ -22,7 +22,7 @@ struct BotClaim: Sendable, Hashable {
     var authenticated: Authenticated {
         let session = SessionID(of: self.bot, generation: self.generation)
         return Authenticated(
-            actor: Actor(user: self.bot, role: .member, session: session), issuedAt: .zero,
+            actor: Principal(user: self.bot, role: .member, session: session), issuedAt: .zero,
             expiresAt: BotTokens.end, scopes: self.scopes)
     }
 }

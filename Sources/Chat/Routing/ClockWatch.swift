@@ -22,7 +22,7 @@ final class ClockWatch: @unchecked Sendable {
         self.last?.isOwnClockWrong == true ? "this node's clock is \(ClockComparison.describe(self.offset))" : nil
     }
 
-    func tick(_ router: Router) {
+    func tick(_ router: ShardRouter) {
         let interval: UInt64 = self.isInDoubt ? Self.ticksBetweenRoundsInDoubt : Self.ticksBetweenRounds
         guard router.isDue(every: interval), !self.isMeasuring, router.links.carriesStatus else { return }
         let peers: [NodeID] = router.currentPeers
@@ -36,7 +36,7 @@ final class ClockWatch: @unchecked Sendable {
         }
     }
 
-    private func measured(_ offsets: [Int64], ofAll: Bool, _ router: Router) {
+    private func measured(_ offsets: [Int64], ofAll: Bool, _ router: ShardRouter) {
         self.isMeasuring = false
         guard ofAll || offsets.allSatisfy({ $0.magnitude <= ClockComparison.toleranceMilliseconds }) else {
             self.isInDoubt = true
@@ -60,7 +60,7 @@ extension NodeRegistry {
     var clockCount: Int { self.members.count { $0.state != .dead } }
 }
 
-extension Router {
+extension ShardRouter {
     /// How far the node's clock is ahead of this node's, in milliseconds; nil if it does not respond.
     func clockOffset(of node: NodeID) async -> Int64? {
         let before: Int64 = self.now.milliseconds

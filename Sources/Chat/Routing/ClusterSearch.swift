@@ -37,7 +37,7 @@ final class ClusterSearch: Sendable {
     /// Any thread. `completion` runs once. A shard that does not answer fails the search, unless it has no leader and
     /// the caller allows a partial result.
     func begin(
-        _ request: SearchRequest, _ viewer: Actor, _ consistency: Consistency, allowsPartial: Bool,
+        _ request: SearchRequest, _ viewer: Principal, _ consistency: Consistency, allowsPartial: Bool,
         _ completion: @escaping @Sendable (Result<PartialSearch, ServiceError>) -> Void
     ) {
         let shards =

@@ -7,7 +7,7 @@ import Telemetry
 
 /// Background work that a shard's leader does for the shard, such as firing timers or delivering webhooks.
 ///
-/// The program passes its duties to `Router.init`. `Router+Duties.swift` lists what a duty may use of the router.
+/// The program passes its duties to `ShardRouter.init`. `ShardRouter+Duties.swift` lists what a duty may use of the router.
 ///
 /// The router calls a duty only on the replication loop, so a duty needs no locks and must not block. Leadership can move
 /// at any moment, and the next leader repeats whatever the shard's log does not record. A duty must therefore be
@@ -19,27 +19,27 @@ package protocol LeaderDuty: AnyObject, Sendable {
     var isForDirectoryOnly: Bool { get }
 
     /// Called at each interval for every shard that this node leads.
-    func look(at shard: ShardID, for router: Router)
+    func look(at shard: ShardID, for router: ShardRouter)
     /// Called when this node becomes the leader of `shard` or the shard's outbox grows, for work that cannot wait.
-    func hasNews(of shard: ShardID, for router: Router)
+    func hasNews(of shard: ShardID, for router: ShardRouter)
     /// Called when a push or a mail begins to wait for a user of a shard that this node leads. The shard is applying its
     /// log at that moment, so only note the user. See `DeliverySchedule`.
-    func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: Router)
+    func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: ShardRouter)
     /// Called at the first interval after this node has stopped leading `shard`.
     func leave(_ shard: ShardID)
     /// Whether the draining `node` must stay in the cluster for now. Only the directory's leader asks.
-    func delaysDrain(of node: NodeID, for router: Router) -> Bool
+    func delaysDrain(of node: NodeID, for router: ShardRouter) -> Bool
     /// The duty's metrics. Called for each request to `/metrics`.
-    func metrics(for router: Router) -> [Metrics.Reading]
+    func metrics(for router: ShardRouter) -> [Metrics.Reading]
 }
 
 extension LeaderDuty {
     package var isForDirectoryOnly: Bool { false }
-    package func hasNews(of shard: ShardID, for router: Router) {}
-    package func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: Router) {}
+    package func hasNews(of shard: ShardID, for router: ShardRouter) {}
+    package func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: ShardRouter) {}
     package func leave(_ shard: ShardID) {}
-    package func delaysDrain(of node: NodeID, for router: Router) -> Bool { false }
-    package func metrics(for router: Router) -> [Metrics.Reading] { [] }
+    package func delaysDrain(of node: NodeID, for router: ShardRouter) -> Bool { false }
+    package func metrics(for router: ShardRouter) -> [Metrics.Reading] { [] }
 }
 
 /// A node's duties, called in the order they were added. A class, because a duty may cause news while another runs.
@@ -52,7 +52,7 @@ final class LeaderDuties {
 
     func add(_ duties: [any LeaderDuty]) { self.entries += duties.map { Entry(duty: $0) } }
 
-    func tick(_ router: Router) {
+    func tick(_ router: ShardRouter) {
         for place in self.entries.indices where router.isDue(every: self.entries[place].duty.ticksBetweenLooks) {
             let duty = self.entries[place].duty
             for shard in duty.isForDirectoryOnly ? [.directory] : router.shards {
@@ -66,19 +66,19 @@ final class LeaderDuties {
         }
     }
 
-    func hasNews(of shard: ShardID, for router: Router) {
+    func hasNews(of shard: ShardID, for router: ShardRouter) {
         for entry in self.entries where !entry.duty.isForDirectoryOnly || shard == .directory {
             entry.duty.hasNews(of: shard, for: router)
         }
     }
 
-    func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: Router) {
+    func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: ShardRouter) {
         for entry in self.entries { entry.duty.hasDeliveries(kind, for: user, in: shard, router: router) }
     }
 
-    func delaysDrain(of node: NodeID, for router: Router) -> Bool {
+    func delaysDrain(of node: NodeID, for router: ShardRouter) -> Bool {
         self.entries.contains { $0.duty.delaysDrain(of: node, for: router) }
     }
 
-    func metrics(for router: Router) -> [Metrics.Reading] { self.entries.flatMap { $0.duty.metrics(for: router) } }
+    func metrics(for router: ShardRouter) -> [Metrics.Reading] { self.entries.flatMap { $0.duty.metrics(for: router) } }
 }

@@ -15,9 +15,9 @@ import Replication
 /// Takes other nodes' commands for shards led here, and the results of this node's own.
 package distributed actor RoutingActor {
     package typealias ActorSystem = ClusterActorSystem
-    private let router: Router
+    private let router: ShardRouter
 
-    package init(router: Router, actorSystem: ClusterActorSystem) {
+    package init(router: ShardRouter, actorSystem: ClusterActorSystem) {
         self.actorSystem = actorSystem
         self.router = router
     }
@@ -78,9 +78,9 @@ package distributed actor PresenceActor {
 /// The node as others see it: which groups it leads, and what concerns many of them at once.
 package distributed actor HostActor {
     package typealias ActorSystem = ClusterActorSystem
-    private let router: Router
+    private let router: ShardRouter
 
-    package init(router: Router, actorSystem: ClusterActorSystem) {
+    package init(router: ShardRouter, actorSystem: ClusterActorSystem) {
         self.actorSystem = actorSystem
         self.router = router
     }
@@ -105,9 +105,9 @@ package distributed actor HostActor {
 /// Lets new nodes in, by the directory's log; gossip goes straight to the SWIM shell.
 package distributed actor MembershipActor {
     package typealias ActorSystem = ClusterActorSystem
-    private let router: Router
+    private let router: ShardRouter
 
-    package init(router: Router, actorSystem: ClusterActorSystem) {
+    package init(router: ShardRouter, actorSystem: ClusterActorSystem) {
         self.actorSystem = actorSystem
         self.router = router
     }
@@ -148,7 +148,7 @@ package struct GroupList: Wire {
     }
 }
 
-extension Router {
+extension ShardRouter {
     /// Registers a node that has proved the cluster key.
     package func admit(_ request: JoinRequest) async -> JoinAnswer {
         guard request.record.state == .joining else { return .refused(Refusal.invalid.rawValue) }
@@ -185,7 +185,7 @@ package struct NodeActors: Sendable {
     package let presence: PresenceActor
 
     /// Makes the actors and registers their calls. Before the first peer connects.
-    package init(router: Router, system: ClusterActorSystem) {
+    package init(router: ShardRouter, system: ClusterActorSystem) {
         system.register(.routingSubmit, on: RoutingActor.self, sender: { $0.from }) { try await $0.submit($1) }
         system.register(.routingResults, on: RoutingActor.self, sender: { $0.from }) { try await $0.results($1) }
         system.register(.connectionDeliver, on: ConnectionActor.self, sender: { $0.from }) { try await $0.deliver($1) }

@@ -30,10 +30,10 @@ final class OutboxDuty: LeaderDuty, @unchecked Sendable {
 
     let ticksBetweenLooks: UInt64 = 20
 
-    func look(at shard: ShardID, for router: Router) { self.dispatch(from: shard, router) }
-    func hasNews(of shard: ShardID, for router: Router) { self.dispatchSoon(from: shard, router) }
+    func look(at shard: ShardID, for router: ShardRouter) { self.dispatch(from: shard, router) }
+    func hasNews(of shard: ShardID, for router: ShardRouter) { self.dispatchSoon(from: shard, router) }
 
-    private func dispatchSoon(from source: ShardID, _ router: Router) {
+    private func dispatchSoon(from source: ShardID, _ router: ShardRouter) {
         guard router.host.outbox(of: source).count > Self.shortOutboxMax else {
             return self.dispatch(from: source, router)
         }
@@ -44,7 +44,7 @@ final class OutboxDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    private func dispatch(from source: ShardID, _ router: Router) {
+    private func dispatch(from source: ShardID, _ router: ShardRouter) {
         let outbox = router.host.outbox(of: source)
         guard !outbox.isEmpty else { return }
         var seen: Set<ShardID> = []
@@ -79,7 +79,7 @@ final class OutboxDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    private func setAlarm(_ router: Router) {
+    private func setAlarm(_ router: ShardRouter) {
         guard !self.paced.isEmpty, let end = self.pace.nextEnd, self.alarm?.at != end else { return }
         self.alarm?.task.cancel()
         let task = router.loop.scheduleTask(deadline: end) {
@@ -93,7 +93,7 @@ final class OutboxDuty: LeaderDuty, @unchecked Sendable {
         self.alarm = (end, task)
     }
 
-    private func send(_ entry: OutboxEntry, _ lane: Lane, ticket: UInt64? = nil, _ router: Router) {
+    private func send(_ entry: OutboxEntry, _ lane: Lane, ticket: UInt64? = nil, _ router: ShardRouter) {
         self.busy.insert(lane)
         Failpoints.hit(.outboxSend)
         let loop = router.loop
@@ -113,7 +113,7 @@ final class OutboxDuty: LeaderDuty, @unchecked Sendable {
     }
 
     private func sent(
-        _ entry: OutboxEntry, _ lane: Lane, _ result: Result<CommandResult, ServiceError>, _ router: Router
+        _ entry: OutboxEntry, _ lane: Lane, _ result: Result<CommandResult, ServiceError>, _ router: ShardRouter
     ) {
         guard case .success = result, router.host.isLeader(of: lane.source) else {
             self.busy.remove(lane)  // The next tick, or the next leader, tries again.

@@ -45,7 +45,7 @@ final class ReservationDuty: LeaderDuty, @unchecked Sendable {
 
     func leave(_ shard: ShardID) { self.reservations = ReservationWatch() }
 
-    func look(at shard: ShardID, for router: Router) {
+    func look(at shard: ShardID, for router: ShardRouter) {
         guard let machine = router.host.directoryMachine else { return }
         let pending = machine.stalePendingNames(olderThan: Timestamp(milliseconds: .max)).map { (name: $0, owner: $1) }
         let stale = self.reservations.stale(
@@ -65,7 +65,7 @@ final class ReservationDuty: LeaderDuty, @unchecked Sendable {
     }
 
     private func resolved(
-        _ name: UniqueName, _ owner: NameOwner, _ result: Result<CommandResult, ServiceError>, _ router: Router
+        _ name: UniqueName, _ owner: NameOwner, _ result: Result<CommandResult, ServiceError>, _ router: ShardRouter
     ) {
         guard case .user = owner else {
             self.reservations.resolving.remove(name)

@@ -22,7 +22,7 @@ final class ScrubDuty: LeaderDuty, @unchecked Sendable {
     /// The file sizes of the shards whose replicas are reading.
     private var reading: [ShardID: UInt64] = [:]
 
-    func look(at shard: ShardID, for router: Router) {
+    func look(at shard: ShardID, for router: ShardRouter) {
         guard !self.proposing.contains(shard), router.mayPropose(Scrub(.begin, of: shard)),
             let state = router.host.inspect(ledShard: shard, { $0.scrub }),
             state.isPending || self.isDue(shard, state, router), let tally = router.host.pollScrub(of: shard)
@@ -53,7 +53,7 @@ final class ScrubDuty: LeaderDuty, @unchecked Sendable {
 
     func leave(_ shard: ShardID) { self.reading[shard] = nil }
 
-    private func isDue(_ shard: ShardID, _ state: ScrubState, _ router: Router) -> Bool {
+    private func isDue(_ shard: ShardID, _ state: ScrubState, _ router: ShardRouter) -> Bool {
         let interval: Int64 = router.settings.scrubMilliseconds
         guard let last = state.last else {
             return router.host.wantsScrub(of: shard) || Self.uptime(router) >= min(interval, Self.graceMilliseconds)
@@ -67,13 +67,13 @@ final class ScrubDuty: LeaderDuty, @unchecked Sendable {
     }
 
     /// A time far in the future came from a wrong clock, and must not put off the next scrub.
-    private static func hasPassed(_ milliseconds: Int64, since time: Timestamp, _ router: Router) -> Bool {
+    private static func hasPassed(_ milliseconds: Int64, since time: Timestamp, _ router: ShardRouter) -> Bool {
         abs(router.now.milliseconds - time.milliseconds) >= milliseconds
     }
 
-    private static func uptime(_ router: Router) -> Int64 { Int64(router.ticks) * 50 }
+    private static func uptime(_ router: ShardRouter) -> Int64 { Int64(router.ticks) * 50 }
 
-    func metrics(for router: Router) -> [Metrics.Reading] {
+    func metrics(for router: ShardRouter) -> [Metrics.Reading] {
         let states: [ScrubState] = router.shards.compactMap { router.host.inspect(ledShard: $0) { $0.scrub } }
         let ages: [Int64] = states.map { state in
             state.last.map { abs(router.now.milliseconds - $0.at.milliseconds) } ?? Self.uptime(router)

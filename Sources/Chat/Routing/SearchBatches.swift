@@ -8,7 +8,7 @@ import Raft
 package struct SearchBatch: Sendable, Hashable {
     package let shards: [ShardID]
     package let request: SearchRequest
-    package let viewer: Actor
+    package let viewer: Principal
     package let isLocal: Bool
     /// Messages of those shards that were found there, to be read if they still fit. Empty: where hits stand is wanted.
     package let messages: [MessageID]

@@ -20,7 +20,7 @@ final class SpreadSearch: @unchecked Sendable {
 
     private let cluster: ClusterSearch
     private var request: SearchRequest
-    private let viewer: Actor
+    private let viewer: Principal
     private let consistency: Consistency
     private var shards: [ShardID]
     private let allowsPartial: Bool
@@ -42,7 +42,7 @@ final class SpreadSearch: @unchecked Sendable {
     private var late: Set<NodeID> = []
 
     init(
-        _ cluster: ClusterSearch, _ request: SearchRequest, _ viewer: Actor, _ consistency: Consistency,
+        _ cluster: ClusterSearch, _ request: SearchRequest, _ viewer: Principal, _ consistency: Consistency,
         _ shards: [ShardID], _ allowsPartial: Bool,
         _ completion: @escaping (Result<PartialSearch, ServiceError>) -> Void
     ) {

@@ -63,11 +63,11 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
     func leave(_ shard: ShardID) { self.stewarding = nil }
 
     /// A founder lets itself in without waiting for the next look.
-    func hasNews(of shard: ShardID, for router: Router) {
+    func hasNews(of shard: ShardID, for router: ShardRouter) {
         if router.isFounding { self.look(at: shard, for: router) }
     }
 
-    func look(at shard: ShardID, for router: Router) {
+    func look(at shard: ShardID, for router: ShardRouter) {
         guard let standing = router.host.directoryStanding, let machine = router.host.directoryMachine else {
             return
         }
@@ -94,7 +94,7 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
         for step in steps { self.propose(step, router) }
     }
 
-    private func askViews(of voters: [NodeID], _ router: Router) {
+    private func askViews(of voters: [NodeID], _ router: ShardRouter) {
         for voter in voters where voter != router.nodeID && router.links.isConnected(voter) {
             router.links.deadMembers(seenBy: voter) { dead in
                 guard let dead else { return }
@@ -103,7 +103,7 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    private func askGroups(of registry: NodeRegistry, _ router: Router) {
+    private func askGroups(of registry: NodeRegistry, _ router: ShardRouter) {
         for node in registry.members.map(\.id) where node != router.nodeID && router.links.isConnected(node) {
             router.links.groups(ledBy: node) { led in
                 guard let led else { return }
@@ -112,7 +112,7 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    private func propose(_ step: StewardStep, _ router: Router) {
+    private func propose(_ step: StewardStep, _ router: ShardRouter) {
         let command: any Command
         switch step {
         case .activate(let nodes):
@@ -137,7 +137,7 @@ final class StewardDuty: LeaderDuty, @unchecked Sendable {
     }
 }
 
-extension Router {
+extension ShardRouter {
     fileprivate var nowMilliseconds: UInt64 { UInt64(self.loop.now.uptimeNanoseconds / 1_000_000) }
 
     /// The members that this node's gossip believes gone.

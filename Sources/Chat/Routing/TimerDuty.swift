@@ -30,7 +30,7 @@ final class TimerDuty: LeaderDuty, @unchecked Sendable {
 
     let ticksBetweenLooks: UInt64 = 10
 
-    func look(at shard: ShardID, for router: Router) {
+    func look(at shard: ShardID, for router: ShardRouter) {
         let now = router.settings.now()
         guard router.mayPropose(TimersDue()), let clock = router.host.clock(of: shard) else { return }
         var next = router.host.nextTimer(of: shard)

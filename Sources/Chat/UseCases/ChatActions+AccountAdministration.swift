@@ -10,7 +10,7 @@ extension ChatActions {
     package var hasFifthVersion: Bool { self.chat.directory.registry.activeVersion >= .fifth }
 
     /// - Parameter username: folded, and valid by `TextRule`.
-    package func changeUsername(of user: UserID, to username: String, by actor: Actor) async throws {
+    package func changeUsername(of user: UserID, to username: String, by actor: Principal) async throws {
         try self.requireFifthVersion(to: "change a username")
         let account = try await self.answer(GetAccount(user))
         guard username != account.username else { return }
@@ -30,7 +30,7 @@ extension ChatActions {
     }
 
     /// Gives the account this address, verified without a mail.
-    package func vouch(for address: String, of user: UserID, by actor: Actor) async throws {
+    package func vouch(for address: String, of user: UserID, by actor: Principal) async throws {
         guard self.hasFourthVersion else { throw Problem(ProblemCode.unsupportedVersion) }
         guard MailAddress(address) != nil else {
             throw Problem([FieldError(field: "email", detail: MailAddress.complaint)])
@@ -64,7 +64,7 @@ extension ChatActions {
     /// The account whose ways to sign in an administrator wants to change.
     ///
     /// It is never their own: a stolen token would be enough to take that over, or to detach it from its directory.
-    package func otherPerson(_ user: UserID, than actor: Actor) async throws -> AccountRecord {
+    package func otherPerson(_ user: UserID, than actor: Principal) async throws -> AccountRecord {
         let account = try await self.answer(GetAccount(user))
         guard user != actor.user else {
             throw Problem(.forbidden, detail: "For your own account, use your settings or ask another administrator.")

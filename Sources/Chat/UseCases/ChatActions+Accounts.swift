@@ -74,7 +74,7 @@ extension ChatActions {
         let accounts = self.chat.directory.accounts
         guard let invite, !self.hasFourthVersion, let administrator = accounts.anyAdministrator else { return invite }
         let unknown = InviteID(high: 0, low: 0)
-        let invites = try await self.answer(ListInvites(by: Actor(administrator.id, as: .admin)))
+        let invites = try await self.answer(ListInvites(by: Principal(administrator.id, as: .admin)))
         guard let record = invites.first(where: { $0.id == invite }) else { return unknown }
         // A directory leader that runs an older program lists such invites too.
         let creator = try await self.answer(GetAccount(record.createdBy))

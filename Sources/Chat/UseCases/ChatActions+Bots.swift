@@ -10,7 +10,7 @@ extension ChatActions {
     ///
     /// - Parameter id: the same for every repetition of a request, which then finds the bot made.
     package func createBot(
-        _ id: UserID, _ request: BotRequest, by actor: Actor, _ logger: Logger
+        _ id: UserID, _ request: BotRequest, by actor: Principal, _ logger: Logger
     ) async throws -> BotRecord {
         let name = UniqueName(kind: .user, name: request.username)
         do {
@@ -36,21 +36,21 @@ extension ChatActions {
     }
 
     /// - Throws: the 404 of a bot that has ended, or that is another's.
-    package func bot(_ id: UserID, of actor: Actor) async throws -> BotRecord {
+    package func bot(_ id: UserID, of actor: Principal) async throws -> BotRecord {
         guard let bot = try await self.bots(ListBots(viewer: actor, bot: id)).first else { throw Problem(.notFound) }
         return bot
     }
 
     /// The bots that offer commands.
     package func offers(
-        to viewer: Actor, _ consistency: Consistency = .linearizable
+        to viewer: Principal, _ consistency: Consistency = .linearizable
     ) async throws -> [BotRecord] {
         guard self.chat.directory.registry.activeVersion >= .third else { throw Problem(.unsupportedVersion) }
         return try await self.answer(ListOffers(viewer: viewer), consistency)
     }
 
     /// Ends the tokens that the bot has. The answer's generation is that of its next one.
-    package func renewToken(of id: UserID, by actor: Actor) async throws -> BotRecord {
+    package func renewToken(of id: UserID, by actor: Principal) async throws -> BotRecord {
         let bot = try await self.bot(id, of: actor)
         let owner = try await self.answer(GetAccount(bot.owner))
         if !owner.mayOwnBots {
@@ -64,7 +64,7 @@ extension ChatActions {
         }
         // From the fourth version on the directory does this itself.
         if !self.hasFourthVersion {
-            for hook in try await self.answer(ListOutgoingHooks(viewer: Actor(id, as: .member))) {
+            for hook in try await self.answer(ListOutgoingHooks(viewer: Principal(id, as: .member))) {
                 try await self.performRepeatedly(PauseOutgoingHook(hook.id, reason: LostRight.tokenReplaced.reason))
             }
         }

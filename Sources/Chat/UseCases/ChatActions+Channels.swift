@@ -14,7 +14,7 @@ extension ChatActions {
     /// With a key the id follows from user and key, so that a repetition, on whatever node and whatever became of the
     /// first, meets the same channel and goes through the same steps to the same end.
     package func createChannel(
-        name: String, type: ChannelType, topic: String, by actor: Actor, _ key: IdempotencyKey?, _ logger: Logger
+        name: String, type: ChannelType, topic: String, by actor: Principal, _ key: IdempotencyKey?, _ logger: Logger
     ) async throws -> ChannelRecord {
         // A guest must not even occupy a name; that it may create nothing, apply decides again.
         guard actor.role != .guest else { throw Problem(.forbidden) }
@@ -41,7 +41,7 @@ extension ChatActions {
     }
 
     /// False for one that is not there, or not for this person.
-    private func isThere(_ id: ChannelID, for viewer: Actor) async throws -> Bool {
+    private func isThere(_ id: ChannelID, for viewer: Principal) async throws -> Bool {
         do {
             _ = try await self.channel(id, viewer: viewer)
             return true
@@ -52,7 +52,7 @@ extension ChatActions {
 
     /// The channel of the actor and these people, and of them only. Its id follows from who is in it, so whoever opens it,
     /// on whatever node, meets the same channel.
-    package func openDirect(with others: [UserID], by actor: Actor) async throws -> (
+    package func openDirect(with others: [UserID], by actor: Principal) async throws -> (
         channel: ChannelRecord, isNew: Bool
     ) {
         guard actor.role > .guest else { throw Problem(.forbidden) }
@@ -78,7 +78,7 @@ extension ChatActions {
 
     /// Says that an archived channel has the name, which most lists do not show; nothing of a channel that `actor` can not
     /// see.
-    private func explained(_ problem: Problem, _ name: UniqueName, for actor: Actor) async -> Problem {
+    private func explained(_ problem: Problem, _ name: UniqueName, for actor: Principal) async -> Problem {
         do {
             guard case .channel(let holder) = try await self.answer(GetNameOwner(name)),
                 try await self.channel(holder, viewer: actor).channel.archivedAt != nil
@@ -103,7 +103,7 @@ extension ChatActions {
     ///
     /// A name that was reserved in vain is not given back from here, since another rename of the same channel may
     /// be using it: the directory's leader finds it, and the channel's shard decides.
-    package func rename(_ channel: ChannelID, to name: String, by actor: Actor) async throws {
+    package func rename(_ channel: ChannelID, to name: String, by actor: Principal) async throws {
         let folded = FoldedName.channel(name)
         for attempt in 1...Self.renamesMax {
             let view = try await self.channel(channel, viewer: actor)
@@ -133,7 +133,7 @@ extension ChatActions {
 }
 
 extension ChannelView {
-    fileprivate func mayBeRenamed(by actor: Actor) -> Bool {
+    fileprivate func mayBeRenamed(by actor: Principal) -> Bool {
         switch self.channel.type {
         case .direct, .group: false
         case .public, .private: actor.role.manages(self.channel.type, as: self.member?.role)

@@ -29,7 +29,7 @@ extension ChatActions {
     ///
     /// - Returns: also how many entries of every kind are unread.
     package func inbox(
-        of reader: Actor, _ request: InboxRequest, _ consistency: Consistency
+        of reader: Principal, _ request: InboxRequest, _ consistency: Consistency
     ) async throws -> (entries: [NotificationView], unread: UInt32) {
         let unread = try await self.unreadEntries(of: reader, consistency)
         let count = UInt32(clamping: unread.count)
@@ -51,12 +51,12 @@ extension ChatActions {
         return (Array(wanted.prefix(Int(request.limit))), count)
     }
 
-    package func unreadCount(of reader: Actor) async throws -> UInt32 {
+    package func unreadCount(of reader: Principal) async throws -> UInt32 {
         UInt32(clamping: try await self.unreadEntries(of: reader, .linearizable).count)
     }
 
     /// All unread entries, newest first.
-    private func unreadEntries(of reader: Actor, _ consistency: Consistency) async throws -> [NotificationView] {
+    private func unreadEntries(of reader: Principal, _ consistency: Consistency) async throws -> [NotificationView] {
         let query = ListNotifications(
             reader.user, kind: nil, unreadOnly: true, before: nil, limit: ListNotifications.limitMax)
         let entries = try await self.answer(query, consistency).notifications
@@ -71,7 +71,9 @@ extension ChatActions {
         return entries.filter { entry in entry.record.settlingMessage.map { !settled.contains($0) } ?? true }
     }
 
-    private func settled(_ messages: [MessageID], for reader: Actor, _ consistency: Consistency) async -> [MessageID] {
+    private func settled(_ messages: [MessageID], for reader: Principal, _ consistency: Consistency) async
+        -> [MessageID]
+    {
         do throws(ServiceError) {
             return try await self.chat.answer(FindSettled(messages, viewer: reader), consistency: consistency)
         } catch {

@@ -59,7 +59,7 @@ extension ChatActions {
         }
         if let address, address != user.email { patch.email = .set(address) }
         if patch != ProfilePatch() {
-            try await self.performRepeatedly(UpdateProfile(id, patch, by: Actor(id, as: user.role)))
+            try await self.performRepeatedly(UpdateProfile(id, patch, by: Principal(id, as: user.role)))
         }
         guard let address, isEmailVerified, address != user.email || !profile.isEmailVerified else { return }
         let account = try await self.answer(GetMailAccount(id))

@@ -12,7 +12,7 @@ extension ChatActions {
     // MARK: Accounts
 
     package func setStanding(
-        of user: UserID, role: Role?, isDeactivated: Bool?, policy: ContentPolicy?, by actor: Actor
+        of user: UserID, role: Role?, isDeactivated: Bool?, policy: ContentPolicy?, by actor: Principal
     ) async throws -> AccountRecord {
         let accounts = self.chat.directory.accounts
         let (before, bots) = (accounts[user], accounts.bots(of: user))
@@ -86,7 +86,7 @@ extension ChatActions {
     }
 
     /// The owner must be active: otherwise the bot would pass to the actor.
-    private func endToken(of id: UserID, by actor: Actor) async throws {
+    private func endToken(of id: UserID, by actor: Principal) async throws {
         try await self.ignoring([.notFound, .conflict, .userDeactivated]) {
             let bot = try await self.bot(id, of: actor)
             try await self.performRepeatedly(ChangeBot(id, to: bot.generation + 1, by: actor))
@@ -98,11 +98,11 @@ extension ChatActions {
         guard let role, owner.role > max(role, .member) else { return }
         let bots = self.chat.directory.accounts.bots(of: owner.id)
         for bot in bots {
-            let actor = Actor(bot, as: .member)
+            let actor = Principal(bot, as: .member)
             try await self.ignoring([.notFound]) {
                 let channels = try await self.answer(ListMemberships(bot))
                 let owned = Array(try await self.managed(channels, by: actor))
-                for view in try await self.channels(owned, viewer: Actor(owner.id, as: .member), .linearizable) {
+                for view in try await self.channels(owned, viewer: Principal(owner.id, as: .member), .linearizable) {
                     let (channel, member) = (view.channel, view.member?.role)
                     guard !bots.contains(channel.createdBy), owner.role.manages(channel.type, as: member),
                         !role.manages(channel.type, as: member)
@@ -125,7 +125,7 @@ extension ChatActions {
 
     /// Before a bot passes to a new owner: the old owner knows the URLs of its incoming webhooks.
     func removeIncomingHooks(of bot: UserID) async throws {
-        let actor = Actor(bot, as: .member)
+        let actor = Principal(bot, as: .member)
         for channel in try await self.managed(try await self.answer(ListMemberships(bot)), by: actor) {
             for hook in try await self.answer(ListHooks(channel, viewer: actor)) where hook.createdBy == bot {
                 try await self.ignoring([.notFound]) { try await self.perform(RemoveHook(channel, hook.id, by: actor)) }
@@ -136,13 +136,14 @@ extension ChatActions {
     // MARK: Channels
 
     /// The member's bots leave a private channel too. In a public one they stay, but not as owners.
-    package func removeMember(_ user: UserID, from channel: ChannelID, by actor: Actor) async throws {
+    package func removeMember(_ user: UserID, from channel: ChannelID, by actor: Principal) async throws {
         try await self.demote(user, in: channel, removes: true, by: actor) {
             try await self.perform(RemoveMember(channel, user, by: actor))
         }
     }
 
-    package func setRole(_ role: ChannelRole, of user: UserID, in channel: ChannelID, by actor: Actor) async throws {
+    package func setRole(_ role: ChannelRole, of user: UserID, in channel: ChannelID, by actor: Principal) async throws
+    {
         let command = SetChannelRole(channel, user, role, by: actor)
         guard role == .member else {
             try await self.perform(command)
@@ -153,14 +154,14 @@ extension ChatActions {
 
     /// - Parameter alone: changes the member without the bots.
     private func demote(
-        _ user: UserID, in channel: ChannelID, removes: Bool, by actor: Actor, alone: () async throws -> Void
+        _ user: UserID, in channel: ChannelID, removes: Bool, by actor: Principal, alone: () async throws -> Void
     ) async throws {
         let bots = self.chat.directory.accounts.bots(of: user)
         guard !bots.isEmpty else { return try await alone() }
         guard !self.hasFourthVersion else {
             return try await self.perform(DemoteMemberAndBots(channel, user, bots: bots, removes: removes, by: actor))
         }
-        let before = try await self.channels([channel], viewer: Actor(user, as: .member), .linearizable).first
+        let before = try await self.channels([channel], viewer: Principal(user, as: .member), .linearizable).first
         try await alone()
         guard let before, let member = before.member, removes || member.role == .owner else { return }
         for bot in bots {
@@ -168,14 +169,15 @@ extension ChatActions {
                 try await self.dismiss(bot: bot, from: channel)
             } else {
                 try await self.ignoring([.notFound, .forbidden, .lastOwner]) {
-                    try await self.perform(SetChannelRole(channel, bot, .member, by: Actor(bot, as: .member)))
+                    try await self.perform(SetChannelRole(channel, bot, .member, by: Principal(bot, as: .member)))
                 }
             }
         }
     }
 
     /// When a public channel becomes private, the bots of people outside it leave.
-    package func updateChannel(_ channel: ChannelID, _ patch: ChannelPatch, by actor: Actor) async throws -> ChannelView
+    package func updateChannel(_ channel: ChannelID, _ patch: ChannelPatch, by actor: Principal) async throws
+        -> ChannelView
     {
         let command = UpdateChannel(channel, patch, by: actor, nil)
         guard patch.type == .private, try await self.channel(channel, viewer: actor).channel.type == .public else {
@@ -197,11 +199,11 @@ extension ChatActions {
     @discardableResult
     package func dismiss(bot: UserID, from channel: ChannelID) async throws -> Bool {
         try await self.ignoring([.notFound, .lastOwner, .channelArchived]) {
-            try await self.perform(LeaveChannel(channel, by: Actor(bot, as: .member)))
+            try await self.perform(LeaveChannel(channel, by: Principal(bot, as: .member)))
         }
     }
 
-    private func members(of channel: ChannelID, viewer: Actor) async throws -> Set<UserID> {
+    private func members(of channel: ChannelID, viewer: Principal) async throws -> Set<UserID> {
         var members: Set<UserID> = []
         var last: UserID?
         repeat {

@@ -20,7 +20,8 @@ extension ChatActions {
     }
 
     package func threads(
-        followedBy reader: Actor, isUnreadOnly: Bool, before: ThreadPlace?, limit: UInt32, _ consistency: Consistency
+        followedBy reader: Principal, isUnreadOnly: Bool, before: ThreadPlace?, limit: UInt32,
+        _ consistency: Consistency
     ) async throws -> ThreadPage {
         guard self.chat.directory.registry.activeVersion >= .second else { throw Problem(.unsupportedVersion) }
         let channels = try await self.answer(ListMemberships(reader.user), consistency)
@@ -40,7 +41,7 @@ extension ChatActions {
     /// Those of these messages that the viewer may see and that are still there: a query for each channel. None as long as a
     /// node of the version before may be asked.
     package func availableMessages(
-        _ messages: [MessageID], viewer: Actor, _ consistency: Consistency
+        _ messages: [MessageID], viewer: Principal, _ consistency: Consistency
     ) async throws -> Partial<[MessageID: MessageView]> {
         guard self.chat.directory.registry.activeVersion >= .second else { return Partial([:], unavailable: []) }
         let byChannel = Dictionary(grouping: messages, by: \.channel)

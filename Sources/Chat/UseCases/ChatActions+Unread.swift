@@ -10,7 +10,7 @@ extension ChatActions {
     private static let mentionPageLength: UInt32 = 250
 
     /// Marks a channel's messages from `seq` on as unread, with their mentions.
-    package func markUnread(_ channel: ChannelID, from seq: UInt64, by actor: Actor) async throws -> ReadState {
+    package func markUnread(_ channel: ChannelID, from seq: UInt64, by actor: Principal) async throws -> ReadState {
         guard self.hasFourthVersion else { throw Problem(.unsupportedVersion) }
         let groups = Set(self.chat.directory.userGroups.filter { $0.members.contains(actor.user) }.map(\.id))
         var mentions: [UInt64] = []

@@ -9,7 +9,7 @@ import ClusterModel
 /// An outgoing webhook as one account sees it.
 package struct OutgoingHookView: Sendable {
     package let hook: OutgoingHook
-    package let viewer: Actor
+    package let viewer: Principal
     /// The webhook's channels that the viewer manages.
     package let managedChannels: [ChannelID]
     /// What stops the whole webhook, whether or not a pause is stored.
@@ -17,7 +17,7 @@ package struct OutgoingHookView: Sendable {
     /// The channels that are not delivered because the creator no longer manages them.
     package var pausedChannels: [ChannelID] = []
 
-    package init(_ hook: OutgoingHook, viewer: Actor, managedChannels: [ChannelID]) {
+    package init(_ hook: OutgoingHook, viewer: Principal, managedChannels: [ChannelID]) {
         self.hook = hook
         self.viewer = viewer
         self.managedChannels = managedChannels
@@ -51,16 +51,16 @@ package struct OutgoingHookView: Sendable {
     package var canStop: Bool { self.hook.isManaged(by: self.viewer) || self.managedChannels == self.hook.channels }
 }
 
-extension Actor {
+extension Principal {
     /// The directory knows no channels, so it leaves other people's webhooks to administrators. Use this only after
     /// checking that the account manages the webhook's channels. The directory still checks the account itself.
-    package var managingWebhooks: Actor { Actor(user: self.user, role: .admin, session: self.session) }
+    package var managingWebhooks: Principal { Principal(user: self.user, role: .admin, session: self.session) }
 }
 
 extension ChatActions {
     /// The outgoing webhooks that the viewer created or whose channels the viewer manages; all for an administrator.
     package func outgoingHooks(
-        viewer: Actor, _ consistency: Consistency = .linearizable, where isWanted: (OutgoingHook) -> Bool
+        viewer: Principal, _ consistency: Consistency = .linearizable, where isWanted: (OutgoingHook) -> Bool
     ) async throws -> [OutgoingHookView] {
         let hooks = try await self.answer(ListOutgoingHooks(viewer: viewer.managingWebhooks), consistency)
             .filter(isWanted)
@@ -94,7 +94,7 @@ extension ChatActions {
 
     /// Those of `channels` in which the actor may create webhooks.
     package func managed(
-        _ channels: [ChannelID], by actor: Actor, _ consistency: Consistency = .linearizable
+        _ channels: [ChannelID], by actor: Principal, _ consistency: Consistency = .linearizable
     ) async throws -> Set<ChannelID> {
         guard actor.role > .guest else { return [] }
         let views = try await self.channels(Array(Set(channels)), viewer: actor, consistency)

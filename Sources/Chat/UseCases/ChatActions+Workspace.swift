@@ -6,7 +6,7 @@ import ClusterModel
 import Logging
 
 extension ChatActions {
-    package func changeWorkspace(_ request: WorkspaceRequest, by actor: Actor) async throws -> WorkspaceSettings {
+    package func changeWorkspace(_ request: WorkspaceRequest, by actor: Principal) async throws -> WorkspaceSettings {
         // A client may send back all that it has read, so an option that is too new is accepted at its default.
         let version = self.chat.directory.registry.activeVersion
         let defaults = WorkspaceSettings.initial.options
@@ -25,7 +25,7 @@ extension ChatActions {
     }
 
     /// A channel that is already a default may stay one after it was archived or made private. Nobody joins it then.
-    private func checkDefaults(_ channels: [ChannelID], by actor: Actor) async throws {
+    private func checkDefaults(_ channels: [ChannelID], by actor: Principal) async throws {
         let current = try await self.answer(GetWorkspace()).defaultChannels
         let added = channels.filter { !current.contains($0) }
         let open = try await self.channels(added, viewer: actor, .linearizable)
@@ -86,7 +86,7 @@ extension ChatActions {
     private static let defaultChannelsTimeout = Duration.seconds(1)
 
     private func pollMemberships(of user: UserRecord, in defaults: [ChannelID]) async throws {
-        let expected = try await self.channels(defaults, viewer: Actor(user.id, as: user.role), .linearizable)
+        let expected = try await self.channels(defaults, viewer: Principal(user.id, as: user.role), .linearizable)
             .filter { $0.channel.archivedAt == nil }.map(\.channel.id)
         while try await !Set(self.answer(ListMemberships(user.id))).isSuperset(of: expected) {
             try await Task.sleep(for: .milliseconds(10))

@@ -78,21 +78,21 @@ package struct ChatActions: Sendable {
 
     /// The channel as `viewer` sees it.
     package func channel(
-        _ channel: ChannelID, viewer: Actor, _ consistency: Consistency = .linearizable
+        _ channel: ChannelID, viewer: Principal, _ consistency: Consistency = .linearizable
     ) async throws -> ChannelView {
         try await self.answer(GetChannel(channel, viewer: viewer), consistency)
     }
 
     /// The states of `channels` that `viewer` may see, in the order of `channels`: one query for each shard.
     package func channels(
-        _ channels: [ChannelID], viewer: Actor, _ consistency: Consistency
+        _ channels: [ChannelID], viewer: Principal, _ consistency: Consistency
     ) async throws -> [ChannelView] {
         try await self.gather(channels) { try await self.answer(GetChannels($0, viewer: viewer), consistency) }
     }
 
     /// As `channels`, without those of unavailable shards.
     package func availableChannels(
-        _ channels: [ChannelID], viewer: Actor, _ consistency: Consistency, forSidebar: Bool = false
+        _ channels: [ChannelID], viewer: Principal, _ consistency: Consistency, forSidebar: Bool = false
     ) async throws -> Partial<[ChannelView]> {
         let chat = self.chat
         let asksSidebar = forSidebar && chat.directory.registry.activeVersion >= .third
@@ -107,7 +107,7 @@ package struct ChatActions: Sendable {
 
     /// As `channels`, with what a list of conversations shows beside each, once every node knows the question.
     package func ownChannels(
-        _ channels: [ChannelID], viewer: Actor, _ consistency: Consistency
+        _ channels: [ChannelID], viewer: Principal, _ consistency: Consistency
     ) async throws -> [ChannelView] {
         guard self.chat.directory.registry.activeVersion >= .third else {
             return try await self.channels(channels, viewer: viewer, consistency)

@@ -18,7 +18,7 @@ extension MessageChanges {
 
     /// Public channels that the author can see. Names of others stay text, as if nothing were called so: nobody learns from
     /// a message that there is a private channel.
-    func channels(in text: String, by author: Actor) async -> [Mention] {
+    func channels(in text: String, by author: Principal) async -> [Mention] {
         guard self.mayNameChannels(text) else { return [] }
         var seen: Set<String> = []
         let words = ChannelWord.words(in: text).filter { seen.insert($0.name).inserted }.prefix(Self.channelsMax)
@@ -31,7 +31,7 @@ extension MessageChanges {
         return found.sorted { $0.key < $1.key }.map(\.value)
     }
 
-    private func channel(of word: ChannelWord, for author: Actor) async -> Mention? {
+    private func channel(of word: ChannelWord, for author: Principal) async -> Mention? {
         for name in word.candidates {
             for form in FoldedName.channelForms(name) {
                 if let channel = await self.publicChannel(UniqueName(kind: .channel, name: form), for: author) {
@@ -42,7 +42,7 @@ extension MessageChanges {
         return nil
     }
 
-    private func publicChannel(_ name: UniqueName, for author: Actor) async -> ChannelID? {
+    private func publicChannel(_ name: UniqueName, for author: Principal) async -> ChannelID? {
         do throws(ServiceError) {
             // This node's copy of the directory knows most of them at once.
             var owner = try await self.chat.answer(GetNameOwner(name), consistency: .local)

@@ -8,7 +8,7 @@ extension MessageChanges {
     private static let onlineTimeout = Duration.seconds(4)
 
     /// The members whom `@here` mentions: those who are online, up to `MessageContent.onlineMax`.
-    func online(in channel: ChannelID, by actor: Actor) async throws(ServiceError) -> [UserID] {
+    func online(in channel: ChannelID, by actor: Principal) async throws(ServiceError) -> [UserID] {
         // The shard drops a guest's `@here`.
         guard actor.role > .guest else { return [] }
         let deadline = ContinuousClock.now + Self.onlineTimeout

@@ -32,7 +32,7 @@ package struct MessageChanges: Sendable {
     /// - Throws: `Problem` and `ServiceError`.
     /// - Returns: also whom the text names who is not in the channel.
     package func edit(
-        _ message: MessageID, _ text: String, by actor: Actor
+        _ message: MessageID, _ text: String, by actor: Principal
     ) async throws -> (view: MessageView, absent: [UserID]) {
         if text.isEmpty { try await self.checkCarriesFile(message, actor) }
         let named = try await self.addressees(in: text, of: message.channel, by: actor)
@@ -46,7 +46,7 @@ package struct MessageChanges: Sendable {
     }
 
     /// Only a message with a file can lose its text.
-    private func checkCarriesFile(_ message: MessageID, _ actor: Actor) async throws {
+    private func checkCarriesFile(_ message: MessageID, _ actor: Principal) async throws {
         guard try await self.view(message, by: actor).content.files.contains(where: { !$0.isDeleted }) else {
             throw Problem([FieldError(field: "text", detail: "must have 1 to \(MessageContent.textBytesMax) bytes")])
         }
@@ -54,13 +54,13 @@ package struct MessageChanges: Sendable {
     }
 
     /// Deletes a file, and its name from the message that carries it. Needs data version 4.
-    package func remove(_ file: FileID, from message: MessageID, by actor: Actor) async throws {
+    package func remove(_ file: FileID, from message: MessageID, by actor: Principal) async throws {
         _ = try await self.change(message, by: actor) { RemovePostedFile(file, from: message, $0, by: actor) }
     }
 
     /// As `edit`, for a text whose mentions are resolved. Its attachments and blocks describe the new text, so they replace
     /// the old.
-    package func replace(_ message: MessageID, by new: MessageContent, actor: Actor) async throws -> MessageView {
+    package func replace(_ message: MessageID, by new: MessageContent, actor: Principal) async throws -> MessageView {
         let key = Self.key("edit", actor, message, new.text)
         return try await self.change(message, by: actor) { snapshot in
             // The edited message gets its attachments from the snapshot.
@@ -78,7 +78,7 @@ package struct MessageChanges: Sendable {
         }
     }
 
-    package func setPinned(_ isPinned: Bool, _ message: MessageID, by actor: Actor) async throws -> MessageView {
+    package func setPinned(_ isPinned: Bool, _ message: MessageID, by actor: Principal) async throws -> MessageView {
         let key = Self.key(isPinned ? "pin" : "unpin", actor, message, "")
         return isPinned
             ? try await self.change(message, by: actor) { Pin(message, $0, by: actor, key) }
@@ -86,14 +86,15 @@ package struct MessageChanges: Sendable {
     }
 
     /// Reports a message with the beginning of its text: moderators may not see the channel.
-    package func flag(_ message: MessageID, _ reason: String, by actor: Actor) async throws -> FlagID {
+    package func flag(_ message: MessageID, _ reason: String, by actor: Principal) async throws -> FlagID {
         let view = try await self.view(message, by: actor)
         let excerpt = view.content.text.prefix(bytes: FormLimits.excerptBytesMax)
         return try await self.chat.perform(FlagMessage(message, reason: reason, excerpt: excerpt, by: actor))
     }
 
     /// One key for all attempts: the first may have been carried out though nobody heard of it.
-    private static func key(_ what: String, _ actor: Actor, _ message: MessageID, _ text: String) -> IdempotencyKey {
+    private static func key(_ what: String, _ actor: Principal, _ message: MessageID, _ text: String) -> IdempotencyKey
+    {
         var fingerprint = RequestFingerprint()
         fingerprint.combine(message.description)
         fingerprint.combine(text)
@@ -104,7 +105,7 @@ package struct MessageChanges: Sendable {
     /// Reads, decides, and begins again where somebody came in between: after a pause of chance, since those who met once
     /// would meet again. Of those who try at the same time one always gets through.
     private func change(
-        _ message: MessageID, by actor: Actor, _ command: @Sendable (MessageSnapshot) -> any Command<MessageView>
+        _ message: MessageID, by actor: Principal, _ command: @Sendable (MessageSnapshot) -> any Command<MessageView>
     ) async throws -> MessageView {
         let end = ContinuousClock.now + Self.patience
         var pause = Self.pauseFirst
@@ -129,7 +130,7 @@ package struct MessageChanges: Sendable {
     }
 
     /// A live message; a tombstone can not be changed and is as if it were not there.
-    private func view(_ message: MessageID, by actor: Actor) async throws -> MessageView {
+    private func view(_ message: MessageID, by actor: Principal) async throws -> MessageView {
         guard let view = try await self.chat.answer(GetMessage(message, viewer: actor)), view.deletedAt == nil else {
             throw Problem(.notFound)
         }
@@ -165,7 +166,7 @@ package struct MessageChanges: Sendable {
     ///
     /// - Parameter findsOnline: false for a text that is not posted now. Its `@here` then lists nobody.
     package func addressed(
-        _ draft: MessageDraft, by actor: Actor, findsOnline: Bool = true
+        _ draft: MessageDraft, by actor: Principal, findsOnline: Bool = true
     ) async throws(ServiceError) -> MessageDraft {
         if let draft = self.addressedAtOnce(draft) { return draft }
         let named = try await self.addressees(
@@ -174,7 +175,7 @@ package struct MessageChanges: Sendable {
     }
 
     private func addressees(
-        in text: String, of channel: ChannelID, by actor: Actor, findsOnline: Bool = true
+        in text: String, of channel: ChannelID, by actor: Principal, findsOnline: Bool = true
     ) async throws(ServiceError) -> (mentions: [Mention], broadcast: Broadcast?) {
         let accounts = self.chat.directory.accounts
         let words = MentionText.words(text)
@@ -218,7 +219,9 @@ package struct MessageChanges: Sendable {
     }
 
     /// The user groups with these handles. A guest finds none.
-    private func groups(named handles: [String], for actor: Actor) async throws(ServiceError) -> [String: UserGroupID] {
+    private func groups(named handles: [String], for actor: Principal) async throws(ServiceError) -> [String:
+        UserGroupID]
+    {
         guard !handles.isEmpty, self.chat.directory.registry.activeVersion >= .fourth else { return [:] }
         let groups = try await self.chat.answer(FindUserGroups(handles: handles, viewer: actor))
         return Dictionary(groups.map { ($0.handle, $0.id) }, uniquingKeysWith: { first, _ in first })
@@ -289,7 +292,7 @@ package struct MessageChanges: Sendable {
     }
 
     /// Those of them whom the author may know of; nobody where that can not be found out, since the message is posted.
-    package func known(_ absent: [UserID], to author: Actor) async -> [UserID] {
+    package func known(_ absent: [UserID], to author: Principal) async -> [UserID] {
         guard !absent.isEmpty, author.role == .guest else { return absent }
         do {
             let known = try await SharedPeople(self.chat).known(of: absent, to: author)

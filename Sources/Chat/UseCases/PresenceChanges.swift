@@ -17,7 +17,8 @@ package struct PresenceChanges: Sendable {
     /// person's shard knows of it when this returns.
     ///
     /// - Throws: `Problem` and `ServiceError`.
-    package func choose(_ choice: PresenceChoice, by actor: Actor, at now: Timestamp) async throws -> PresenceState {
+    package func choose(_ choice: PresenceChoice, by actor: Principal, at now: Timestamp) async throws -> PresenceState
+    {
         if let until = choice.until, until <= now {
             throw Problem([FieldError(field: "until", detail: "must be in the future")])
         }
@@ -46,7 +47,7 @@ package struct PresenceChanges: Sendable {
     /// shares a channel with.
     ///
     /// - Throws: `ServiceError`.
-    package func visible(_ users: [UserID], to viewer: Actor) async throws -> [UserID] {
+    package func visible(_ users: [UserID], to viewer: Principal) async throws -> [UserID] {
         var seen: Set<UserID> = []
         let known = try await self.known(users.filter { seen.insert($0).inserted })
         let shared = try await SharedPeople(self.chat).known(of: known, to: viewer)

@@ -13,7 +13,7 @@ package struct SharedPeople: Sendable {
     /// Those of `users`, at most 1,000, whom the viewer may know of.
     ///
     /// - Throws: `ServiceError`. What cannot be found out is not shown.
-    package func known(of users: [UserID], to viewer: Actor) async throws -> Set<UserID> {
+    package func known(of users: [UserID], to viewer: Principal) async throws -> Set<UserID> {
         guard viewer.role == .guest else { return Set(users) }
         let others = users.filter { $0 != viewer.user }
         let own: Set<UserID> = others.count == users.count ? [] : [viewer.user]

@@ -31,10 +31,10 @@ package struct BotApp: Hashable, Sendable {
     package var readsEmail: Bool { self.settings.readsEmail }
 
     /// Who the current tokens stand for.
-    package var actor: Actor? {
+    package var actor: Principal? {
         self.secrets.map {
             let session = SessionID(ofApp: self.bot, secrets: $0.id, isConfined: self.isConfined)
-            return Actor(user: self.bot, role: .member, session: session)
+            return Principal(user: self.bot, role: .member, session: session)
         }
     }
 }
@@ -174,14 +174,14 @@ extension SessionID {
     package func isOfApp(_ bot: UserID) -> Bool { self.high | 1 == ~bot.low | 1 }
 }
 
-extension Actor {
+extension Principal {
     /// Whether it showed an app's token.
     package var isApp: Bool { self.session.isOfApp(self.user) }
     /// Whether it showed the token of an app that reads only the channels that it is in.
     package var isConfined: Bool { self.session.high == ~self.user.low ^ 1 }
     /// The actor for finding a channel: a confined app may know of public channels, to join them or post there.
     /// Never use it to read messages or files.
-    package var browsing: Actor { self.isConfined ? Actor(self.user, as: self.role) : self }
+    package var browsing: Principal { self.isConfined ? Principal(self.user, as: self.role) : self }
     /// Whether it showed a bot's token or an app's.
     package var isBot: Bool {
         self.isApp || self.session == SessionID(of: self.user, generation: self.session.botGeneration)

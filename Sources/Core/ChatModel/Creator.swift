@@ -16,7 +16,7 @@ package struct Creator: Sendable {
         self.owner = owner
     }
 
-    package var actor: Actor { Actor(self.account.id, as: self.account.role) }
+    package var actor: Principal { Principal(self.account.id, as: self.account.role) }
 
     /// - Returns: nil if the account is active and has at least `role` and, if it is a bot, all of `scopes`.
     package func lostRight(role: Role = .member, scopes: Scopes) -> LostRight? {
@@ -59,7 +59,7 @@ extension AccountRecord {
     package var mayOwnBots: Bool { self.deactivatedAt == nil && self.role > .guest }
 }
 
-extension Actor {
+extension Principal {
     /// For work that the server does on behalf of an account, outside any session.
     package init(_ user: UserID, as role: Role) {
         self.init(user: user, role: role, session: SessionID(high: 0, low: 0))

@@ -28,7 +28,7 @@ extension IdempotencyKey: Wire {
     }
 }
 
-extension Actor {
+extension Principal {
     /// A key belongs to who asks: nobody's key can answer for another.
     package func mayUse(_ key: IdempotencyKey?) -> Bool {
         guard let key else { return true }

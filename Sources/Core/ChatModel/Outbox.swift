@@ -56,7 +56,7 @@ package enum ShardEffect: Hashable, Sendable {
     case shardRecreated(ShardID, GroupIncarnation)
     indirect case audit(AuditNote)
     indirect case fileFlag(FlagRecord)
-    indirect case postScheduled(ScheduledMessage, by: Actor)
+    indirect case postScheduled(ScheduledMessage, by: Principal)
     indirect case scheduledFailed(UserID, ScheduledMessage, Refusal)
     indirect case setNameListed(UniqueName, NameOwner, isListed: Bool)
     case redactAuthor(ChannelID, UserID)

@@ -37,7 +37,7 @@ extension ByteReader {
 extension Role: ByteCoded { package static var wireName: StaticStringName { "Role" } }
 extension Registration: ByteCoded { package static var wireName: StaticStringName { "Registration" } }
 
-extension Actor: Wire {
+extension Principal: Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.user)
         writer.write(self.role)

@@ -26,7 +26,7 @@ package enum Role: UInt8, Sendable, Hashable, Comparable, CaseIterable {
 }
 
 /// Who asks, as its session says. Commands and queries carry it to the shard that decides.
-package struct Actor: Hashable, Sendable {
+package struct Principal: Hashable, Sendable {
     package let user: UserID
     package let role: Role
     package let session: SessionID

@@ -114,7 +114,7 @@ final class LogLoad: @unchecked Sendable {
     }
 
     private static func lane(_ plan: SocketPlan, _ map: ShardMap, keyPrefix: String, textSize: Int) throws -> Lane {
-        let actor = Actor(user: plan.user, role: .member, session: SessionID(high: 0, low: 0))
+        let actor = Principal(user: plan.user, role: .member, session: SessionID(high: 0, low: 0))
         return Lane(
             channels: try plan.channels.map { text in
                 guard let channel = ChannelID(text) else { throw Failure(description: "not a channel id: \(text)") }

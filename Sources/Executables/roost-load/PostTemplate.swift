@@ -15,7 +15,7 @@ struct PostTemplate {
     private let fingerprint: Range<Int>
 
     /// - Parameter keyPrefix: of the lane's idempotency keys, no other's.
-    init(actor: Actor, keyPrefix: String, textSize: Int) {
+    init(actor: Principal, keyPrefix: String, textSize: Int) {
         let channel = ChannelID(high: .random(in: .min ... .max), low: .random(in: .min ... .max))
         // Its first letter is its own: the length before it may look like any other.
         let text = "!" + String(repeating: "~", count: textSize - 1)

@@ -33,14 +33,14 @@ package struct AccessNames: Sendable {
         self.webhooks.merge(other.webhooks) { first, _ in first }
     }
 
-    private mutating func add(_ channel: ChannelID, seenBy viewer: Actor, in machine: ShardMachine) {
+    private mutating func add(_ channel: ChannelID, seenBy viewer: Principal, in machine: ShardMachine) {
         guard case .answer(let view) = try? GetChannel(channel, viewer: viewer).answer(from: machine),
             !view.state.channel.name.isEmpty
         else { return }
         self.channels[channel] = view.state.channel.name
     }
 
-    private static func administrator(_ user: UserID) -> Actor {
-        Actor(user: user, role: .admin, session: SessionID(high: 0, low: 0))
+    private static func administrator(_ user: UserID) -> Principal {
+        Principal(user: user, role: .admin, session: SessionID(high: 0, low: 0))
     }
 }

@@ -9,7 +9,7 @@ import Routing
 /// Finds the writer for the admin routes, from any node.
 package struct BackupClient: BackupOperations {
     let cluster: ClusterID
-    let router: Router
+    let router: ShardRouter
     let system: ClusterActorSystem
 
     private static let reportTimeout = Duration.seconds(2)

@@ -30,7 +30,7 @@ package final class BackupService: Sendable {
 
     /// Registers the node's `BackupActor` and metrics.
     package init(
-        _ settings: BackupSettings?, cluster: ClusterID, router: Router, chunks: any ChunkStore,
+        _ settings: BackupSettings?, cluster: ClusterID, router: ShardRouter, chunks: any ChunkStore,
         system: ClusterActorSystem, logger: Logger
     ) {
         let progress = WriterProgress(

@@ -69,7 +69,7 @@ struct Caretaker {
         }
     }
 
-    private static func liveChunks(of shard: ShardID, _ router: Router) async throws -> [Digest] {
+    private static func liveChunks(of shard: ShardID, _ router: ShardRouter) async throws -> [Digest] {
         var digests: [Digest] = []
         var last: FileID?
         repeat {

@@ -11,7 +11,7 @@ import Routing
 struct WriterContext: Sendable {
     let settings: BackupSettings
     let cluster: ClusterID
-    let router: Router
+    let router: ShardRouter
     let source: BackupSource
     let chunks: any ChunkStore
     let progress: WriterProgress

@@ -35,7 +35,7 @@ package final class FileDrainDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    package func look(at shard: ShardID, for router: Router) {
+    package func look(at shard: ShardID, for router: ShardRouter) {
         for node in router.directory.registry.nodes.filter({ $0.state == .draining }).map(\.id) {
             Task {
                 // Without a reply, the last report expires and the drain waits.
@@ -47,7 +47,7 @@ package final class FileDrainDuty: LeaderDuty, @unchecked Sendable {
 
     package func leave(_ shard: ShardID) { self.emptyAt = [:] }
 
-    package func delaysDrain(of node: NodeID, for router: Router) -> Bool {
+    package func delaysDrain(of node: NodeID, for router: ShardRouter) -> Bool {
         !self.isEmpty(node, at: router.loop.now)
     }
 

@@ -38,7 +38,7 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
 
     package init(inspector: any FileInspecting) { self.inspector = inspector }
 
-    package func look(at shard: ShardID, for router: Router) {
+    package func look(at shard: ShardID, for router: ShardRouter) {
         guard self.open.count < Self.openMax else { return }
         let now = router.now
         if let pause = self.scannerPause, now < pause.end { return }
@@ -53,7 +53,7 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
 
     package func leave(_ shard: ShardID) { self.forget { file, _ in file.shard == shard } }
 
-    package func metrics(for router: Router) -> [Metrics.Reading] {
+    package func metrics(for router: ShardRouter) -> [Metrics.Reading] {
         let host = router.host
         let waiting = host.shardMap.shardsAndDirectory.reduce(0) { $0 + host.filesToInspect(in: $1).count }
         return self.counts.readings(waiting: waiting)
@@ -64,7 +64,7 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
         self.attempts = self.attempts.filter { !isOver($0.key, $0.value) }
     }
 
-    private func begin(_ file: FileID, _ router: Router) {
+    private func begin(_ file: FileID, _ router: ShardRouter) {
         self.open.insert(file)
         let isLast = (self.attempts[file]?.refusals ?? 0) + 1 >= Self.refusalsMax
         Task {
@@ -78,7 +78,7 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    private func ended(_ file: FileID, _ result: Result<FileFinding?, InspectionFailure>, _ router: Router) {
+    private func ended(_ file: FileID, _ result: Result<FileFinding?, InspectionFailure>, _ router: ShardRouter) {
         let now = router.now
         switch result {
         case .success(let finding):
@@ -102,13 +102,13 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    private func scannerAnswered(_ router: Router) {
+    private func scannerAnswered(_ router: ShardRouter) {
         if self.scannerPause != nil { router.logger.info("Virus scanner is available again") }
         self.scannerPause = nil
         self.counts.isScannerDown = false
     }
 
-    private func failed(_ file: FileID, _ reason: String, at now: Timestamp, _ router: Router) {
+    private func failed(_ file: FileID, _ reason: String, at now: Timestamp, _ router: ShardRouter) {
         if self.attempts[file] == nil {
             router.logger.warning(
                 "File scan failed and will be retried", metadata: ["file": "\(file)", "error": "\(reason)"])
@@ -120,7 +120,7 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
 
     /// - Returns: nil where the file was gone or settled meanwhile.
     private func inspect(
-        _ file: FileID, isLast: Bool, _ router: Router
+        _ file: FileID, isLast: Bool, _ router: ShardRouter
     ) async -> Result<FileFinding?, InspectionFailure> {
         do throws(ServiceError) {
             let (record, pieces) = try await router.answer(GetFilePieces(file, for: nil), consistency: .local)
@@ -140,7 +140,7 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
     }
 
     private func settle(
-        _ file: FileRecord, _ finding: FileFinding, _ router: Router
+        _ file: FileRecord, _ finding: FileFinding, _ router: ShardRouter
     ) async throws(ServiceError) {
         switch finding {
         case .clean(let clean):
@@ -162,7 +162,7 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
     }
 
     private func note(
-        _ action: String, _ file: FileRecord, _ detail: AuditDetail, _ router: Router
+        _ action: String, _ file: FileRecord, _ detail: AuditDetail, _ router: ShardRouter
     ) async throws(ServiceError) {
         let short = AuditDetail(name: detail.name, value: detail.value.prefix(bytes: Self.detailBytesMax))
         _ = try await router.perform(

@@ -14,11 +14,11 @@ package struct FileGrant: Sendable, Hashable {
     package let purpose: Purpose
     package let file: FileID
     /// For whom it was made. Whether they may still see the file is asked at each use.
-    package let actor: Actor
+    package let actor: Principal
     /// Whole seconds.
     package let expiresAt: Timestamp
 
-    package init(_ purpose: Purpose, _ file: FileID, for actor: Actor, until expiresAt: Timestamp) {
+    package init(_ purpose: Purpose, _ file: FileID, for actor: Principal, until expiresAt: Timestamp) {
         self.purpose = purpose
         self.file = file
         self.actor = actor
@@ -62,7 +62,7 @@ extension FileGrant {
         guard let file = pair(2), let user = pair(28), let session = pair(54) else { return nil }
         self.init(
             purpose, FileID(high: file.0, low: file.1),
-            for: Actor(
+            for: Principal(
                 user: UserID(high: user.0, low: user.1), role: role,
                 session: SessionID(high: session.0, low: session.1)),
             until: Timestamp(milliseconds: seconds * 1_000))

@@ -17,10 +17,10 @@ struct BotCheck: Sendable {
     let bot: BotRecord
     /// The seq at which the owner left each channel that they are no longer in.
     let departures: [ChannelID: UInt64]
-    let router: Router
+    let router: ShardRouter
 
     private var actions: ChatActions { ChatActions(self.router) { self.router.now } }
-    private var actor: Actor { Actor(self.bot.id, as: .member) }
+    private var actor: Principal { Principal(self.bot.id, as: .member) }
 
     /// - Returns: the memberships that should have ended and could not, each with its channel's seq.
     func run(stuck: [BotMembership: UInt64]) async throws -> [BotMembership: UInt64] {
@@ -84,7 +84,7 @@ struct BotCheck: Sendable {
 
     /// Repeats the check on the leader's state: a local replica may be behind.
     private func confirmLeaving(_ channel: ChannelID) async throws -> Bool {
-        let owner = Actor(self.bot.owner, as: .member)
+        let owner = Principal(self.bot.owner, as: .member)
         guard try await self.actions.channels([channel], viewer: owner, .linearizable).isEmpty,
             let view = try await self.actions.channels([channel], viewer: self.actor, .linearizable).first
         else { return false }

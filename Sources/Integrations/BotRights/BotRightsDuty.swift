@@ -31,7 +31,7 @@ package final class BotRightsDuty: LeaderDuty, @unchecked Sendable {
 
     package func leave(_ shard: ShardID) { self.nextCheck[shard] = nil }
 
-    package func look(at shard: ShardID, for router: Router) {
+    package func look(at shard: ShardID, for router: ShardRouter) {
         guard !self.running.contains(shard), router.loop.now >= self.nextCheck[shard] ?? .distantPast,
             router.directory.secrets != nil
         else { return }

@@ -55,7 +55,7 @@ package struct DeliverySchedule {
     }
 
     /// Removes and returns the users that are due, the longest due first. Empty if another node leads the shard.
-    package mutating func takeDue(in shard: ShardID, _ router: Router, limit: Int) -> [UserID] {
+    package mutating func takeDue(in shard: ShardID, _ router: ShardRouter, limit: Int) -> [UserID] {
         guard let term = router.host.leaderTerm(of: shard) else { return [] }
         let now = router.now
         if self.shards[shard]?.term != term {

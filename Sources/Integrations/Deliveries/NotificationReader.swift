@@ -124,11 +124,11 @@ package struct NotificationReader: Sendable {
         record.message.flatMap { $0.seq > 0 ? $0 : nil }
     }
 
-    private func viewer(_ user: UserID) throws(ServiceError) -> Actor? {
+    private func viewer(_ user: UserID) throws(ServiceError) -> Principal? {
         // This node's copy of the directory may lag behind a new account.
         guard let account = self.chat.directory.accounts[user] else { throw .unavailable(retryAfterSeconds: 1) }
         guard account.deactivatedAt == nil, self.chat.directory.accounts.bot(user)?.scopes.contains(.read) != false
         else { return nil }
-        return Actor(user: user, role: account.role, session: SessionID(high: 0, low: 0))
+        return Principal(user: user, role: account.role, session: SessionID(high: 0, low: 0))
     }
 }

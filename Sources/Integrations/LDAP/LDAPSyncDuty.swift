@@ -41,7 +41,7 @@ package final class LDAPSyncDuty: LeaderDuty, @unchecked Sendable {
         self.provider.setSyncProblem(nil)
     }
 
-    package func look(at shard: ShardID, for router: Router) {
+    package func look(at shard: ShardID, for router: ShardRouter) {
         guard self.running == nil, router.loop.now >= self.nextSync, router.directory.secrets != nil else { return }
         self.nextSync = router.loop.now + .seconds(Int64(self.provider.ldap.syncSeconds))
         var logger = router.logger

@@ -26,11 +26,11 @@ package struct ChatTools: Sendable {
     private static let nameBytesMax = 512
 
     private let actions: ChatActions
-    private let actor: Actor
+    private let actor: Principal
     private let scopes: Scopes
     private let lookups: Lookups
 
-    package init(_ actions: ChatActions, actor: Actor, scopes: Scopes, lookups: Lookups) {
+    package init(_ actions: ChatActions, actor: Principal, scopes: Scopes, lookups: Lookups) {
         self.actions = actions
         self.actor = actor
         self.scopes = scopes

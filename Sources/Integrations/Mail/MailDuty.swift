@@ -65,11 +65,11 @@ package final class MailDuty: LeaderDuty, @unchecked Sendable {
 
     package init(_ mailer: Mailer) { self.mailer = mailer }
 
-    package func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: Router) {
+    package func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: ShardRouter) {
         if kind == .mail { self.schedule.wake(user, in: shard, at: router.now) }
     }
 
-    package func look(at shard: ShardID, for router: Router) {
+    package func look(at shard: ShardID, for router: ShardRouter) {
         let waiting = router.host.inspect(ledShard: shard) { ($0.backlog(of: .mail).total, $0.waitingInviteMails) }
         guard let (userMails, invites) = waiting else { return }
         self.mailer.status.setWaiting(userMails + invites.count, in: shard)
@@ -89,13 +89,13 @@ package final class MailDuty: LeaderDuty, @unchecked Sendable {
         for (owner, _) in self.reports.removeValue(forKey: shard) ?? [] { self.busy.remove(owner) }
     }
 
-    private func consider(_ owner: Owner, _ router: Router) {
+    private func consider(_ owner: Owner, _ router: ShardRouter) {
         guard let job = self.dueJob(of: owner, router) else { return }
         if job.isUrgent { self.urgent.append(owner) } else { self.digests.append(owner) }
     }
 
     /// The owner's job if one is due now. Otherwise schedules the next look at the owner.
-    private func dueJob(of owner: Owner, _ router: Router) -> MailJob? {
+    private func dueJob(of owner: Owner, _ router: ShardRouter) -> MailJob? {
         guard !self.busy.contains(owner), router.host.isLeader(of: owner.shard) else { return nil }
         let now = router.now
         switch owner {
@@ -119,7 +119,7 @@ package final class MailDuty: LeaderDuty, @unchecked Sendable {
     }
 
     /// A job reads the state only when it has a slot, so that it never sends what was decided long ago.
-    private func startJobs(_ router: Router) {
+    private func startJobs(_ router: ShardRouter) {
         guard self.jobs < Self.jobsMax, !self.urgent.isEmpty || !self.digests.isEmpty || !self.held.isEmpty,
             let writer = MailWriter(router.directory)
         else { return }
@@ -158,7 +158,7 @@ package final class MailDuty: LeaderDuty, @unchecked Sendable {
         return owner
     }
 
-    private func finish(_ job: MailJob, of owner: Owner, _ result: MailJobRunner.Result, _ router: Router) {
+    private func finish(_ job: MailJob, of owner: Owner, _ result: MailJobRunner.Result, _ router: ShardRouter) {
         self.jobs -= 1
         for share in job.shares {
             self.jobsByShare[share] = self.jobsByShare[share].flatMap { $0 > 1 ? $0 - 1 : nil }
@@ -177,7 +177,7 @@ package final class MailDuty: LeaderDuty, @unchecked Sendable {
     }
 
     /// One proposal per shard at a time. The reports that arrive meanwhile form the next.
-    private func report(to shard: ShardID, _ router: Router) {
+    private func report(to shard: ShardID, _ router: ShardRouter) {
         guard !self.reporting.contains(shard), let batch = self.reports.removeValue(forKey: shard) else { return }
         self.reporting.insert(shard)
         router.propose(ReportMails(batch.map(\.report)), asLeaderOf: shard) { outcome in
@@ -197,7 +197,7 @@ package final class MailDuty: LeaderDuty, @unchecked Sendable {
         }
     }
 
-    private func release(_ owner: Owner, _ router: Router) {
+    private func release(_ owner: Owner, _ router: ShardRouter) {
         self.busy.remove(owner)
         self.consider(owner, router)
     }

@@ -15,9 +15,12 @@ final class HookErrand: Sendable {
     let life: UInt64
     /// The duty's count when the errand began.
     let reportsBefore: UInt64
-    let router: Router
+    let router: ShardRouter
 
-    init(hook: HookID, subject: HookWork.Subject, shard: ShardID, life: UInt64, reportsBefore: UInt64, router: Router) {
+    init(
+        hook: HookID, subject: HookWork.Subject, shard: ShardID, life: UInt64, reportsBefore: UInt64,
+        router: ShardRouter
+    ) {
         self.hook = hook
         self.subject = subject
         self.shard = shard
@@ -48,7 +51,7 @@ final class HookErrand: Sendable {
         }
     }
 
-    func onLoop<Value: Sendable>(_ body: @escaping @Sendable (Router) -> Value) async -> Value {
+    func onLoop<Value: Sendable>(_ body: @escaping @Sendable (ShardRouter) -> Value) async -> Value {
         await withCheckedContinuation { continuation in
             self.router.loop.execute { continuation.resume(returning: body(self.router)) }
         }

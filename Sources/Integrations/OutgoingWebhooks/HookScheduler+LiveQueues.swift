@@ -9,7 +9,7 @@ import Routing
 extension HookScheduler {
     /// Combines the replicated queues of `shards` with what only this node knows: requests in flight, progress that is not
     /// yet in the log, and throttles.
-    func liveQueues(of hooks: Set<HookID>, in shards: [ShardID], _ router: Router) -> [HookID: WebhookQueue] {
+    func liveQueues(of hooks: Set<HookID>, in shards: [ShardID], _ router: ShardRouter) -> [HookID: WebhookQueue] {
         var live: [HookID: WebhookQueue] = [:]
         for shard in shards {
             for queue in router.host.hookQueues(of: shard) where hooks.contains(queue.hook.id) {
@@ -32,7 +32,7 @@ extension HookScheduler {
         return live
     }
 
-    private func throttle(of hook: OutgoingHook, _ router: Router) -> WebhookQueue.Throttle? {
+    private func throttle(of hook: OutgoingHook, _ router: ShardRouter) -> WebhookQueue.Throttle? {
         let now = router.loop.now
         let limit = self.limits.end(for: hook, at: now)
         guard let end = limit ?? self.failing.pauseEnd(of: hook.id, at: now) else { return nil }

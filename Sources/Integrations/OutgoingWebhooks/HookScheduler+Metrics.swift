@@ -5,7 +5,7 @@ import Routing
 import Telemetry
 
 extension HookScheduler {
-    func metrics(for router: Router) -> [Metrics.Reading] {
+    func metrics(for router: ShardRouter) -> [Metrics.Reading] {
         let backlog = router.host.hookBacklog
         let age = backlog.oldest.map { max(0, router.now.milliseconds - $0.milliseconds) } ?? 0
         return [

@@ -29,7 +29,7 @@ extension HookScheduler {
         self.schedule(errand.shard, errand.router)
     }
 
-    private func count(_ delivery: HookDelivery, of hook: HookID, _ router: Router) {
+    private func count(_ delivery: HookDelivery, of hook: HookID, _ router: ShardRouter) {
         self.attempts.count(delivery)
         if delivery.state == .failed, self.failureWarnings.shouldLog(hook, at: router.loop.now) {
             // The URL may hold a secret, and a failure's text may quote it.
@@ -46,13 +46,13 @@ extension HookScheduler {
             hook, isSuccess: attempt.isSuccess, at: router.loop.now, jitter: .random(in: 0...1))
     }
 
-    private func schedule(_ shard: ShardID, _ router: Router) {
+    private func schedule(_ shard: ShardID, _ router: ShardRouter) {
         guard self.works[shard]?.beginReport() == true else { return }
         let pause = self.works[shard]?.fillsCommand == true ? TimeAmount.zero : Self.reportPause
         router.loop.scheduleTask(in: pause) { self.propose(shard, router) }
     }
 
-    private func propose(_ shard: ShardID, _ router: Router) {
+    private func propose(_ shard: ShardID, _ router: ShardRouter) {
         guard let reports = self.works[shard]?.nextReports(), let life = self.works[shard]?.life else { return }
         router.propose(HooksDelivered(reports), asLeaderOf: shard) { outcome in
             guard self.works[shard]?.life == life else { return }
@@ -65,7 +65,7 @@ extension HookScheduler {
 
     /// The next leader posts again what the log does not know. This one tells it until it listens: a full disk would
     /// otherwise have receivers hear the same events without an end.
-    private func refused(_ reports: [HookReport], _ shard: ShardID, _ router: Router) {
+    private func refused(_ reports: [HookReport], _ shard: ShardID, _ router: ShardRouter) {
         guard router.host.isLeader(of: shard) else {
             self.works[shard] = nil
             return

@@ -43,7 +43,7 @@ final class HookScheduler: @unchecked Sendable {
         self.announce = announce
     }
 
-    func hasNews(of shard: ShardID, for router: Router) {
+    func hasNews(of shard: ShardID, for router: ShardRouter) {
         guard self.woken.insert(shard).inserted else { return }
         // After the entries that are being applied.
         router.loop.execute {
@@ -56,7 +56,7 @@ final class HookScheduler: @unchecked Sendable {
 
     /// Begins with all that waits and may. What is tried again may be a thousand events for each webhook, so that this is
     /// for looks and reports, not for each event.
-    func serve(_ shard: ShardID, _ router: Router) {
+    func serve(_ shard: ShardID, _ router: ShardRouter) {
         let now = router.now
         for queue in self.queues(of: shard, router) {
             guard queue.hook.pause == nil, self.mayOpen(queue.hook, router) else { continue }
@@ -76,7 +76,7 @@ final class HookScheduler: @unchecked Sendable {
     }
 
     /// Starts a due retry or redelivery regardless of throttles, because a person has asked for it.
-    func sendNow(_ event: MessageID, to hook: HookID, _ router: Router) {
+    func sendNow(_ event: MessageID, to hook: HookID, _ router: ShardRouter) {
         let shard = router.shard(of: event.channel)
         guard let queue = self.queues(of: shard, router).first(where: { $0.hook.id == hook }),
             let entry = queue.repeats.first(where: { $0.delivery.event == event }), entry.due <= router.now,
@@ -87,12 +87,12 @@ final class HookScheduler: @unchecked Sendable {
     }
 
     /// A successful ping shows that the receiver is back, so it lifts the webhook's throttles.
-    func pinged(_ hook: OutgoingHook, _ outcome: PostOutcome, _ router: Router) {
+    func pinged(_ hook: OutgoingHook, _ outcome: PostOutcome, _ router: ShardRouter) {
         guard outcome.isSuccess else { return self.obeyRateLimit(in: outcome, for: hook, router) }
         self.limit(ThrottleNotice(hook, seconds: 0), router)
     }
 
-    func obeyRateLimit(in outcome: PostOutcome, for hook: OutgoingHook, _ router: Router) {
+    func obeyRateLimit(in outcome: PostOutcome, for hook: OutgoingHook, _ router: ShardRouter) {
         guard let seconds = RateLimits.seconds(askedBy: outcome) else { return }
         if self.throttleWarnings.shouldLog(hook.id, at: router.loop.now) {
             router.logger.warning(
@@ -102,17 +102,17 @@ final class HookScheduler: @unchecked Sendable {
         self.limit(ThrottleNotice(hook, seconds: seconds), router)
     }
 
-    private func limit(_ notice: ThrottleNotice, _ router: Router) {
+    private func limit(_ notice: ThrottleNotice, _ router: ShardRouter) {
         self.apply(notice, router)
         self.announce(notice)
     }
 
-    func apply(_ notice: ThrottleNotice, _ router: Router) {
+    func apply(_ notice: ThrottleNotice, _ router: ShardRouter) {
         self.limits.apply(notice, at: router.loop.now)
         if notice.seconds == 0 { self.failing.forget(notice.hook) }
     }
 
-    func isRateLimited(_ hook: OutgoingHook, _ router: Router) -> Bool {
+    func isRateLimited(_ hook: OutgoingHook, _ router: ShardRouter) -> Bool {
         self.limits.end(for: hook, at: router.loop.now) != nil
     }
 
@@ -122,13 +122,13 @@ final class HookScheduler: @unchecked Sendable {
     }
 
     /// None while the log does not take what was posted: what it can not know would be posted again.
-    private func queues(of shard: ShardID, _ router: Router) -> [HookQueue] {
+    private func queues(of shard: ShardID, _ router: ShardRouter) -> [HookQueue] {
         guard self.works[shard]?.isFull != true else { return [] }
         return router.host.hookQueues(of: shard)
     }
 
     /// Begins with the channels that have new events for the webhook.
-    private func follow(_ queue: HookQueue, in shard: ShardID, _ router: Router) {
+    private func follow(_ queue: HookQueue, in shard: ShardID, _ router: ShardRouter) {
         guard queue.hook.pause == nil, queue.repeats.count < HookQueue.repeatsMax else { return }
         let kept = queue.repeats.isEmpty ? 0 : Self.openForRepeats
         for lane in queue.lanes {
@@ -141,7 +141,7 @@ final class HookScheduler: @unchecked Sendable {
         }
     }
 
-    func mayOpen(_ hook: OutgoingHook, keeping kept: Int = 0, _ router: Router) -> Bool {
+    func mayOpen(_ hook: OutgoingHook, keeping kept: Int = 0, _ router: ShardRouter) -> Bool {
         guard !self.isRateLimited(hook, router) else { return false }
         let open = self.open[hook.id, default: 0]
         guard !self.failing.contains(hook.id) else {
@@ -154,7 +154,7 @@ final class HookScheduler: @unchecked Sendable {
 
     /// - Returns: nil while an errand with this subject is under way. The caller calls `end` once for any other.
     private func begin(
-        _ subject: HookWork.Subject, of hook: HookID, in shard: ShardID, _ router: Router
+        _ subject: HookWork.Subject, of hook: HookID, in shard: ShardID, _ router: ShardRouter
     ) -> HookErrand? {
         if self.works[shard] == nil {
             self.lives += 1

@@ -13,12 +13,12 @@ import Telemetry
 /// as a duty, synchronously and without tasks. Other nodes call it through `WebhookClient`.
 package distributed actor WebhookActor {
     package typealias ActorSystem = ClusterActorSystem
-    private let router: Router
+    private let router: ShardRouter
     private let scheduler: HookScheduler
 
     /// Creates the node's actor and registers its calls. `system` must pin the kind `.webhook` to the router's loop.
     package static func host(
-        on system: ClusterActorSystem, router: Router, posts: any OutgoingPosts, apps: any AppEventSender,
+        on system: ClusterActorSystem, router: ShardRouter, posts: any OutgoingPosts, apps: any AppEventSender,
         readAnswer: @escaping HookAnswerReader
     ) -> WebhookActor {
         system.register(.webhookQueues, on: WebhookActor.self) { try await $0.queues($1) }
@@ -32,7 +32,7 @@ package distributed actor WebhookActor {
         return system.host(.webhook) { WebhookActor(router: router, scheduler: scheduler, actorSystem: system) }
     }
 
-    private init(router: Router, scheduler: HookScheduler, actorSystem: ClusterActorSystem) {
+    private init(router: ShardRouter, scheduler: HookScheduler, actorSystem: ClusterActorSystem) {
         self.actorSystem = actorSystem
         self.router = router
         self.scheduler = scheduler
@@ -77,17 +77,17 @@ package distributed actor WebhookActor {
 extension WebhookActor: LeaderDuty {
     package nonisolated var ticksBetweenLooks: UInt64 { 5 }
 
-    package nonisolated func look(at shard: ShardID, for router: Router) {
+    package nonisolated func look(at shard: ShardID, for router: ShardRouter) {
         self.assumeIsolated { $0.scheduler.serve(shard, router) }
     }
 
-    package nonisolated func hasNews(of shard: ShardID, for router: Router) {
+    package nonisolated func hasNews(of shard: ShardID, for router: ShardRouter) {
         self.assumeIsolated { $0.scheduler.hasNews(of: shard, for: router) }
     }
 
     package nonisolated func leave(_ shard: ShardID) { self.assumeIsolated { $0.scheduler.leave(shard) } }
 
-    package nonisolated func metrics(for router: Router) -> [Metrics.Reading] {
+    package nonisolated func metrics(for router: ShardRouter) -> [Metrics.Reading] {
         self.assumeIsolated { $0.scheduler.metrics(for: router) }
     }
 }

@@ -9,14 +9,14 @@ import Routing
 /// Calls the `WebhookActor` of the nodes that deliver a webhook. A peer that runs an older version has no such actor, so
 /// each call has a fallback.
 package struct WebhookClient: WebhookOperations {
-    private let router: Router
+    private let router: ShardRouter
     private let system: ClusterActorSystem
 
     private static let timeout = Duration.seconds(1)
     /// Longer than the 10 s that a receiver has, so that the caller gets the ping's own result.
     private static let pingTimeout = Duration.seconds(15)
 
-    package init(router: Router, system: ClusterActorSystem) {
+    package init(router: ShardRouter, system: ClusterActorSystem) {
         self.router = router
         self.system = system
     }

@@ -48,7 +48,7 @@ package final class PushDuty: LeaderDuty, @unchecked Sendable {
         self.retries = retries
     }
 
-    package func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: Router) {
+    package func hasDeliveries(_ kind: DeliveryKind, for user: UserID, in shard: ShardID, router: ShardRouter) {
         if kind == .push { self.schedule.wake(user, in: shard, at: router.now) }
     }
 
@@ -58,7 +58,7 @@ package final class PushDuty: LeaderDuty, @unchecked Sendable {
         self.sender.health.status.setWaiting(0, in: shard)
     }
 
-    package func look(at shard: ShardID, for router: Router) {
+    package func look(at shard: ShardID, for router: ShardRouter) {
         guard let term = router.host.leaderTerm(of: shard) else { return }
         if self.shards[shard]?.term != term { self.shards[shard] = Leadership(term: term) }
         let waiting = router.host.inspect(ledShard: shard) { $0.backlog(of: .push).total }
@@ -71,7 +71,7 @@ package final class PushDuty: LeaderDuty, @unchecked Sendable {
     }
 
     /// Starts a round for each of the user's devices that is due, and forgets the lanes that are done.
-    private func serve(_ user: UserID, in shard: ShardID, _ term: Term, _ router: Router) {
+    private func serve(_ user: UserID, in shard: ShardID, _ term: Term, _ router: ShardRouter) {
         let known = self.shards[shard]?.lanes[user] ?? [:]
         var lanes = known.filter(\.value.isRunning)
         for waiting in router.host.inspect(ledShard: shard, { $0.waitingDevices(of: user) }) ?? [] {
@@ -90,7 +90,7 @@ package final class PushDuty: LeaderDuty, @unchecked Sendable {
     }
 
     private func start(
-        _ device: PushDevice, of user: UserID, _ lane: Lane, in shard: ShardID, _ term: Term, _ router: Router
+        _ device: PushDevice, of user: UserID, _ lane: Lane, in shard: ShardID, _ term: Term, _ router: ShardRouter
     ) {
         let round = PushRound(user: user, router: router, sender: self.sender, retries: self.retries) {
             let found = router.loop.submit { () -> WaitingDevice? in
@@ -116,7 +116,7 @@ package final class PushDuty: LeaderDuty, @unchecked Sendable {
     }
 
     private func finish(
-        _ result: PushRound.Result, from start: PushRound.Result, in shard: ShardID, _ term: Term, _ router: Router
+        _ result: PushRound.Result, from start: PushRound.Result, in shard: ShardID, _ term: Term, _ router: ShardRouter
     ) {
         guard self.shards[shard]?.term == term else { return }
         let report = result.report
@@ -127,7 +127,7 @@ package final class PushDuty: LeaderDuty, @unchecked Sendable {
         self.serve(report.user, in: shard, term, router)
     }
 
-    private func report(_ shard: ShardID, _ term: Term, _ router: Router) {
+    private func report(_ shard: ShardID, _ term: Term, _ router: ShardRouter) {
         guard let leadership = self.shards[shard], !leadership.isReporting, !leadership.reports.isEmpty else { return }
         let reports = Array(leadership.reports.prefix(ReportPushes.reportsMax))
         self.shards[shard]?.isReporting = true

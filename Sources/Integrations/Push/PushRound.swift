@@ -24,7 +24,7 @@ struct PushRound: Sendable {
     }
 
     let user: UserID
-    let router: Router
+    let router: ShardRouter
     let sender: PushSender
     let retries: RetrySchedule
     /// The device as the shard has it now; nil once it needs no push or this node has stopped leading.
@@ -57,7 +57,7 @@ struct PushRound: Sendable {
     /// A device gets no more than its session may read.
     private func lacksSecondFactor(_ session: SessionID) async throws(ServiceError) -> Bool {
         guard let role = self.router.directory.accounts[self.user]?.role else { return false }
-        return try await self.router.lacksSecondFactor(Actor(user: self.user, role: role, session: session))
+        return try await self.router.lacksSecondFactor(Principal(user: self.user, role: role, session: session))
     }
 
     private func send(_ waiting: WaitingDevice, _ result: inout Result) async throws(ServiceError) {

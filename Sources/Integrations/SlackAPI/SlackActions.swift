@@ -8,10 +8,10 @@ import UseCases
 /// `ChatActions` for one bot, with Slack's ways to name things. The bot's rights are the limit of everything here.
 package struct SlackActions: Sendable {
     package let actions: ChatActions
-    package let actor: Actor
+    package let actor: Principal
     package let encoder: SlackEncoder
 
-    package init(_ actions: ChatActions, as actor: Actor, baseURL: String, ids: SlackIDs = .slack) {
+    package init(_ actions: ChatActions, as actor: Principal, baseURL: String, ids: SlackIDs = .slack) {
         var encoder = SlackEncoder(actions.chat, baseURL: baseURL, ids: ids)
         encoder.resolvesNames = actor.role > .guest
         self.actions = actions

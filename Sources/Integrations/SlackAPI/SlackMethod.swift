@@ -45,7 +45,7 @@ package struct SlackCall: Sendable {
         self.uploadURL = uploadURL
     }
 
-    package var actor: Actor { self.slack.actor }
+    package var actor: Principal { self.slack.actor }
     package var encoder: SlackEncoder { self.slack.encoder }
     package var ids: SlackIDs { self.slack.encoder.ids }
     package var isApp: Bool { self.ids == .slack }

@@ -5,7 +5,7 @@ import ClusterModel
 enum AccountToolSamples {
     private static let ones: UInt64 = 0x0101_0101_0101_0101
     private static let person = UserID(high: 2 * ones, low: 2 * ones)
-    private static let actor = Actor(user: person, role: .admin, session: SessionID(high: 3 * ones, low: 3 * ones))
+    private static let actor = Principal(user: person, role: .admin, session: SessionID(high: 3 * ones, low: 3 * ones))
 
     static let assign = AssignIdentity(IdentityKey(provider: "p", subject: [0xFF]), to: person, by: actor)
     static let remove = RemoveIdentity("p", from: person, by: nil)

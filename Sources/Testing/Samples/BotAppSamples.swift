@@ -5,7 +5,7 @@ import ClusterModel
 /// Fixed values, so that these samples do not shift the generator for those after them.
 enum BotAppSamples {
     static let bot = UserID(high: 1, low: 2)
-    static let actor = Actor(user: Self.bot, role: .admin, session: SessionID(high: 1, low: 2))
+    static let actor = Principal(user: Self.bot, role: .admin, session: SessionID(high: 1, low: 2))
     static let secrets = AppSecrets(id: 3, botToken: .zero, appToken: .zero, signingSecret: "s")
 
     static var settings: AppSettings {

@@ -63,7 +63,7 @@ extension ValueGenerator {
             Sample("unscanned", FileState.unscanned),
         ]
         let (file, person) = (FileID(high: Self.ones, low: Self.ones), UserID(high: 2 * Self.ones, low: 2 * Self.ones))
-        let actor = Actor(
+        let actor = Principal(
             user: person, role: .admin, session: SessionID(high: 3 * Self.ones, low: 3 * Self.ones))
         samples.append(Sample("rescanFile", RescanFile(file, by: actor) as any Command))
         let message = MessageID(channel: ChannelID(high: 4 * Self.ones, low: 4 * Self.ones), seq: 3)

@@ -6,7 +6,7 @@ enum ImportSamples {
     private static let ones: UInt64 = 0x0101_0101_0101_0101
     private static let channel = ChannelID(high: ones, low: ones)
     private static let person = UserID(high: 2 * ones, low: 2 * ones)
-    private static let actor = Actor(user: person, role: .admin, session: SessionID(high: 3 * ones, low: 3 * ones))
+    private static let actor = Principal(user: person, role: .admin, session: SessionID(high: 3 * ones, low: 3 * ones))
     private static let time = Timestamp(milliseconds: 5)
     private static let position = ImportPosition(at: time, number: 1)
 

@@ -8,9 +8,9 @@ package struct LiveWorld: Sendable {
     private static let ones: UInt64 = 0x0101_0101_0101_0101
 
     /// The last one has no account until a sample creates it.
-    package let actors: [Actor] = [Role.admin, .member, .member].enumerated().map { number, role in
+    package let actors: [Principal] = [Role.admin, .member, .member].enumerated().map { number, role in
         let (high, low) = (2 * LiveWorld.ones, 2 * LiveWorld.ones + UInt64(number))
-        return Actor(
+        return Principal(
             user: UserID(high: high, low: low), role: role,
             session: SessionID(high: high + LiveWorld.ones, low: low + LiveWorld.ones))
     }

@@ -11,7 +11,7 @@ extension ValueGenerator {
         let ones: UInt64 = 0x0101_0101_0101_0101
         let person = UserID(high: 2 * ones, low: 2 * ones)
         let invite = InviteID(high: 4 * ones, low: 4 * ones)
-        let actor = Actor(user: person, role: .admin, session: SessionID(high: 3 * ones, low: 3 * ones))
+        let actor = Principal(user: person, role: .admin, session: SessionID(high: 3 * ones, low: 3 * ones))
         let time = Timestamp(milliseconds: 5)
         let address = AddressKey("A@b")
         let claim = AddressClaim(user: person, epoch: 1, stamp: ones, nonce: ones)

@@ -18,7 +18,7 @@ extension ValueGenerator {
     static var notificationSamples: [Sample] {
         let person = UserID(high: 0x0202_0202_0202_0202, low: 0x0202_0202_0202_0202)
         let channel = ChannelID(high: 0x0101_0101_0101_0101, low: 0x0101_0101_0101_0101)
-        let actor = Actor(
+        let actor = Principal(
             user: person, role: .member, session: SessionID(high: 0x0303_0303_0303_0303, low: 0x0303_0303_0303_0303))
         let update = WatchUpdate(
             user: person, keywords: ["a"], entries: [WatchUpdate.Entry(channel: channel, joinedSeq: 5, level: .all)])

@@ -9,7 +9,7 @@ extension ValueGenerator {
         func half(_ byte: UInt64) -> UInt64 { byte &* 0x0101_0101_0101_0101 }
         let channel = ChannelID(high: half(1), low: half(1))
         let person = UserID(high: half(2), low: half(2))
-        let viewer = Actor(user: person, role: .member, session: SessionID(high: half(3), low: half(3)))
+        let viewer = Principal(user: person, role: .member, session: SessionID(high: half(3), low: half(3)))
         var settings = UserSettings.initial
         settings.theme = "a"
         var view = ChannelView(

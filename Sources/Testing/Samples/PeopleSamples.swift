@@ -21,7 +21,7 @@ extension ValueGenerator {
             ID(high: byte &* 0x0101_0101_0101_0101, low: byte &* 0x0101_0101_0101_0101)
         }
         let (channel, user, group): (ChannelID, UserID, UserGroupID) = (id(1), id(2), id(4))
-        let actor = Actor(user: user, role: .member, session: id(3))
+        let actor = Principal(user: user, role: .member, session: id(3))
         let patch = UserGroupPatch(handle: "a", name: "b", added: [user])
         let record = UserGroup(id: group, handle: "a", name: "b", members: [user])
         var layout = SidebarLayout()

@@ -6,7 +6,7 @@ import ClusterModel
 enum SCIMSamples {
     static let id = SCIMID(high: 1, low: 2)
     static let digest = Digest(words: (0, 0, 0, 0))
-    static let actor = Actor(user: Self.id.user, role: .admin, session: SessionID(high: 1, low: 2))
+    static let actor = Principal(user: Self.id.user, role: .admin, session: SessionID(high: 1, low: 2))
     static let roles = [SCIMGroupRole(key: "k", role: .admin)]
 
     static var resource: SCIMResource {

@@ -53,7 +53,7 @@ struct ValueGenerator {
     var generator: SeededGenerator
     /// Where ids, times and texts come from, and who acts. nil for the golden values.
     var live: LiveWorld?
-    var liveActor: Actor?
+    var liveActor: Principal?
 
     init(seed: UInt64) { self.generator = SeededGenerator(seed: seed) }
 
@@ -79,8 +79,8 @@ struct ValueGenerator {
     mutating func pick<Value>(_ values: [Value]) -> Value { values[Int(self.number(UInt64(values.count)))] }
     mutating func optional<Value>(_ value: Value) -> Value? { self.chance() ? value : nil }
 
-    mutating func actor() -> Actor {
-        self.liveActor ?? Actor(user: self.id(), role: self.pick(Role.allCases), session: self.id())
+    mutating func actor() -> Principal {
+        self.liveActor ?? Principal(user: self.id(), role: self.pick(Role.allCases), session: self.id())
     }
     mutating func user() -> UserRecord {
         UserRecord(

@@ -9,7 +9,7 @@ extension ValueGenerator {
         let person = UserID(high: 0x0202_0202_0202_0202, low: 0x0202_0202_0202_0202)
         let session = SessionID(high: 0x0303_0303_0303_0303, low: 0x0303_0303_0303_0303)
         let message = MessageID(channel: channel, seq: 4)
-        let viewer = Actor(user: person, role: .member, session: session)
+        let viewer = Principal(user: person, role: .member, session: session)
         return [
             Sample("setSaved", SetSaved(person, message, isSaved: true)),
             Sample("saved", ListSaved(person)),

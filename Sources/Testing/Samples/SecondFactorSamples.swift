@@ -21,7 +21,7 @@ extension ValueGenerator {
         let start = StartSessionOn(
             SessionRecord(id: session, user: person, generation: 1, rotatedAt: time, createdAt: time, expiresAt: time),
             SessionDetail(userAgent: "a", address: "b"))
-        let actor = Actor(user: person, role: .member, session: session)
+        let actor = Principal(user: person, role: .member, session: session)
         return [
             Sample("startVerifiedSession", StartVerifiedSession(start, proof: .code(.totp(key: ones, step: 9)))),
             Sample(

@@ -14,7 +14,7 @@ extension ValueGenerator {
         return EditMessage(
             MessageID(channel: channel, seq: 4), text: "a", mentions: [], broadcast: nil,
             MessageSnapshot(content: content, editedAt: nil, version: 0),
-            by: Actor(user: Self.viewer, role: .member, session: session))
+            by: Principal(user: Self.viewer, role: .member, session: session))
     }
 
     /// Messages with blocks, and what bots show to one user.

@@ -8,7 +8,7 @@ extension ValueGenerator {
     static var threadSamples: [Sample] {
         func half(_ byte: UInt64) -> UInt64 { byte &* 0x0101_0101_0101_0101 }
         let channel = ChannelID(high: half(1), low: half(1))
-        let viewer = Actor(
+        let viewer = Principal(
             user: UserID(high: half(2), low: half(2)), role: .member, session: SessionID(high: half(3), low: half(3)))
         let thread = FollowedThread(
             root: MessageID(channel: channel, seq: 4), activeAt: Timestamp(milliseconds: 5),

@@ -96,7 +96,7 @@ extension NodeWorld {
     }
 
     /// The user's copy of its memberships says what the channels say: every effect arrived once.
-    private func inspectSidebar(of actor: Actor) {
+    private func inspectSidebar(of actor: Principal) {
         self.ask(ListMemberships(actor.user)) { world, answer in
             guard case .memberships(let channels) = answer else {
                 return world.oracle.fail("the memberships of \(actor.user) are \(answer)")

@@ -33,7 +33,7 @@ extension NodeWorld {
         self.actOnce(actor) { if waits { next() } }
     }
 
-    private func actOnce(_ actor: Actor, _ done: @escaping () -> Void) {
+    private func actOnce(_ actor: Principal, _ done: @escaping () -> Void) {
         guard let channel = self.chance.pick(self.channelIDs) else { return }
         if self.chance.percent(self.swarm.sagaPercent) { self.beginSaga(actor) }
         if self.chance.percent(self.swarm.readPercent) {
@@ -50,7 +50,7 @@ extension NodeWorld {
         }
     }
 
-    private func post(_ channel: ChannelID, _ actor: Actor) -> any Command {
+    private func post(_ channel: ChannelID, _ actor: Principal) -> any Command {
         self.texts += 1
         let text = "message \(self.texts)"
         let key = IdempotencyKey(user: actor.user, key: text, fingerprint: UInt64(self.texts))
@@ -58,7 +58,7 @@ extension NodeWorld {
         return PostMessage(channel, content, by: actor, key)
     }
 
-    private func membershipChange(_ channel: ChannelID, _ actor: Actor) -> any Command {
+    private func membershipChange(_ channel: ChannelID, _ actor: Principal) -> any Command {
         let owner = self.owner(of: channel)
         let other = self.chance.pick(self.users.filter { $0 != owner }) ?? actor
         switch self.chance.number(0...4) {
@@ -69,7 +69,7 @@ extension NodeWorld {
         }
     }
 
-    private func read(_ channel: ChannelID, _ actor: Actor, _ done: @escaping () -> Void) {
+    private func read(_ channel: ChannelID, _ actor: Principal, _ done: @escaping () -> Void) {
         guard let node = self.anyRunningNode(), let router = node.router else { return done() }
         let isLocal = self.chance.percent(40)
         let floor = isLocal ? 0 : self.oracle.acknowledged[channel] ?? 0
@@ -108,7 +108,7 @@ extension NodeWorld {
         saga.begin()
     }
 
-    private func beginSaga(_ actor: Actor) {
+    private func beginSaga(_ actor: Principal) {
         guard self.sagas.count % 4 != 3 else { return self.beginSignUp() }
         // Few names, so that people want the same one.
         let name = UniqueName(kind: .channel, name: "name\(self.chance.number(0...self.swarm.channels * 2))")

@@ -23,7 +23,7 @@ final class NodeWorld: @unchecked Sendable {
     private let narrate: ((String) -> Void)?
 
     // The people.
-    private(set) var users: [Actor] = []
+    private(set) var users: [Principal] = []
     private(set) var channelIDs: [ChannelID] = []
     var readers: [SimulatedReader] = []
     var sagas: [NameSaga] = []
@@ -158,7 +158,7 @@ final class NodeWorld: @unchecked Sendable {
         for number in 0..<self.swarm.users {
             let user = UserID(high: UInt64(number + 1) << 40, low: self.chance.generator.next())
             self.users.append(
-                Actor(user: user, role: .member, session: SessionID(high: UInt64(number + 1), low: 1)))
+                Principal(user: user, role: .member, session: SessionID(high: UInt64(number + 1), low: 1)))
         }
         for number in 0..<self.swarm.channels {
             self.channelIDs.append(
@@ -192,7 +192,7 @@ final class NodeWorld: @unchecked Sendable {
         }
     }
 
-    func owner(of channel: ChannelID) -> Actor { self.users[Int(channel.high >> 48) % self.users.count] }
+    func owner(of channel: ChannelID) -> Principal { self.users[Int(channel.high >> 48) % self.users.count] }
 
     /// As an operator's node does when it comes: registers, then declares itself active when it has caught up.
     private func admit(_ node: SimulatedNode) {

@@ -17,7 +17,7 @@ final class ScaleRun {
     }
 
     let world: NodeWorld
-    let person = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    let person = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private var registryChanges = 0
 
     init(nodes: Int, shards: Int) {

@@ -23,7 +23,7 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
     var realMachine: MachineImage?
     private(set) var platform: NodePlatform?
     private(set) var host: ReplicationHost?
-    private(set) var router: Router?
+    private(set) var router: ShardRouter?
     private(set) var hub: FanoutHub?
     private(set) var lane: LaneID?
     private(set) var boot: UInt64 = 0
@@ -73,7 +73,7 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
             fatal: { [world, number] in world.oracle.fail("n\(number) stopped: \($0)") })
         var settings = self.world.swarm.router
         settings.now = { [unowned self] in self.world.wallClock(at: self) }
-        let router = Router(host: host, links: wire, settings: settings, logger: Self.silence)
+        let router = ShardRouter(host: host, links: wire, settings: settings, logger: Self.silence)
         let hub = FanoutHub(source: router.feeds)
         router.feeds.setSink(hub)
         self.platform = platform

@@ -12,7 +12,7 @@ import Routing
 final class SimulatedReader: @unchecked Sendable {
     private unowned let world: NodeWorld
     let number: Int
-    let actor: Actor
+    let actor: Principal
     private(set) var node: SimulatedNode?
     /// Counts the sockets; what belongs to an earlier one is void.
     private var socket = 0
@@ -27,7 +27,7 @@ final class SimulatedReader: @unchecked Sendable {
         var isFetching = false
     }
 
-    init(_ world: NodeWorld, _ number: Int, _ actor: Actor) {
+    init(_ world: NodeWorld, _ number: Int, _ actor: Principal) {
         self.world = world
         self.number = number
         self.actor = actor

@@ -31,7 +31,7 @@ final class TestDirectory: Sendable {
 
 @Suite struct AccessTokenTests {
     private let directory = TestDirectory()
-    private let actor = Actor(
+    private let actor = Principal(
         user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4))
 
     private func claims(_ change: (inout AccessTokens.Claims) -> Void = { _ in }) -> AccessTokens.Claims {

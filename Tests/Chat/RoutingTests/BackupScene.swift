@@ -18,11 +18,11 @@ import Testing
 
 /// An `InProcessCluster` with one channel, whose nodes also have a `PersistenceActor`. The backup runs on the first.
 struct BackupScene: Sendable {
-    static let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    static let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     static let channel = ChannelID(high: 9, low: 9)
 
     let cluster: InProcessCluster
-    let router: Router
+    let router: ShardRouter
     let source: BackupSource
     private(set) var systems: [ClusterActorSystem] = []
     private var disks: [FileChunks] = []

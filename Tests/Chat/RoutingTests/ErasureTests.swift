@@ -12,7 +12,7 @@ import Testing
 
 /// What was erased is in no file of a node any more once its time is over, however little is written afterwards.
 @Suite(.serialized) struct ErasureTests {
-    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let lounge = ChannelID(high: 77, low: 1)
 
     /// A log that keeps nothing for longer than two seconds, and would keep everything but for that.

@@ -12,17 +12,17 @@ import Testing
 
 /// A real host whose projections find no room on their disk, while its log does.
 @Suite(.serialized) struct FullDiskTests {
-    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let channel = ChannelID(high: 77, low: 5)
 
-    private func post(_ number: Int, _ router: Router) async throws -> CommandResult {
+    private func post(_ number: Int, _ router: ShardRouter) async throws -> CommandResult {
         let key = IdempotencyKey(user: self.alice.user, key: "m\(number)", fingerprint: 1)
         let content = MessageContent(text: "m\(number)", clientID: nil, thread: nil)
         return try await router.result(PostMessage(self.channel, content, by: self.alice, key))
     }
 
     private func history(
-        _ router: Router, _ consistency: Consistency = .linearizable
+        _ router: ShardRouter, _ consistency: Consistency = .linearizable
     ) async throws(ServiceError) -> QueryAnswer {
         try await router.ask(
             GetHistory(self.channel, viewer: self.alice, .newest, limit: 50), consistency: consistency)

@@ -31,7 +31,7 @@ final class InProcessCluster: @unchecked Sendable {
 
     struct Member {
         let host: ReplicationHost
-        let router: Router
+        let router: ShardRouter
         let sink: CollectingSink
     }
 
@@ -84,7 +84,7 @@ final class InProcessCluster: @unchecked Sendable {
         routerSettings.now = {
             Timestamp.wallClock.advanced(byMilliseconds: self.leapMilliseconds.load(ordering: .relaxed))
         }
-        let router = Router(
+        let router = ShardRouter(
             host: host, links: links, settings: routerSettings, logger: Self.logger("router\(number)"))
         let sink = CollectingSink()
         router.feeds.setSink(sink)

@@ -12,7 +12,7 @@ import Testing
 @testable import Routing
 
 @Suite(.serialized) struct LostDiskTests {
-    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let channel = ChannelID(high: 77, low: 5)
 
     private func grown(to count: Int, _ settings: ReplicationSettings) async throws -> InProcessCluster {
@@ -31,7 +31,7 @@ import Testing
         return cluster
     }
 
-    private func post(_ count: Int, _ prefix: String, _ router: Router) async throws {
+    private func post(_ count: Int, _ prefix: String, _ router: ShardRouter) async throws {
         for number in 1...count {
             let key = IdempotencyKey(user: self.alice.user, key: "\(prefix)\(number)", fingerprint: 1)
             let content = MessageContent(text: "\(prefix)\(number)", clientID: nil, thread: nil)

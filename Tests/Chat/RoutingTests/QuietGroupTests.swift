@@ -10,7 +10,7 @@ import Testing
 @testable import Routing
 
 @Suite(.serialized) struct QuietGroupTests {
-    private let alice = Actor(
+    private let alice = Principal(
         user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let channel = ChannelID(high: 9, low: 9)
 

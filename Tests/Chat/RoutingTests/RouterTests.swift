@@ -10,9 +10,9 @@ import Testing
 @testable import Routing
 
 @Suite(.serialized) struct RouterTests {
-    private let alice = Actor(
+    private let alice = Principal(
         user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
-    private let bob = Actor(user: UserID(high: 2, low: 2), role: .member, session: SessionID(high: 2, low: 2))
+    private let bob = Principal(user: UserID(high: 2, low: 2), role: .member, session: SessionID(high: 2, low: 2))
 
     private func founded(_ settings: ReplicationSettings = ReplicationSettings()) async throws -> InProcessCluster {
         let cluster = try InProcessCluster(settings)
@@ -276,8 +276,8 @@ import Testing
 }
 
 extension RouterTests {
-    private func newcomer(_ number: UInt64) -> Actor {
-        Actor(user: UserID(high: 50, low: number), role: .member, session: SessionID(high: 50, low: number))
+    private func newcomer(_ number: UInt64) -> Principal {
+        Principal(user: UserID(high: 50, low: number), role: .member, session: SessionID(high: 50, low: number))
     }
 
     /// In other shards than their people, or there would be nothing to wait for.

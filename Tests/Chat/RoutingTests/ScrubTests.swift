@@ -10,13 +10,13 @@ import Testing
 @testable import Routing
 
 @Suite(.serialized) struct ScrubTests {
-    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let channel = ChannelID(high: 77, low: 1)
 
     /// Three nodes at data version 5. On the faulty ones, the order of a dictionary enters the state.
-    private func cluster(faulty: Set<Int>) async throws -> (InProcessCluster, Router) {
+    private func cluster(faulty: Set<Int>) async throws -> (InProcessCluster, ShardRouter) {
         let cluster = try InProcessCluster()
-        var router: Router?
+        var router: ShardRouter?
         for number in 1...3 {
             let member = try await cluster.start(number, founding: number == 1) { settings in
                 settings.foundsWithChecksums = true
@@ -39,7 +39,7 @@ import Testing
         return (cluster, first)
     }
 
-    private func fill(_ cluster: InProcessCluster, _ router: Router) async throws -> ShardID {
+    private func fill(_ cluster: InProcessCluster, _ router: ShardRouter) async throws -> ShardID {
         let shard = cluster.shardMap.shard(of: .channel(self.channel))
         let channels = (1...400).map { ChannelID(high: 77, low: $0) }.filter {
             cluster.shardMap.shard(of: .channel($0)) == shard
@@ -51,7 +51,7 @@ import Testing
         return shard
     }
 
-    private func result(of shard: ShardID, _ router: Router) async -> ScrubState.Result? {
+    private func result(of shard: ShardID, _ router: ShardRouter) async -> ScrubState.Result? {
         await router.integrityHere().first { $0.shard == shard }?.scrub.last?.result
     }
 

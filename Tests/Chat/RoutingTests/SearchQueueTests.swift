@@ -11,7 +11,7 @@ import Testing
 
 /// The steps of a search on a real host, and what waits for the threads of searches.
 @Suite(.serialized) struct SearchQueueTests {
-    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let channels = (1...8).map { ChannelID(high: 5, low: UInt64($0)) }
 
     private struct Setting {
@@ -50,7 +50,7 @@ import Testing
     }
 
     private func search(
-        _ word: String, order: SearchOrder = .newest, limit: UInt32 = 50, at router: Router
+        _ word: String, order: SearchOrder = .newest, limit: UInt32 = 50, at router: ShardRouter
     ) async throws(ServiceError) -> [SearchHit] {
         let request = SearchRequest(
             terms: [SearchTerm(words: .word(word), isExcluded: false)], channels: [], order: order, limit: limit)

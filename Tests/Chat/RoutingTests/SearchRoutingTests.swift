@@ -13,7 +13,7 @@ import Testing
 
 /// One search of all shards, whichever node is asked and whoever leads them.
 @Suite(.serialized) struct SearchRoutingTests {
-    private let alice = Actor(
+    private let alice = Principal(
         user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let channels = (1...8).map { ChannelID(high: 5, low: UInt64($0)) }
 
@@ -43,7 +43,7 @@ import Testing
         return (cluster, members)
     }
 
-    private func post(_ text: String, _ number: Int, at router: Router) async throws -> MessageID {
+    private func post(_ text: String, _ number: Int, at router: ShardRouter) async throws -> MessageID {
         let channel = self.channels[number % self.channels.count]
         let result = try await router.result(
             PostMessage(channel, MessageContent(text: text, clientID: nil, thread: nil), by: self.alice, nil))
@@ -55,7 +55,7 @@ import Testing
     }
 
     private func search(
-        _ word: String, order: SearchOrder = .newest, at router: Router, _ consistency: Consistency = .linearizable
+        _ word: String, order: SearchOrder = .newest, at router: ShardRouter, _ consistency: Consistency = .linearizable
     ) async throws -> (ids: [MessageID], isComplete: Bool) {
         let request = SearchRequest(
             terms: [SearchTerm(words: .word(word), isExcluded: false)], channels: [], order: order, limit: 50)

@@ -13,7 +13,7 @@ import Testing
 
 /// A node whose loop waits for a processor half of the time, or says so.
 @Suite(.serialized) struct ShortProcessorsTests {
-    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let channel = ChannelID(high: 5, low: 1)
 
     private func start(

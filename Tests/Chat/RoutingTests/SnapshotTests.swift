@@ -32,7 +32,7 @@ extension ReplicationSettings {
 }
 
 @Suite(.serialized) struct SnapshotTests {
-    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
 
     private func founded(_ settings: ReplicationSettings = .forgetful) async throws -> InProcessCluster {
         let cluster = try InProcessCluster(settings)
@@ -63,7 +63,7 @@ extension ReplicationSettings {
         return found.sorted { $0.key < $1.key }.map(\.value)
     }
 
-    private func create(_ channels: [ChannelID], _ router: Router) async throws {
+    private func create(_ channels: [ChannelID], _ router: ShardRouter) async throws {
         for channel in channels {
             _ = try await router.perform(
                 CreateNamedChannel(
@@ -75,7 +75,7 @@ extension ReplicationSettings {
 
     /// Posts until a message is in; returns its seq.
     @discardableResult
-    private func post(_ text: String, to channel: ChannelID, _ router: Router) async throws -> UInt64 {
+    private func post(_ text: String, to channel: ChannelID, _ router: ShardRouter) async throws -> UInt64 {
         let key = IdempotencyKey(user: self.alice.user, key: String(text.prefix(40)), fingerprint: 1)
         for _ in 0..<200 {
             let result = try? await router.result(

@@ -13,7 +13,7 @@ import Testing
         func dayMilliseconds() -> Int64 { 24 * 3600 * 1000 }
 
         mutating func below(_ bound: UInt64) -> UInt64 { self.random.next() % bound }
-        mutating func who() -> Actor {
+        mutating func who() -> Principal {
             let roles: [Role] = [.member, .member, .member, .moderator, .admin, .guest]
             return actor(1 + self.below(4), roles[Int(self.below(6))])
         }

@@ -44,11 +44,11 @@ struct CommandGenerator {
         default: "text \(self.below(9))"
         }
     }
-    mutating func who() -> Actor {
+    mutating func who() -> Principal {
         let roles: [Role] = [.guest, .member, .member, .member, .moderator, .admin]
-        return Actor(user: self.person(), role: roles[Int(self.below(6))], session: self.device())
+        return Principal(user: self.person(), role: roles[Int(self.below(6))], session: self.device())
     }
-    mutating func key(_ who: Actor) -> IdempotencyKey? {
+    mutating func key(_ who: Principal) -> IdempotencyKey? {
         guard self.chance(60) else { return nil }
         let owner = self.chance(95) ? who.user : self.person()
         return IdempotencyKey(user: owner, key: "k\(self.below(200))", fingerprint: self.chance(90) ? 0 : 1)

@@ -68,7 +68,7 @@ import Testing
 
     @Test func `a bot edits without end, and a deletion leaves none of its texts`() throws {
         var rig = Rig.withRooms()
-        let bot = Actor(user: user(ada), role: .member, session: SessionID(ofApp: user(ada), secrets: 1))
+        let bot = Principal(user: user(ada), role: .member, session: SessionID(ofApp: user(ada), secrets: 1))
         let message = rig.post("0", by: ada)
         for number in 1...1001 {
             let snapshot = try rig.snapshot(message)
@@ -114,7 +114,7 @@ import Testing
     @Test func `who may delete`() throws {
         var rig = Rig.withRooms()
         rig.apply(JoinChannel(general, by: actor(linus)))
-        func delete(_ message: MessageID, _ by: Actor, asModerator: Bool = false) -> CommandResult {
+        func delete(_ message: MessageID, _ by: Principal, asModerator: Bool = false) -> CommandResult {
             rig.apply(DeleteMessage(message, asModerator: asModerator, by: by, nil))
         }
         #expect(delete(rig.post("a", by: grace), actor(linus)) == .refused(.forbidden))

@@ -16,7 +16,7 @@ import Testing
 
     @Test func `only members post and a private channel is not there for others`() {
         var rig = Rig.withRooms()
-        func post(_ channel: ChannelID, _ who: Actor) -> CommandResult {
+        func post(_ channel: ChannelID, _ who: Principal) -> CommandResult {
             rig.apply(PostMessage(channel, content("x"), by: who, nil))
         }
         #expect(post(general, actor(linus)) == .refused(.forbidden))

@@ -77,8 +77,8 @@ func user(_ number: UInt64) -> UserID { UserID(high: 1, low: number) }
 func channel(_ number: UInt64) -> ChannelID { ChannelID(high: 2, low: number) }
 func session(_ number: UInt64) -> SessionID { SessionID(high: 3, low: number) }
 func node(_ number: UInt64) -> NodeID { NodeID(high: 4, low: number) }
-func actor(_ number: UInt64, _ role: Role = .member) -> Actor {
-    Actor(user: user(number), role: role, session: session(number))
+func actor(_ number: UInt64, _ role: Role = .member) -> Principal {
+    Principal(user: user(number), role: role, session: session(number))
 }
 func content(_ text: String) -> MessageContent { MessageContent(text: text, clientID: nil, thread: nil) }
 func key(_ number: UInt64, _ text: String, _ fingerprint: UInt64 = 1) -> IdempotencyKey {

@@ -17,7 +17,7 @@ import Testing
     }
 
     private func channels(
-        _ rig: Rig, _ viewer: Actor, _ change: (inout SearchRequest) -> Void = { _ in }
+        _ rig: Rig, _ viewer: Principal, _ change: (inout SearchRequest) -> Void = { _ in }
     ) -> [ChannelID]? {
         var request = SearchRequest(terms: [], channels: [], limit: 20)
         change(&request)

@@ -8,7 +8,7 @@ import Testing
 @Suite struct CommandLimitTests {
     private let user = UserID(high: 1, low: 2)
     private let channel = ChannelID(high: 5, low: 6)
-    private var actor: Actor { Actor(user: self.user, role: .member, session: SessionID(high: 3, low: 4)) }
+    private var actor: Principal { Principal(user: self.user, role: .member, session: SessionID(high: 3, low: 4)) }
     private var message: MessageID { MessageID(channel: self.channel, seq: 9) }
     private func text(_ count: Int) -> String { String(repeating: "x", count: count) }
 

@@ -87,7 +87,7 @@ import Testing
                 at: Timestamp(milliseconds: Int64(number)),
                 command: PostMessage(
                     ChannelID(high: 5, low: 6), MessageContent(text: "text \(number)", clientID: nil, thread: nil),
-                    by: Actor(user: user, role: .member, session: SessionID(high: 3, low: 4)),
+                    by: Principal(user: user, role: .member, session: SessionID(high: 3, low: 4)),
                     IdempotencyKey(user: user, key: "k\(number)", fingerprint: 1)))
         }
         var batch = LoggedBatch(reservingCapacity: 0)

@@ -13,7 +13,7 @@ import Testing
     ) -> any Command {
         PostMessage(
             ChannelID(high: 5, low: 6), MessageContent(text: text, clientID: "c", thread: thread, mentions: mentions),
-            by: Actor(user: Self.user, role: .member, session: SessionID(high: 3, low: 4)),
+            by: Principal(user: Self.user, role: .member, session: SessionID(high: 3, low: 4)),
             key.map { IdempotencyKey(user: Self.user, key: $0, fingerprint: 7) })
     }
 

@@ -76,7 +76,7 @@ import Testing
     }
 
     @Test func `what is well formed can be read back`() throws {
-        let actor = Actor(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4))
+        let actor = Principal(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4))
         let channel = ChannelID(high: 5, low: 6)
         let most = PostMessage(
             channel,
@@ -95,7 +95,7 @@ import Testing
     }
 
     @Test func `a text that is empty or one byte too long is not well formed`() {
-        let actor = Actor(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4))
+        let actor = Principal(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4))
         let channel = ChannelID(high: 5, low: 6)
         func post(_ text: String, thread: MessageID? = nil, key: IdempotencyKey? = nil) -> Bool {
             PostMessage(

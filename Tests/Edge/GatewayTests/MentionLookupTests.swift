@@ -66,7 +66,7 @@ import UseCases
         }
     }
 
-    private let ada = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let ada = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
 
     private func draft(_ text: String) -> MessageDraft {
         MessageDraft(

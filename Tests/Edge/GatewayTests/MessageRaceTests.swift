@@ -70,7 +70,7 @@ import UseCases
         func clusterStatus() async -> ClusterStatus { await self.base.clusterStatus() }
     }
 
-    private let ada = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let ada = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let message = MessageID(channel: ChannelID(high: 5, low: 5), seq: 1)
 
     @Test func `two dozen edits of one message at once are all carried out`() async throws {

@@ -18,7 +18,7 @@ import UseCases
         let draft = MessageDraft(
             channel: service.addChannel("all", of: members),
             content: MessageContent(text: "@here Lunch", clientID: nil, thread: nil))
-        let author = Actor(user: members[0], role: role, session: SessionID(high: 1, low: 1))
+        let author = Principal(user: members[0], role: role, session: SessionID(high: 1, low: 1))
         let named = try await MessageChanges(service).addressed(draft, by: author, findsOnline: findsOnline)
         return (named.content.broadcast, online)
     }

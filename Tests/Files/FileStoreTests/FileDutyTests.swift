@@ -13,7 +13,7 @@ import Testing
 @testable import Replication
 
 @Suite(.serialized) struct FileDutyTests {
-    private let alice = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
+    private let alice = Principal(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let channel = ChannelID(high: 5, low: 1)
 
     /// Says what the test has told it, in order, and then that every file is clean.
@@ -33,7 +33,7 @@ import Testing
 
     private func withNode(
         _ answers: [Result<FileFinding, InspectionFailure>],
-        _ body: (SingleNode, Router, Inspector) async throws -> Void
+        _ body: (SingleNode, ShardRouter, Inspector) async throws -> Void
     ) async throws {
         let inspector = Inspector(answers)
         let node = try await SingleNode(duty: FileDuty(inspector: inspector))
@@ -51,7 +51,7 @@ import Testing
     }
 
     /// A complete file of two pieces.
-    private func upload(_ number: UInt64, at router: Router) async throws -> FileID {
+    private func upload(_ number: UInt64, at router: ShardRouter) async throws -> FileID {
         let shard = router.shard(of: self.channel)
         let id = FileID(high: number, low: UInt64(shard.rawValue))
         let record = FileRecord(
@@ -66,11 +66,11 @@ import Testing
         return id
     }
 
-    private func file(_ id: FileID, at router: Router) async -> (file: FileRecord, pieces: [FilePiece])? {
+    private func file(_ id: FileID, at router: ShardRouter) async -> (file: FileRecord, pieces: [FilePiece])? {
         try? await router.answer(GetFilePieces(id, for: nil))
     }
 
-    private func isScannerDown(_ router: Router) async -> Bool? {
+    private func isScannerDown(_ router: ShardRouter) async -> Bool? {
         await router.dutyMetrics().first { $0.name == "roost_files_scanner_down" }.map { $0.value == 1 }
     }
 
@@ -165,7 +165,7 @@ import Testing
             }
             #expect(await node.eventually { await self.file(first, at: router)?.file.state == .unscanned })
             #expect(await self.isScannerDown(router) == false)
-            let admin = Actor(user: self.alice.user, role: .admin, session: self.alice.session)
+            let admin = Principal(user: self.alice.user, role: .admin, session: self.alice.session)
             _ = try await router.perform(RescanFile(first, by: admin))
             #expect(await node.eventually { await self.file(first, at: router)?.file.state == .clean })
         }

@@ -12,7 +12,7 @@ import Synchronization
 
 /// A real host, log and router without peers, for testing one duty.
 final class SingleNode: Sendable {
-    let router: Router
+    let router: ShardRouter
     private let directory = NSTemporaryDirectory() + "roost-duty-\(UInt64.random(in: .min ... .max))"
     private let clock = Clock()
 
@@ -34,7 +34,7 @@ final class SingleNode: Sendable {
         }
         // The directory is never initialised here, so its feature version stays the first.
         settings.introducedIn = { _ in .first }
-        let router = Router(host: host, links: NoPeers(), settings: settings, logger: logger) { _ in [duty] }
+        let router = ShardRouter(host: host, links: NoPeers(), settings: settings, logger: logger) { _ in [duty] }
         self.router = router
         try await host.loop.submit { host.observer = router }.get()
         try await host.start(founding: true)

@@ -22,7 +22,7 @@ import Testing
     }
 
     @Test func `an access key is its grant, and nothing else is one`() throws {
-        let actor = Actor(user: UserID(high: 1, low: 2), role: .moderator, session: SessionID(high: 3, low: .max))
+        let actor = Principal(user: UserID(high: 1, low: 2), role: .moderator, session: SessionID(high: 3, low: .max))
         for purpose in FileGrant.Purpose.allCases {
             let grant = FileGrant(
                 purpose, FileID(high: .max, low: 5), for: actor, until: Timestamp(milliseconds: 1_800_000_000_999))

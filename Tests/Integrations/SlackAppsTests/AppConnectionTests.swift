@@ -23,7 +23,7 @@ struct AppConnectionTests {
         var isAllowed = true
         var isNodeReady = true
         lazy var connection = AppConnection(
-            actor: Actor(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4)),
+            actor: Principal(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4)),
             node: NodeID(high: 5, low: 6), loop: self.loop, output: self, isAllowed: { self.isAllowed },
             isNodeReady: { self.isNodeReady }, onClose: { _ in })
 
@@ -123,7 +123,7 @@ struct AppConnectionTests {
 
     @Test func `a ticket expires`() {
         let (tickets, now) = (SocketTickets(), ContinuousClock.now)
-        let actor = Actor(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4))
+        let actor = Principal(user: UserID(high: 1, low: 2), role: .member, session: SessionID(high: 3, low: 4))
         let issued = (0..<2).map { _ in tickets.issue(to: actor, by: NodeID(high: 5, low: 6), at: now) }
         #expect(SocketTicket(issued[0].text) == issued[0])
         #expect(tickets.redeem(issued[0], at: now + .seconds(59)) == actor.session)

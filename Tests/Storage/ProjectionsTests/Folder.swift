@@ -31,8 +31,8 @@ final class Folder {
 
 func user(_ number: UInt64) -> UserID { UserID(high: 1, low: number) }
 func channel(_ number: UInt64) -> ChannelID { ChannelID(high: 2, low: number) }
-func actor(_ number: UInt64) -> Actor {
-    Actor(user: user(number), role: .member, session: SessionID(high: 3, low: number))
+func actor(_ number: UInt64) -> Principal {
+    Principal(user: user(number), role: .member, session: SessionID(high: 3, low: number))
 }
 let general = channel(1)
 

@@ -66,7 +66,7 @@ import Testing
 
         init(seq: UInt64, clientID: String? = nil) throws {
             let content = MessageContent(plain: "ä text \(seq)", clientID: clientID, thread: nil)
-            let actor = Actor(user: user(seq % 3 + 1), role: .member, session: SessionID(high: 3, low: 1))
+            let actor = Principal(user: user(seq % 3 + 1), role: .member, session: SessionID(high: 3, low: 1))
             self.bytes =
                 LoggedCommand(
                     at: Timestamp(milliseconds: 7),

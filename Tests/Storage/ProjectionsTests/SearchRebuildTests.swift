@@ -65,7 +65,7 @@ import Testing
         let answer = try shard.projection.answer(.message(message.channel, seq: message.seq, head: .max))
         guard case .views(let views, _) = answer, let view = views.first else { return }
         let snapshot = MessageSnapshot(content: view.content, editedAt: view.editedAt, version: view.version)
-        let author = Actor(user: view.author, role: .member, session: SessionID(high: 3, low: view.author.low))
+        let author = Principal(user: view.author, role: .member, session: SessionID(high: 3, low: view.author.low))
         if chance.next() % 2 == 0 {
             shard.apply(
                 EditMessage(

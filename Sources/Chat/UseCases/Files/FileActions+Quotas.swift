@@ -9,7 +9,7 @@ import ClusterModel
 
 extension FileActions {
     /// Makes the record of a file if there is room for its bytes.
-    package func create(_ record: FileRecord, by actor: Actor) async throws -> FileRecord {
+    package func create(_ record: FileRecord, by actor: Principal) async throws -> FileRecord {
         let problem = try await self.problem(with: record)
         do {
             // Refuses what is new, and answers a repetition, which needs no room.

@@ -58,7 +58,7 @@ package struct FileActions: Sendable {
     ///
     /// - Parameter id: picks the file's id in the given shard. A retry that picks the same id gets the same file.
     package func begin(
-        _ file: NewFile, by actor: Actor, id: (ShardID) async throws -> FileID
+        _ file: NewFile, by actor: Principal, id: (ShardID) async throws -> FileID
     ) async throws -> FileRecord {
         _ = try self.chunks()
         let sizeMax = min(file.place.sizeMax ?? .max, self.limits.fileSize)
@@ -85,7 +85,9 @@ package struct FileActions: Sendable {
     // MARK: Completing
 
     /// Completes a file from all the pieces that have arrived. A retry gets the file as it is.
-    package func complete(_ file: FileRecord, arrived pieces: [FilePiece], by actor: Actor) async throws -> FileRecord {
+    package func complete(_ file: FileRecord, arrived pieces: [FilePiece], by actor: Principal) async throws
+        -> FileRecord
+    {
         guard file.state == .pending else { return file }
         let arrived = ArrivedPieces(size: file.size, pieces: pieces)
         guard let whole = arrived.whole else { throw Self.sizeMismatch(file, received: arrived.received) }
@@ -95,7 +97,7 @@ package struct FileActions: Sendable {
     /// Checks the bytes against the declared size and hash, detects the content type and closes the upload.
     ///
     /// - Parameter pieces: those that make up the file, in order.
-    package func complete(_ file: FileRecord, _ pieces: [FilePiece], by actor: Actor) async throws -> FileRecord {
+    package func complete(_ file: FileRecord, _ pieces: [FilePiece], by actor: Principal) async throws -> FileRecord {
         let store = try self.chunks()
         let size = pieces.reduce(0) { $0 + $1.size }
         guard size == file.size else { throw Self.sizeMismatch(file, received: size) }

@@ -12,9 +12,9 @@ package struct ImportActions: Sendable {
     private static let pausesMax = 200
 
     let actions: ChatActions
-    let actor: Actor
+    let actor: Principal
 
-    package init(_ actions: ChatActions, by actor: Actor) throws(Problem) {
+    package init(_ actions: ChatActions, by actor: Principal) throws(Problem) {
         guard actions.hasFourthVersion else { throw Problem(ProblemCode.unsupportedVersion) }
         self.actions = actions
         self.actor = actor

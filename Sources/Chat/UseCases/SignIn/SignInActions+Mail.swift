@@ -11,7 +11,7 @@ extension SignInActions {
     ///
     /// A verified address can reset the password, so a session alone must not be enough to get one.
     package func requestVerification(
-        password: String?, by actor: Actor, language: MailLanguage?, from client: SignInClient
+        password: String?, by actor: Principal, language: MailLanguage?, from client: SignInClient
     ) async throws {
         // Read first: the stamp then covers the password that is checked and the address that the user saw.
         let account = try await self.actions.answer(GetMailAccount(actor.user))

@@ -57,7 +57,7 @@ extension SignInActions {
 
     /// Returns a challenge for `addPasskey`, and the passkeys that the authenticator must not duplicate.
     package func beginPasskey(
-        at party: RelyingParty, directories: [String] = [], by actor: Actor, password: String?,
+        at party: RelyingParty, directories: [String] = [], by actor: Principal, password: String?,
         from client: SignInClient
     ) async throws -> (challenge: String, existing: [Passkey]) {
         let passkeys = try await self.changeableFactors(of: actor).passkeys
@@ -73,7 +73,7 @@ extension SignInActions {
     ///
     /// - Returns: recovery codes too, if this is the account's first second factor.
     package func addPasskey(
-        _ request: NewPasskeyRequest, at party: RelyingParty, by actor: Actor
+        _ request: NewPasskeyRequest, at party: RelyingParty, by actor: Principal
     ) async throws -> (passkey: Passkey, recoveryCodes: [String]?) {
         let now = self.actions.now()
         let registration: RelyingParty.Registration
@@ -92,7 +92,7 @@ extension SignInActions {
     }
 
     package func removePasskey(
-        _ id: PasskeyID, by actor: Actor, password: String?, from client: SignInClient
+        _ id: PasskeyID, by actor: Principal, password: String?, from client: SignInClient
     ) async throws {
         guard try await self.changeableFactors(of: actor).passkeys.contains(where: { $0.id == id }) else {
             throw Problem(ProblemCode.notFound)

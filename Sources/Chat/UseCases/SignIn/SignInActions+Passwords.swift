@@ -30,7 +30,8 @@ extension SignInActions {
     }
 
     /// Replaces the actor's password and ends the user's other sessions.
-    package func changePassword(_ request: PasswordRequest, by actor: Actor, from client: SignInClient) async throws {
+    package func changePassword(_ request: PasswordRequest, by actor: Principal, from client: SignInClient) async throws
+    {
         let name = try await self.actions.user(actor.user).username
         // Failures count as they do at sign-in, so that a stolen session does not help to guess the password.
         guard let user = try await self.user(named: name, withPassword: request.currentPassword, from: client) else {

@@ -52,7 +52,8 @@ extension SignInActions {
     }
 
     /// A linked provider replaces the second factor, so linking is guarded like a change of the factors.
-    package func confirmNewSignInMethod(by actor: Actor, password: String?, from client: SignInClient) async throws {
+    package func confirmNewSignInMethod(by actor: Principal, password: String?, from client: SignInClient) async throws
+    {
         _ = try await self.changeableFactors(of: actor)
         try await self.confirmIdentity(of: actor, password: password, from: client)
     }

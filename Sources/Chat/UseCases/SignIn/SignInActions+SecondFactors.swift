@@ -40,7 +40,7 @@ extension SignInActions {
     // MARK: The authenticator app
 
     package func beginTOTP(
-        by actor: Actor, password: String?, from client: SignInClient
+        by actor: Principal, password: String?, from client: SignInClient
     ) async throws -> (key: TOTPKey, recoveryCodes: [String]) {
         guard try await self.changeableFactors(of: actor).totp == nil else {
             throw Problem(.conflict, detail: "An authenticator app is already set up. Remove it first.")
@@ -51,7 +51,7 @@ extension SignInActions {
         return (key, codes.texts)
     }
 
-    package func confirmTOTP(code: String, by actor: Actor) async throws {
+    package func confirmTOTP(code: String, by actor: Principal) async throws {
         let factors = try await self.changeableFactors(of: actor)
         guard let key = factors.pendingTOTP else {
             throw Problem(.conflict, detail: "No setup is in progress. Start one with POST /auth/totp.")
@@ -59,7 +59,7 @@ extension SignInActions {
         try await self.change(.confirmTOTP(try self.read(code, of: actor.user, key: key, factors)), by: actor)
     }
 
-    package func removeTOTP(code: String, by actor: Actor) async throws {
+    package func removeTOTP(code: String, by actor: Principal) async throws {
         let factors = try await self.actions.chat.secondFactors(of: actor.user)
         guard let key = factors.totp else { throw Problem(.notFound, detail: "No authenticator app is set up.") }
         try await self.change(.removeTOTP(try self.read(code, of: actor.user, key: key, factors)), by: actor)
@@ -69,7 +69,7 @@ extension SignInActions {
 
     /// Always needs the password, because a recovery code can remove the authenticator app.
     package func replaceRecoveryCodes(
-        by actor: Actor, password: String?, from client: SignInClient
+        by actor: Principal, password: String?, from client: SignInClient
     ) async throws -> [String] {
         guard try await self.changeableFactors(of: actor).isEnrolled else {
             throw Problem(.conflict, detail: "Set up an authenticator app or add a passkey first.")
@@ -90,7 +90,7 @@ extension SignInActions {
     }
 
     /// The actor's factors, if this session may change them. The shard decides that again with the change.
-    func changeableFactors(of actor: Actor) async throws -> SecondFactors {
+    func changeableFactors(of actor: Principal) async throws -> SecondFactors {
         guard self.actions.hasFourthVersion else { throw Problem(ProblemCode.unsupportedVersion) }
         let factors = try await self.actions.chat.secondFactors(of: actor.user)
         guard factors.mayBeChanged(by: actor.session, isRequired: self.requiresSecondFactor(of: actor.role)) else {
@@ -101,7 +101,7 @@ extension SignInActions {
 
     /// A stolen session must not add a factor of its own or remove the owner's. So a change needs the password, or a
     /// recent sign-in, which an account without a password can show too.
-    func confirmIdentity(of actor: Actor, password: String?, from client: SignInClient) async throws {
+    func confirmIdentity(of actor: Principal, password: String?, from client: SignInClient) async throws {
         guard let password else {
             guard !actor.session.isOfProviderToken else {
                 throw Problem(.passwordRequired, detail: "A provider's access token is not enough. Sign in again.")
@@ -117,7 +117,7 @@ extension SignInActions {
         }
     }
 
-    func change(_ change: FactorChange, by actor: Actor) async throws {
+    func change(_ change: FactorChange, by actor: Principal) async throws {
         try await self.actions.performRepeatedly(
             ChangeSecondFactors(
                 change, by: actor, isRequired: self.requiresSecondFactor(of: actor.role),

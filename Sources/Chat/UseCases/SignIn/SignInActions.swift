@@ -150,7 +150,7 @@ package struct SignInActions: Sendable {
         _ session: SessionRecord, to user: UserRecord, _ profile: ProfileExtra?, hasSecondFactor: Bool
     ) async throws -> SessionGrant {
         guard let secrets = self.actions.chat.directory.secrets else { throw Problem(.notReady) }
-        let actor = Actor(user: user.id, role: user.role, session: session.id)
+        let actor = Principal(user: user.id, role: user.role, session: session.id)
         // The token must not outlive a session that is near its maximum age.
         let left = (session.expiresAt.milliseconds - self.actions.now().milliseconds) / 1_000
         let seconds = min(max(left, 1), Authenticator.accessTokenSeconds)

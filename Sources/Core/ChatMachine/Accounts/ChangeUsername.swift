@@ -9,9 +9,9 @@ package struct ChangeUsername: DirectoryCommand {
 
     package let user: UserID
     package let username: String
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(of user: UserID, to username: String, by actor: Actor) {
+    package init(of user: UserID, to username: String, by actor: Principal) {
         self.user = user
         self.username = username
         self.actor = actor

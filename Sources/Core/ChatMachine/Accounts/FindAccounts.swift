@@ -31,7 +31,7 @@ package struct FindAccounts: DirectoryQuery {
         self.includesDeactivated = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[AccountRecord]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[AccountRecord]> {
         try machine.accountsAnswer(self.prefix, self.after, self.limit, self.includesDeactivated)
     }
 }

@@ -8,9 +8,9 @@ package struct FindSharing: Query {
 
     package let channels: [ChannelID]
     package let users: [UserID]
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ channels: [ChannelID], _ users: [UserID], viewer: Actor) {
+    package init(_ channels: [ChannelID], _ users: [UserID], viewer: Principal) {
         self.channels = channels
         self.users = users
         self.viewer = viewer
@@ -30,7 +30,7 @@ package struct FindSharing: Query {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[UserID]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[UserID]> {
         try machine.sharingAnswer(self.channels, self.users, self.viewer)
     }
 }

@@ -18,7 +18,7 @@ package struct GetAccount: DirectoryQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<AccountRecord> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<AccountRecord> {
         try machine.accountAnswer(self.user)
     }
 }

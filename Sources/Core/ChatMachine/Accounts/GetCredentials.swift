@@ -19,7 +19,7 @@ package struct GetCredentials: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<UserRecord> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<UserRecord> {
         guard let entry = machine.users[self.user] else { throw .notFound }
         return .answer(entry.record)
     }

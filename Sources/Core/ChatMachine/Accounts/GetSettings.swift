@@ -18,7 +18,7 @@ package struct GetSettings: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<UserSettings> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<UserSettings> {
         try machine.settingsAnswer(self.user)
     }
 }

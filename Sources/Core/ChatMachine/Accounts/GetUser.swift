@@ -18,7 +18,7 @@ package struct GetUser: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<UserRecord> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<UserRecord> {
         guard var record = machine.users[self.user]?.record else { throw .notFound }
         record.passwordHash = ""
         return .answer(record)

@@ -10,9 +10,9 @@ package struct SetStanding: DirectoryCommand {
     package let role: Role?
     package let isDeactivated: Bool?
     package let policy: ContentPolicy?
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ user: UserID, role: Role?, isDeactivated: Bool?, policy: ContentPolicy?, by actor: Actor) {
+    package init(_ user: UserID, role: Role?, isDeactivated: Bool?, policy: ContentPolicy?, by actor: Principal) {
         self.user = user
         self.role = role
         self.isDeactivated = isDeactivated

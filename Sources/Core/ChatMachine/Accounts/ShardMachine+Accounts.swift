@@ -13,7 +13,7 @@ extension ShardMachine {
     func account(_ user: UserID) -> AccountRecord? { self.directory.accounts[user] }
 
     /// nil when the actor may do what `role` may: by the account as it is here, whatever a token says.
-    func refusal(of actor: Actor, below role: Role) -> Refusal? {
+    func refusal(of actor: Principal, below role: Role) -> Refusal? {
         guard let account = self.directory.accounts[actor.user], account.deactivatedAt == nil, account.role >= role
         else { return .forbidden }
         return nil
@@ -112,7 +112,7 @@ extension ShardMachine {
 
     /// An admin gives another role, deactivates or reactivates. nil: as it is.
     mutating func setStanding(
-        _ user: UserID, _ role: Role?, _ isDeactivated: Bool?, _ policy: ContentPolicy?, _ actor: Actor,
+        _ user: UserID, _ role: Role?, _ isDeactivated: Bool?, _ policy: ContentPolicy?, _ actor: Principal,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> AccountRecord {
         if let refusal = self.refusal(of: actor, below: .admin) {
@@ -148,7 +148,7 @@ extension ShardMachine {
     }
 
     /// The bot's owner is done with it. What it wrote stays: it is no person.
-    mutating func end(_ bot: AccountRecord, by actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+    mutating func end(_ bot: AccountRecord, by actor: Principal, _ effects: inout ApplyEffects) throws(Refusal) {
         guard bot.deactivatedAt == nil else { return }
         var ended = bot
         ended.deactivatedAt = self.clock
@@ -238,13 +238,13 @@ extension ShardMachine {
 
     // MARK: Answers
 
-    func accountAnswer(_ user: UserID) throws(Refusal) -> Found<AccountRecord> {
+    func accountAnswer(_ user: UserID) throws(Refusal) -> QueryOutcome<AccountRecord> {
         guard let account = self.directory.accounts[user] else { throw .notFound }
         return .answer(account)
     }
 
     func accountsAnswer(_ prefix: String, _ after: String, _ limit: UInt32, _ includesDeactivated: Bool) throws(Refusal)
-        -> Found<[AccountRecord]>
+        -> QueryOutcome<[AccountRecord]>
     {
         guard prefix.utf8.count <= FormLimits.displayNameBytesMax else { throw .invalid }
         let found = self.directory.finder.find(

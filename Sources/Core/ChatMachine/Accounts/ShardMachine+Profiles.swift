@@ -7,7 +7,7 @@ extension ShardMachine {
     /// By the user itself or an admin. A new status text without a time stays until it is replaced.
     mutating func updateProfile(
         _ user: UserID, _ profilePatch: ProfilePatch, details: ProfileDetailsPatch = ProfileDetailsPatch(),
-        _ actor: Actor, _ effects: inout ApplyEffects
+        _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> (user: UserRecord, profile: ProfileExtra) {
         guard let index = self.users.index(forKey: user) else { throw .notFound }
         guard actor.user == user || actor.role == .admin else { throw .forbidden }
@@ -47,7 +47,7 @@ extension ShardMachine {
         self.set(entry.record, profile, of: user, &effects)
     }
 
-    func profileAnswer(_ user: UserID) throws(Refusal) -> Found<GetProfile.Answer> {
+    func profileAnswer(_ user: UserID) throws(Refusal) -> QueryOutcome<GetProfile.Answer> {
         guard let profile = self.profile(of: user) else { throw .notFound }
         return .answer(profile)
     }

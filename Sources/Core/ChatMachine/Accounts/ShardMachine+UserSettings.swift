@@ -32,9 +32,11 @@ extension ShardMachine {
         return extras.settings ?? .initial
     }
 
-    func settingsAnswer(_ user: UserID) throws(Refusal) -> Found<UserSettings> { .answer(try self.settings(of: user)) }
+    func settingsAnswer(_ user: UserID) throws(Refusal) -> QueryOutcome<UserSettings> {
+        .answer(try self.settings(of: user))
+    }
 
-    func sidebarAnswer(_ user: UserID) throws(Refusal) -> Found<GetSidebar.Answer> {
+    func sidebarAnswer(_ user: UserID) throws(Refusal) -> QueryOutcome<GetSidebar.Answer> {
         guard let entry = self.users[user] else { throw .notFound }
         let channels = entry.memberships.filter(\.isMember).map(\.channel)
         return .answer((channels, entry.extras.settings ?? .initial))

@@ -11,7 +11,7 @@ extension ShardMachine {
     }
 
     mutating func changeUsername(
-        of user: UserID, to name: String, by actor: Actor, _ effects: inout ApplyEffects
+        of user: UserID, to name: String, by actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
         guard var account = self.directory.accounts[user] else { throw .notFound }

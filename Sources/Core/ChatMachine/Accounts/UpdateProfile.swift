@@ -8,9 +8,9 @@ package struct UpdateProfile: UserCommand {
 
     package let user: UserID
     package let patch: ProfilePatch
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ user: UserID, _ patch: ProfilePatch, by actor: Actor) {
+    package init(_ user: UserID, _ patch: ProfilePatch, by actor: Principal) {
         self.user = user
         self.patch = patch
         self.actor = actor

@@ -8,9 +8,9 @@ package struct AssignIdentity: DirectoryCommand {
 
     package let identity: IdentityKey
     package let user: UserID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ identity: IdentityKey, to user: UserID, by actor: Actor) {
+    package init(_ identity: IdentityKey, to user: UserID, by actor: Principal) {
         self.identity = identity
         self.user = user
         self.actor = actor

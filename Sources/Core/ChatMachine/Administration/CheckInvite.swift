@@ -21,7 +21,7 @@ package struct CheckInvite: DirectoryQuery {
         self.invite = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[InviteRecord]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[InviteRecord]> {
         guard machine.registration != .closed else { throw .registrationClosed }
         guard let record = machine.directory.invites[self.invite], machine.isUsable(record) else {
             throw .inviteInvalid

@@ -9,9 +9,9 @@ package struct ConfigureWorkspace: DirectoryCommand {
 
     package let patch: WorkspacePatch
     package let options: [WorkspaceOption]
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ patch: WorkspacePatch = WorkspacePatch(), options: [WorkspaceOption], by actor: Actor) {
+    package init(_ patch: WorkspacePatch = WorkspacePatch(), options: [WorkspaceOption], by actor: Principal) {
         self.patch = patch
         self.options = options
         self.actor = actor

@@ -6,9 +6,9 @@ package struct CreateInvite: DirectoryCommand {
     package static var result: ResultCase<InviteRecord> { .invite }
 
     package let invite: InviteRecord
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ invite: InviteRecord, by actor: Actor) {
+    package init(_ invite: InviteRecord, by actor: Principal) {
         self.invite = invite
         self.actor = actor
     }

@@ -9,9 +9,9 @@ package struct FlagMessage: MessageCommand {
     package let message: MessageID
     package let reason: String
     package let excerpt: String
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ message: MessageID, reason: String, excerpt: String, by actor: Actor) {
+    package init(_ message: MessageID, reason: String, excerpt: String, by actor: Principal) {
         self.message = message
         self.reason = reason
         self.excerpt = excerpt

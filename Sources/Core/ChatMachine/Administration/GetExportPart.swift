@@ -70,7 +70,7 @@ package enum GetExportPart: Query {
         }
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<QueryAnswer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<QueryAnswer> {
         func entry(_ id: ChannelID) throws(Refusal) -> ChannelEntry {
             guard let entry = machine.channels[id] else { throw .notFound }
             return entry

@@ -10,7 +10,7 @@ package struct GetWorkspace: DirectoryQuery {
     package func encode(into writer: inout ByteWriter) {}
     package init(from reader: inout ByteReader) throws(WireError) {}
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<WorkspaceSettings> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<WorkspaceSettings> {
         try machine.workspaceAnswer()
     }
 }

@@ -9,9 +9,9 @@ package struct ListAudit: DirectoryQuery {
     package let filter: AuditFilter
     package let before: UInt64?
     package let limit: UInt32
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ filter: AuditFilter, before: UInt64?, limit: UInt32, by actor: Actor) {
+    package init(_ filter: AuditFilter, before: UInt64?, limit: UInt32, by actor: Principal) {
         self.filter = filter
         self.before = before
         self.limit = limit
@@ -31,7 +31,7 @@ package struct ListAudit: DirectoryQuery {
         self.actor = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.auditAnswer(self.filter, self.before, self.limit, self.actor)
     }
 }

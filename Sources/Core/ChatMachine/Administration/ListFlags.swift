@@ -8,9 +8,9 @@ package struct ListFlags: DirectoryQuery {
     package let isOpen: Bool
     package let after: FlagID?
     package let limit: UInt32
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(isOpen: Bool, after: FlagID?, limit: UInt32, by actor: Actor) {
+    package init(isOpen: Bool, after: FlagID?, limit: UInt32, by actor: Principal) {
         self.isOpen = isOpen
         self.after = after
         self.limit = limit
@@ -30,7 +30,7 @@ package struct ListFlags: DirectoryQuery {
         self.actor = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[FlagRecord]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[FlagRecord]> {
         try machine.flagsAnswer(self.isOpen, self.after, self.limit, self.actor)
     }
 }

@@ -5,9 +5,9 @@ package struct ListInvites: DirectoryQuery {
     package static let kind = QueryKind.invites
     package static var result: AnswerCase<[InviteRecord]> { .invites }
 
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(by actor: Actor) {
+    package init(by actor: Principal) {
         self.actor = actor
     }
 
@@ -18,7 +18,7 @@ package struct ListInvites: DirectoryQuery {
         self.actor = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[InviteRecord]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[InviteRecord]> {
         try machine.invitesAnswer(self.actor)
     }
 }

@@ -9,9 +9,9 @@ package struct RemoveIdentity: DirectoryCommand {
     package let provider: String
     package let user: UserID
     /// nil for the operator of a node.
-    package let actor: Actor?
+    package let actor: Principal?
 
-    package init(_ provider: String, from user: UserID, by actor: Actor?) {
+    package init(_ provider: String, from user: UserID, by actor: Principal?) {
         self.provider = provider
         self.user = user
         self.actor = actor

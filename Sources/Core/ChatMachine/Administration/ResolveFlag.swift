@@ -9,9 +9,9 @@ package struct ResolveFlag: DirectoryCommand {
     package let flag: FlagID
     package let action: FlagAction
     package let note: String
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ flag: FlagID, _ action: FlagAction, note: String, by actor: Actor) {
+    package init(_ flag: FlagID, _ action: FlagAction, note: String, by actor: Principal) {
         self.flag = flag
         self.action = action
         self.note = note

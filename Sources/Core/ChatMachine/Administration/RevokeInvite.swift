@@ -5,9 +5,9 @@ package struct RevokeInvite: DirectoryCommand {
     package static let kind = CommandKind.revokeInvite
 
     package let invite: InviteID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ invite: InviteID, by actor: Actor) {
+    package init(_ invite: InviteID, by actor: Principal) {
         self.invite = invite
         self.actor = actor
     }

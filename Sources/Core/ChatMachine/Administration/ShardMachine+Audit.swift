@@ -36,8 +36,8 @@ extension ShardMachine {
         }
     }
 
-    func auditAnswer(_ auditFilter: AuditFilter, _ before: UInt64?, _ limit: UInt32, _ actor: Actor) throws(Refusal)
-        -> Found<ListAudit.Answer>
+    func auditAnswer(_ auditFilter: AuditFilter, _ before: UInt64?, _ limit: UInt32, _ actor: Principal) throws(Refusal)
+        -> QueryOutcome<ListAudit.Answer>
     {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
         // The number behind the last one that may be shown.

@@ -6,7 +6,7 @@ import ClusterModel
 extension ShardMachine {
     /// Reports a message to the moderators. The same reporter's second flag is the first one.
     mutating func flagMessage(
-        _ message: MessageID, _ reason: String, _ excerpt: String, _ actor: Actor, _ effects: inout ApplyEffects
+        _ message: MessageID, _ reason: String, _ excerpt: String, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> FlagID {
         guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
         guard !self.isCongested else { throw .congested }

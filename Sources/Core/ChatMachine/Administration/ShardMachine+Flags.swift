@@ -9,7 +9,7 @@ extension ShardMachine {
     /// A moderator closes a flag. One that is not open is not found here: it was resolved, which is in its row, or it
     /// never was.
     mutating func resolveFlag(
-        _ flag: FlagID, _ flagAction: FlagAction, _ note: String, _ actor: Actor, _ effects: inout ApplyEffects
+        _ flag: FlagID, _ flagAction: FlagAction, _ note: String, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> FlagRecord {
         if let refusal = self.refusal(of: actor, below: .moderator) { throw refusal }
         let (place, isPresent) = self.directory.flags.place(of: flag, by: \.id)
@@ -56,9 +56,11 @@ extension ShardMachine {
     }
 
     /// In the order of their ids.
-    func flagsAnswer(_ isOpen: Bool, _ after: FlagID?, _ limit: UInt32, _ actor: Actor) throws(Refusal) -> Found<
-        [FlagRecord]
-    > {
+    func flagsAnswer(_ isOpen: Bool, _ after: FlagID?, _ limit: UInt32, _ actor: Principal) throws(Refusal)
+        -> QueryOutcome<
+            [FlagRecord]
+        >
+    {
         if let refusal = self.refusal(of: actor, below: .moderator) { throw refusal }
         let limit = Self.page(limit)
         guard isOpen else {

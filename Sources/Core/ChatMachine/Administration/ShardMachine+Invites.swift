@@ -8,7 +8,8 @@ extension ShardMachine {
     private static let inviteMillisecondsMax: Int64 = 366 * 24 * 3600 * 1000
 
     /// The same invite again is the same answer, also by a request that came a moment later: the id is its maker's.
-    mutating func createInvite(_ invite: InviteRecord, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal)
+    mutating func createInvite(_ invite: InviteRecord, _ actor: Principal, _ effects: inout ApplyEffects)
+        throws(Refusal)
         -> InviteRecord
     {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
@@ -31,7 +32,7 @@ extension ShardMachine {
     }
 
     /// One that is not there has been revoked, or has expired.
-    mutating func revokeInvite(_ invite: InviteID, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+    mutating func revokeInvite(_ invite: InviteID, _ actor: Principal, _ effects: inout ApplyEffects) throws(Refusal) {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
         guard self.directory.invites[invite] != nil else { return }
         self.dropInvite(invite, &effects)
@@ -39,7 +40,7 @@ extension ShardMachine {
     }
 
     /// Those that are still good for somebody, the newest first.
-    func invitesAnswer(_ actor: Actor) throws(Refusal) -> Found<[InviteRecord]> {
+    func invitesAnswer(_ actor: Principal) throws(Refusal) -> QueryOutcome<[InviteRecord]> {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
         let live = self.directory.invites.values.filter(self.isUsable)
         return .answer(live.sorted { ($1.createdAt, $1.id) < ($0.createdAt, $0.id) })

@@ -12,7 +12,7 @@ extension ShardMachine {
         return settings.setting(self.directory.workspaceOptions)
     }
 
-    mutating func updateWorkspace(_ workspacePatch: WorkspacePatch, _ actor: Actor, _ effects: inout ApplyEffects)
+    mutating func updateWorkspace(_ workspacePatch: WorkspacePatch, _ actor: Principal, _ effects: inout ApplyEffects)
         throws(Refusal) -> WorkspaceSettings
     {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
@@ -33,7 +33,8 @@ extension ShardMachine {
     }
 
     /// The caller has checked that `actor` is an administrator.
-    mutating func setWorkspaceOptions(_ options: [WorkspaceOption], by actor: Actor, _ effects: inout ApplyEffects) {
+    mutating func setWorkspaceOptions(_ options: [WorkspaceOption], by actor: Principal, _ effects: inout ApplyEffects)
+    {
         let old = self.workspace
         let new = old.setting(options)
         let details = zip(old.options, new.options).filter { $0 != $1 }
@@ -58,7 +59,7 @@ extension ShardMachine {
         return key.isEmpty && reader.isAtEnd
     }
 
-    func workspaceAnswer() throws(Refusal) -> Found<WorkspaceSettings> { .answer(self.workspace) }
+    func workspaceAnswer() throws(Refusal) -> QueryOutcome<WorkspaceSettings> { .answer(self.workspace) }
 
     /// The shards decide about messages by a copy of some of it.
     private mutating func tellShards(

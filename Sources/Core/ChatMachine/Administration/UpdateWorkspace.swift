@@ -6,9 +6,9 @@ package struct UpdateWorkspace: DirectoryCommand {
     package static var result: ResultCase<WorkspaceSettings> { .workspace }
 
     package let patch: WorkspacePatch
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ patch: WorkspacePatch, by actor: Actor) {
+    package init(_ patch: WorkspacePatch, by actor: Principal) {
         self.patch = patch
         self.actor = actor
     }

@@ -11,7 +11,7 @@ package struct GetBackupLease: DirectoryQuery {
     package func encode(into writer: inout ByteWriter) {}
     package init(from reader: inout ByteReader) throws(WireError) {}
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<BackupLease?> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<BackupLease?> {
         .answer(machine.directory.backupLease)
     }
 }

@@ -9,9 +9,9 @@ package struct ChangeBot: DirectoryCommand {
     package let bot: UserID
     /// Of the new token, one more than the present one's; nil ends the bot.
     package let generation: UInt64?
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ bot: UserID, to generation: UInt64?, by actor: Actor) {
+    package init(_ bot: UserID, to generation: UInt64?, by actor: Principal) {
         self.bot = bot
         self.generation = generation
         self.actor = actor

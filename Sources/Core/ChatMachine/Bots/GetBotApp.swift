@@ -7,9 +7,9 @@ package struct GetBotApp: DirectoryQuery {
     package static var result: AnswerCase<BotApp?> { .botApp }
 
     package let bot: UserID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ bot: UserID, viewer: Actor) {
+    package init(_ bot: UserID, viewer: Principal) {
         self.bot = bot
         self.viewer = viewer
     }
@@ -23,7 +23,7 @@ package struct GetBotApp: DirectoryQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<BotApp?> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<BotApp?> {
         .answer(try machine.app(of: self.bot, for: self.viewer))
     }
 }

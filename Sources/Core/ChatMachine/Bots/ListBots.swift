@@ -6,13 +6,13 @@ package struct ListBots: DirectoryQuery {
     package static let kind = QueryKind.bots
     package static var result: AnswerCase<[BotRecord]> { .bots }
 
-    package let viewer: Actor
+    package let viewer: Principal
     /// nil for all.
     package let bot: UserID?
     package let after: UserID?
     package let limit: UInt32
 
-    package init(viewer: Actor, bot: UserID? = nil, after: UserID? = nil, limit: UInt32 = 1) {
+    package init(viewer: Principal, bot: UserID? = nil, after: UserID? = nil, limit: UInt32 = 1) {
         self.viewer = viewer
         self.bot = bot
         self.after = after
@@ -32,7 +32,7 @@ package struct ListBots: DirectoryQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[BotRecord]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[BotRecord]> {
         try machine.botsAnswer(self.viewer, self.bot, after: self.after, self.limit)
     }
 }

@@ -6,9 +6,9 @@ package struct ListOffers: DirectoryQuery {
     package static let kind = QueryKind.offers
     package static var result: AnswerCase<[BotRecord]> { .bots }
 
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(viewer: Actor) {
+    package init(viewer: Principal) {
         self.viewer = viewer
     }
 
@@ -19,7 +19,7 @@ package struct ListOffers: DirectoryQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[BotRecord]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[BotRecord]> {
         try machine.offersAnswer(self.viewer)
     }
 }

@@ -14,11 +14,11 @@ package struct PutBotApp: DirectoryCommand {
     package let secrets: AppSecrets?
     /// Replaces the bot's commands in the same step; nil keeps them.
     package let commands: [BotCommand]?
-    package let actor: Actor
+    package let actor: Principal
 
     package init(
         _ bot: UserID, version: UInt64, _ settings: AppSettings, secrets: AppSecrets? = nil,
-        commands: [BotCommand]? = nil, by actor: Actor
+        commands: [BotCommand]? = nil, by actor: Principal
     ) {
         self.bot = bot
         self.version = version

@@ -8,9 +8,9 @@ package struct PutBotCommands: DirectoryCommand {
 
     package let bot: UserID
     package let commands: [BotCommand]
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ bot: UserID, _ commands: [BotCommand], by actor: Actor) {
+    package init(_ bot: UserID, _ commands: [BotCommand], by actor: Principal) {
         self.bot = bot
         self.commands = commands
         self.actor = actor

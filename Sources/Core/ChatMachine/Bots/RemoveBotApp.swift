@@ -7,9 +7,9 @@ package struct RemoveBotApp: DirectoryCommand {
     package static var introducedIn: FeatureVersion { .fourth }
 
     package let bot: UserID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ bot: UserID, by actor: Actor) {
+    package init(_ bot: UserID, by actor: Principal) {
         self.bot = bot
         self.actor = actor
     }

@@ -10,9 +10,9 @@ package struct ReserveBot: DirectoryCommand {
     package let bot: UserID
     package let displayName: String
     package let scopes: Scopes
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ name: UniqueName, _ bot: UserID, displayName: String, _ scopes: Scopes, by actor: Actor) {
+    package init(_ name: UniqueName, _ bot: UserID, displayName: String, _ scopes: Scopes, by actor: Principal) {
         self.name = name
         self.bot = bot
         self.displayName = displayName

@@ -8,7 +8,7 @@ extension ShardMachine {
     /// All apps by their bots, to share.
     package var apps: TreeDictionary<UserID, BotApp> { self.directory.apps }
 
-    func app(of bot: UserID, for viewer: Actor) throws(Refusal) -> BotApp? {
+    func app(of bot: UserID, for viewer: Principal) throws(Refusal) -> BotApp? {
         guard let record = self.directory.bots[bot], self.manages(viewer, record), let account = self.account(bot),
             account.deactivatedAt == nil
         else { throw .notFound }
@@ -58,7 +58,7 @@ extension ShardMachine {
         return grants
     }
 
-    mutating func removeApp(of bot: UserID, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+    mutating func removeApp(of bot: UserID, _ actor: Principal, _ effects: inout ApplyEffects) throws(Refusal) {
         guard try self.app(of: bot, for: actor) != nil else { return }
         self.setApp(nil, of: bot, &effects)
         self.audit("app.delete", bot.description, by: actor.user, &effects)

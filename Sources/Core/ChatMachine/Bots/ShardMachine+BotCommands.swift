@@ -7,7 +7,7 @@ import HashTreeCollections
 extension ShardMachine {
     /// A name is the first bot's that takes it, as long as the bot has it.
     mutating func putCommands(
-        _ commands: [BotCommand], of bot: UserID, _ actor: Actor, _ effects: inout ApplyEffects
+        _ commands: [BotCommand], of bot: UserID, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) {
         guard var record = self.directory.bots[bot], self.isActive(record),
             actor.user == bot || self.manages(actor, record)
@@ -28,7 +28,7 @@ extension ShardMachine {
     }
 
     /// All that can be asked for, in the order of the bots' ids.
-    func offersAnswer(_ viewer: Actor) throws(Refusal) -> Found<[BotRecord]> {
+    func offersAnswer(_ viewer: Principal) throws(Refusal) -> QueryOutcome<[BotRecord]> {
         if let refusal = self.refusal(of: viewer, below: .guest) { throw refusal }
         let found = self.directory.bots.values.filter {
             !$0.commands.isEmpty && self.isActive($0) && self.account($0.owner)?.mayOwnBots == true

@@ -15,7 +15,7 @@ extension ShardMachine {
     // MARK: Making
 
     mutating func reserveBot(
-        _ name: UniqueName, _ bot: UserID, _ displayName: String, _ scopes: Scopes, _ actor: Actor,
+        _ name: UniqueName, _ bot: UserID, _ displayName: String, _ scopes: Scopes, _ actor: Principal,
         _ effects: inout ApplyEffects
     ) throws(Refusal) {
         if let refusal = self.refusal(of: actor, below: .member) { throw refusal }
@@ -46,7 +46,7 @@ extension ShardMachine {
     // MARK: Changing
 
     mutating func changeBot(
-        _ bot: UserID, _ generation: UInt64?, _ actor: Actor, _ effects: inout ApplyEffects
+        _ bot: UserID, _ generation: UInt64?, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) {
         guard var record = self.directory.bots[bot], let account = self.account(bot),
             self.manages(actor, record)
@@ -103,13 +103,13 @@ extension ShardMachine {
 
     private func hasEnded(_ bot: BotRecord) -> Bool { self.account(bot.id)?.deactivatedAt != nil }
 
-    func manages(_ actor: Actor, _ bot: BotRecord) -> Bool {
+    func manages(_ actor: Principal, _ bot: BotRecord) -> Bool {
         self.refusal(of: actor, below: bot.owner == actor.user ? .member : .admin) == nil
     }
 
     func botsAnswer(
-        _ viewer: Actor, _ bot: UserID?, after: UserID?, _ limit: UInt32
-    ) throws(Refusal) -> Found<[BotRecord]> {
+        _ viewer: Principal, _ bot: UserID?, after: UserID?, _ limit: UInt32
+    ) throws(Refusal) -> QueryOutcome<[BotRecord]> {
         let found = self.directory.bots.values.filter { record in
             // One that is being made can be asked for by its id.
             (bot.map { $0 == record.id } ?? (self.account(record.id) != nil))

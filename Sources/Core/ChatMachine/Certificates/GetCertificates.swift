@@ -11,7 +11,7 @@ package struct GetCertificates: DirectoryQuery {
     package func encode(into writer: inout ByteWriter) {}
     package init(from reader: inout ByteReader) throws(WireError) {}
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[ManagedCertificate]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[ManagedCertificate]> {
         .answer(machine.directory.certificates.values.sorted { $0.id < $1.id })
     }
 }

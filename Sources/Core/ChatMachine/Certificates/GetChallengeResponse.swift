@@ -15,7 +15,7 @@ package struct GetChallengeResponse: DirectoryQuery {
         self.token = try reader.read(max: ManagedCertificate.textBytesMax)
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<String> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<String> {
         let responses = machine.directory.certificates.values.flatMap { $0.order?.responses ?? [] }
         guard let response = responses.filter({ $0.utf8.starts(with: "\(self.token).".utf8) }).min() else {
             throw .notFound

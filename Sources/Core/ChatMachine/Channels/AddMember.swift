@@ -7,9 +7,9 @@ package struct AddMember: ChannelCommand {
 
     package let channel: ChannelID
     package let user: UserID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, _ user: UserID, by actor: Actor) {
+    package init(_ channel: ChannelID, _ user: UserID, by actor: Principal) {
         self.channel = channel
         self.user = user
         self.actor = actor
@@ -32,7 +32,7 @@ package struct AddMember: ChannelCommand {
         try machine.add(self.user, to: self.channel, self.actor, &effects)
     }
 
-    package func settingKey(_ key: (Actor) -> IdempotencyKey) -> any Command {
+    package func settingKey(_ key: (Principal) -> IdempotencyKey) -> any Command {
         ChangeMember(self.channel, self.user, isMember: true, by: self.actor, key(self.actor))
     }
 }

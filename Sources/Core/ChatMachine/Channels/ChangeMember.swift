@@ -10,10 +10,10 @@ package struct ChangeMember: ChannelCommand {
     package let channel: ChannelID
     package let user: UserID
     package let isMember: Bool
-    package let actor: Actor
+    package let actor: Principal
     package let key: IdempotencyKey
 
-    package init(_ channel: ChannelID, _ user: UserID, isMember: Bool, by actor: Actor, _ key: IdempotencyKey) {
+    package init(_ channel: ChannelID, _ user: UserID, isMember: Bool, by actor: Principal, _ key: IdempotencyKey) {
         self.channel = channel
         self.user = user
         self.isMember = isMember

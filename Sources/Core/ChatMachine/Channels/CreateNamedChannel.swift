@@ -7,10 +7,10 @@ package struct CreateNamedChannel: ChannelCommand {
     package static var result: ResultCase<ChannelRecord> { .channel }
 
     package let newChannel: NewChannel
-    package let actor: Actor
+    package let actor: Principal
     package let key: IdempotencyKey?
 
-    package init(_ newChannel: NewChannel, by actor: Actor, _ key: IdempotencyKey? = nil) {
+    package init(_ newChannel: NewChannel, by actor: Principal, _ key: IdempotencyKey? = nil) {
         self.newChannel = newChannel
         self.actor = actor
         self.key = key

@@ -13,11 +13,11 @@ package struct DemoteMemberAndBots: ChannelCommand, KeyedCommand {
     /// The channel's shard does not know who owns a bot.
     package let bots: [UserID]
     package let removes: Bool
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
     package init(
-        _ channel: ChannelID, _ user: UserID, bots: [UserID], removes: Bool, by actor: Actor,
+        _ channel: ChannelID, _ user: UserID, bots: [UserID], removes: Bool, by actor: Principal,
         _ key: IdempotencyKey? = nil
     ) {
         self.channel = channel

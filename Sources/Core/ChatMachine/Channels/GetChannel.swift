@@ -6,9 +6,9 @@ package struct GetChannel: ChannelQuery {
     package static var result: AnswerCase<ChannelView> { .channel }
 
     package let channel: ChannelID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ channel: ChannelID, viewer: Actor) {
+    package init(_ channel: ChannelID, viewer: Principal) {
         self.channel = channel
         self.viewer = viewer
     }
@@ -22,7 +22,7 @@ package struct GetChannel: ChannelQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<ChannelView> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<ChannelView> {
         guard let view = machine.view(of: self.channel, for: self.viewer) else { throw .notFound }
         return .answer(view)
     }

@@ -7,9 +7,9 @@ package struct GetChannels: Query {
     package static var result: AnswerCase<[ChannelView]> { .channels }
 
     package let channels: [ChannelID]
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ channels: [ChannelID], viewer: Actor) {
+    package init(_ channels: [ChannelID], viewer: Principal) {
         self.channels = channels
         self.viewer = viewer
     }
@@ -26,7 +26,7 @@ package struct GetChannels: Query {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[ChannelView]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[ChannelView]> {
         return .answer(self.channels.compactMap { machine.view(of: $0, for: self.viewer) })
     }
 }

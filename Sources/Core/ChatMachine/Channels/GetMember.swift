@@ -7,9 +7,9 @@ package struct GetMember: ChannelQuery {
 
     package let channel: ChannelID
     package let user: UserID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ channel: ChannelID, _ user: UserID, viewer: Actor) {
+    package init(_ channel: ChannelID, _ user: UserID, viewer: Principal) {
         self.channel = channel
         self.user = user
         self.viewer = viewer
@@ -26,7 +26,7 @@ package struct GetMember: ChannelQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<MemberRecord> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<MemberRecord> {
         guard let entry = machine.channels[self.channel], entry.isVisible(to: self.viewer),
             let member = entry.member(self.user)
         else { throw .notFound }

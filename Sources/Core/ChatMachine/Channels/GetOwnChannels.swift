@@ -10,9 +10,9 @@ package struct GetOwnChannels: Query {
     package static let unreadThreadsMax = 200
 
     package let channels: [ChannelID]
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ channels: [ChannelID], viewer: Actor) {
+    package init(_ channels: [ChannelID], viewer: Principal) {
         self.channels = channels
         self.viewer = viewer
     }
@@ -29,7 +29,7 @@ package struct GetOwnChannels: Query {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         let unread = machine.followedThreads(in: self.channels, by: self.viewer).lazy
             .filter { $0.state.unread > 0 }.map(\.root)
         return .answer(

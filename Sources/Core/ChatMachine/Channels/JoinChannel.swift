@@ -6,9 +6,9 @@ package struct JoinChannel: ChannelCommand {
     package static var result: ResultCase<(channel: ChannelRecord, seq: UInt64)> { .membership }
 
     package let channel: ChannelID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, by actor: Actor) {
+    package init(_ channel: ChannelID, by actor: Principal) {
         self.channel = channel
         self.actor = actor
     }
@@ -28,7 +28,7 @@ package struct JoinChannel: ChannelCommand {
         try machine.join(self.channel, self.actor, &effects)
     }
 
-    package func settingKey(_ key: (Actor) -> IdempotencyKey) -> any Command {
+    package func settingKey(_ key: (Principal) -> IdempotencyKey) -> any Command {
         ChangeMember(self.channel, self.actor.user, isMember: true, by: self.actor, key(self.actor))
     }
 }

@@ -6,11 +6,11 @@ package struct ListMembers: ChannelQuery {
     package static var result: AnswerCase<[MemberRecord]> { .members }
 
     package let channel: ChannelID
-    package let viewer: Actor
+    package let viewer: Principal
     package let after: UserID?
     package let limit: UInt32
 
-    package init(_ channel: ChannelID, viewer: Actor, after: UserID?, limit: UInt32) {
+    package init(_ channel: ChannelID, viewer: Principal, after: UserID?, limit: UInt32) {
         self.channel = channel
         self.viewer = viewer
         self.after = after
@@ -30,7 +30,7 @@ package struct ListMembers: ChannelQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[MemberRecord]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[MemberRecord]> {
         guard let entry = machine.channels[self.channel], entry.isVisible(to: self.viewer) else { throw .notFound }
         return .answer(Array(entry.members.elements(after: self.after).prefix(ShardMachine.page(self.limit))))
     }

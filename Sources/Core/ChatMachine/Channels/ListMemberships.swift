@@ -19,7 +19,7 @@ package struct ListMemberships: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[ChannelID]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[ChannelID]> {
         guard let entry = machine.users[self.user] else { throw .notFound }
         return .answer(entry.memberships.filter(\.isMember).map(\.channel))
     }

@@ -27,7 +27,7 @@ package struct ListPublicChannels: DirectoryQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[ListedChannel]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[ListedChannel]> {
         .answer(machine.names.listed(prefix: self.prefix, after: self.after, limit: ShardMachine.page(self.limit)))
     }
 }

@@ -8,9 +8,9 @@ package struct OpenDirect: ChannelCommand {
 
     package let channel: ChannelID
     package let users: [UserID]
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, _ users: [UserID], by actor: Actor) {
+    package init(_ channel: ChannelID, _ users: [UserID], by actor: Principal) {
         self.channel = channel
         self.users = users
         self.actor = actor

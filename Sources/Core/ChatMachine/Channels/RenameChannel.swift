@@ -10,11 +10,12 @@ package struct RenameChannel: ChannelCommand, KeyedCommand {
     package let name: String
     package let folded: String
     package let epoch: UInt64
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
     package init(
-        _ channel: ChannelID, name: String, folded: String, epoch: UInt64, by actor: Actor, _ key: IdempotencyKey? = nil
+        _ channel: ChannelID, name: String, folded: String, epoch: UInt64, by actor: Principal,
+        _ key: IdempotencyKey? = nil
     ) {
         self.channel = channel
         self.name = name

@@ -8,11 +8,11 @@ package struct SetChannelRole: ChannelCommand, KeyedCommand {
     package let channel: ChannelID
     package let user: UserID
     package let role: ChannelRole
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
     package init(
-        _ channel: ChannelID, _ user: UserID, _ role: ChannelRole, by actor: Actor, _ key: IdempotencyKey? = nil
+        _ channel: ChannelID, _ user: UserID, _ role: ChannelRole, by actor: Principal, _ key: IdempotencyKey? = nil
     ) {
         self.channel = channel
         self.user = user

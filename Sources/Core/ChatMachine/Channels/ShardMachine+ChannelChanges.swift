@@ -6,7 +6,7 @@ import ClusterModel
 extension ShardMachine {
     /// The topic by anybody who may write, all else by whom the channel belongs to.
     mutating func updateChannel(
-        _ channel: ChannelID, _ patch: ChannelPatch, _ actor: Actor, _ key: IdempotencyKey?,
+        _ channel: ChannelID, _ patch: ChannelPatch, _ actor: Principal, _ key: IdempotencyKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelView {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
@@ -58,15 +58,15 @@ extension ShardMachine {
     }
 
     mutating func archiveChannel(
-        _ channel: ChannelID, _ actor: Actor, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
+        _ channel: ChannelID, _ actor: Principal, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelView { try self.setArchived(true, channel, actor, key, .archiveChannel, &effects) }
 
     mutating func unarchiveChannel(
-        _ channel: ChannelID, _ actor: Actor, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
+        _ channel: ChannelID, _ actor: Principal, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelView { try self.setArchived(false, channel, actor, key, .unarchiveChannel, &effects) }
 
     private mutating func setArchived(
-        _ isArchived: Bool, _ channel: ChannelID, _ actor: Actor, _ key: IdempotencyKey?, _ kind: CommandKind,
+        _ isArchived: Bool, _ channel: ChannelID, _ actor: Principal, _ key: IdempotencyKey?, _ kind: CommandKind,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelView {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
@@ -87,7 +87,7 @@ extension ShardMachine {
     }
 
     mutating func setChannelRole(
-        _ channel: ChannelID, _ user: UserID, _ role: ChannelRole, _ actor: Actor, _ key: IdempotencyKey?,
+        _ channel: ChannelID, _ user: UserID, _ role: ChannelRole, _ actor: Principal, _ key: IdempotencyKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
@@ -97,7 +97,7 @@ extension ShardMachine {
     }
 
     mutating func setChannelRole(
-        _ channel: ChannelID, _ user: UserID, _ role: ChannelRole, _ actor: Actor, key: StoredKey?,
+        _ channel: ChannelID, _ user: UserID, _ role: ChannelRole, _ actor: Principal, key: StoredKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
@@ -124,7 +124,7 @@ extension ShardMachine {
     }
 
     mutating func createNamedChannel(
-        _ new: NewChannel, _ actor: Actor, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
+        _ new: NewChannel, _ actor: Principal, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelRecord {
         try self.create(new.id, new.name, new.type, new.topic, actor, key, folded: new.folded, &effects)
     }
@@ -132,14 +132,14 @@ extension ShardMachine {
     // MARK: What changes have in common
 
     /// nil for what is not there, or not for this person: the two are one.
-    func visible(_ channel: ChannelID, to actor: Actor) -> Dictionary<ChannelID, ChannelEntry>.Index? {
+    func visible(_ channel: ChannelID, to actor: Principal) -> Dictionary<ChannelID, ChannelEntry>.Index? {
         guard let index = self.channels.index(forKey: channel), self.channels.values[index].isVisible(to: actor) else {
             return nil
         }
         return index
     }
 
-    func view(of index: Dictionary<ChannelID, ChannelEntry>.Index, for actor: Actor) -> ChannelView {
+    func view(of index: Dictionary<ChannelID, ChannelEntry>.Index, for actor: Principal) -> ChannelView {
         self.channels.values[index].view(for: actor.user, since: self.secondRulesSince)
     }
 
@@ -157,7 +157,7 @@ extension ShardMachine {
 
 extension ChannelEntry {
     /// Channels of a few people have a topic and nothing else to change.
-    fileprivate func refusal(of patch: ChannelPatch, by actor: Actor) -> Refusal? {
+    fileprivate func refusal(of patch: ChannelPatch, by actor: Principal) -> Refusal? {
         let isMember = self.member(actor.user) != nil
         let isOwned = self.isModerated(by: actor)
         let isTopicOnly = patch.type == nil && patch.broadcastRight == nil && patch.retentionDays == .keep

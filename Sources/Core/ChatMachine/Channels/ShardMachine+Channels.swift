@@ -23,7 +23,7 @@ struct ChannelEntry: Sendable, Equatable {
     func member(_ user: UserID) -> MemberRecord? { self.members[user] }
 
     /// Members see it, and everybody but guests and confined apps sees a public one. To others it is not there.
-    func isVisible(to actor: Actor) -> Bool {
+    func isVisible(to actor: Principal) -> Bool {
         self.member(actor.user) != nil || (self.record.type == .public && actor.role > .guest && !actor.isConfined)
     }
 
@@ -101,7 +101,8 @@ extension ShardMachine {
 
     /// - Parameter folded: the name as the directory reserved it; nil where its lower case is that of ASCII.
     mutating func create(
-        _ id: ChannelID, _ name: String, _ type: ChannelType, _ topic: String, _ actor: Actor, _ key: IdempotencyKey?,
+        _ id: ChannelID, _ name: String, _ type: ChannelType, _ topic: String, _ actor: Principal,
+        _ key: IdempotencyKey?,
         folded: String? = nil, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelRecord {
         let stored = key?.storedForCreation()

@@ -5,7 +5,7 @@ import ClusterModel
 
 extension ShardMachine {
     /// The channel of these people, and of them only; its id follows from theirs.
-    mutating func openDirect(_ channel: ChannelID, _ users: [UserID], _ actor: Actor, _ effects: inout ApplyEffects)
+    mutating func openDirect(_ channel: ChannelID, _ users: [UserID], _ actor: Principal, _ effects: inout ApplyEffects)
         throws(Refusal) -> (channel: ChannelRecord, isNew: Bool)
     {
         let people = Set(users).sorted()
@@ -31,7 +31,9 @@ extension ShardMachine {
     }
 
     /// Which of these people are in one of these channels with the viewer, sorted.
-    func sharingAnswer(_ channels: [ChannelID], _ users: [UserID], _ viewer: Actor) throws(Refusal) -> Found<[UserID]> {
+    func sharingAnswer(_ channels: [ChannelID], _ users: [UserID], _ viewer: Principal) throws(Refusal) -> QueryOutcome<
+        [UserID]
+    > {
         let shared = channels.prefix(Self.pageMax).compactMap { self.channels[$0] }.filter {
             $0.member(viewer.user) != nil
         }

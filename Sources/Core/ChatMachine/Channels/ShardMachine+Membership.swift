@@ -9,7 +9,7 @@ extension ShardMachine {
     /// The four commands below in one, recognised by the key when it comes again: also by who has left a private channel
     /// with it.
     mutating func changeMember(
-        _ channel: ChannelID, _ user: UserID, _ isMember: Bool, _ actor: Actor, _ key: IdempotencyKey,
+        _ channel: ChannelID, _ user: UserID, _ isMember: Bool, _ actor: Principal, _ key: IdempotencyKey,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         let key = try self.recall(key, as: .changeMember, in: channel)
@@ -24,7 +24,7 @@ extension ShardMachine {
 
     /// Public channels only; to others a channel that one is not in is not there.
     mutating func join(
-        _ channel: ChannelID, _ actor: Actor, key: StoredKey? = nil, _ effects: inout ApplyEffects
+        _ channel: ChannelID, _ actor: Principal, key: StoredKey? = nil, _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         guard let index = self.visible(channel, to: actor.browsing) else { throw .notFound }
         guard !self.channels.values[index].isDirectOrGroup else { throw .forbidden }
@@ -33,7 +33,7 @@ extension ShardMachine {
 
     /// By a member; oneself, into a public channel, by oneself.
     mutating func add(
-        _ user: UserID, to channel: ChannelID, _ actor: Actor, key: StoredKey? = nil, _ effects: inout ApplyEffects
+        _ user: UserID, to channel: ChannelID, _ actor: Principal, key: StoredKey? = nil, _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         if user == actor.user { return try self.join(channel, actor, key: key, &effects) }
         guard let index = self.visible(channel, to: actor.browsing) else { throw .notFound }
@@ -43,7 +43,7 @@ extension ShardMachine {
         return try self.admit(user, at: index, by: actor, key: key, &effects)
     }
 
-    mutating func leave(_ channel: ChannelID, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) -> (
+    mutating func leave(_ channel: ChannelID, _ actor: Principal, _ effects: inout ApplyEffects) throws(Refusal) -> (
         channel: ChannelRecord, seq: UInt64
     ) {
         try self.remove(actor.user, from: channel, actor, &effects)
@@ -51,7 +51,8 @@ extension ShardMachine {
 
     /// Oneself; others by an owner, and in public channels by moderators and administrators too.
     mutating func remove(
-        _ user: UserID, from channel: ChannelID, _ actor: Actor, key: StoredKey? = nil, _ effects: inout ApplyEffects
+        _ user: UserID, from channel: ChannelID, _ actor: Principal, key: StoredKey? = nil,
+        _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         guard let index = self.visible(channel, to: actor.browsing) else { throw .notFound }
         guard let member = try self.removable(user, at: index, by: actor) else {
@@ -63,7 +64,8 @@ extension ShardMachine {
     }
 
     /// nil for someone who is not a member.
-    private func removable(_ user: UserID, at index: ChannelPlace, by actor: Actor) throws(Refusal) -> MemberRecord? {
+    private func removable(_ user: UserID, at index: ChannelPlace, by actor: Principal) throws(Refusal) -> MemberRecord?
+    {
         let entry = self.channels.values[index]
         // Who is in it makes the channel what it is.
         guard !entry.isDirectOrGroup else { throw .forbidden }
@@ -80,7 +82,7 @@ extension ShardMachine {
     }
 
     private mutating func admit(
-        _ user: UserID, at index: ChannelPlace, by actor: Actor, key: StoredKey?,
+        _ user: UserID, at index: ChannelPlace, by actor: Principal, key: StoredKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         let before = self.channels.values[index].record

@@ -10,7 +10,8 @@ extension ShardMachine {
     ///
     /// - Returns: `.conflict` when the channel has got another name since: to be tried again from the start.
     mutating func renameChannel(
-        _ channel: ChannelID, _ name: String, _ folded: String, _ epoch: UInt64, _ actor: Actor, _ key: IdempotencyKey?,
+        _ channel: ChannelID, _ name: String, _ folded: String, _ epoch: UInt64, _ actor: Principal,
+        _ key: IdempotencyKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelView {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }

@@ -6,10 +6,10 @@ package struct UnarchiveChannel: ChannelCommand, KeyedCommand {
     package static var result: ResultCase<ChannelView> { .channelView }
 
     package let channel: ChannelID
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
-    package init(_ channel: ChannelID, by actor: Actor, _ key: IdempotencyKey? = nil) {
+    package init(_ channel: ChannelID, by actor: Principal, _ key: IdempotencyKey? = nil) {
         self.channel = channel
         self.actor = actor
         self.key = key

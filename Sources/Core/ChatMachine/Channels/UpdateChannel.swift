@@ -7,10 +7,10 @@ package struct UpdateChannel: ChannelCommand, KeyedCommand {
 
     package let channel: ChannelID
     package let patch: ChannelPatch
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
-    package init(_ channel: ChannelID, _ patch: ChannelPatch, by actor: Actor, _ key: IdempotencyKey? = nil) {
+    package init(_ channel: ChannelID, _ patch: ChannelPatch, by actor: Principal, _ key: IdempotencyKey? = nil) {
         self.channel = channel
         self.patch = patch
         self.actor = actor

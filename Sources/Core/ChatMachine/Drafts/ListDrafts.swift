@@ -18,7 +18,7 @@ package struct ListDrafts: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[Draft]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[Draft]> {
         try machine.draftsAnswer(self.user)
     }
 }

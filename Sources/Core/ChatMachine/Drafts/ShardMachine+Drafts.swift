@@ -44,7 +44,7 @@ extension ShardMachine {
         effects.notices.append((user, .draftUpdated(place.channel)))
     }
 
-    func draftsAnswer(_ user: UserID) throws(Refusal) -> Found<[Draft]> {
+    func draftsAnswer(_ user: UserID) throws(Refusal) -> QueryOutcome<[Draft]> {
         guard let marks = self.users[user]?.extras.drafts else { throw .notFound }
         guard let first = marks.first, let last = marks.last else { return .answer([]) }
         let drafts = marks.map { mark in

@@ -22,7 +22,7 @@ package struct ListEmoji: DirectoryQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[EmojiRecord]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[EmojiRecord]> {
         try machine.emojiAnswer(self.after, self.limit)
     }
 }

@@ -6,9 +6,9 @@ package struct PutEmoji: DirectoryCommand {
     package static var result: ResultCase<EmojiRecord> { .emoji }
 
     package let emoji: EmojiRecord
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ emoji: EmojiRecord, by actor: Actor) {
+    package init(_ emoji: EmojiRecord, by actor: Principal) {
         self.emoji = emoji
         self.actor = actor
     }

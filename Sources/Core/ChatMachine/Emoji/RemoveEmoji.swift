@@ -5,9 +5,9 @@ package struct RemoveEmoji: DirectoryCommand {
     package static let kind = CommandKind.removeEmoji
 
     package let name: String
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(name: String, by actor: Actor) {
+    package init(name: String, by actor: Principal) {
         self.name = name
         self.actor = actor
     }

@@ -8,7 +8,7 @@ extension ShardMachine {
     static let emojiNamesMax = 6_000
 
     /// The same name for the same emoji again is the same answer.
-    mutating func putEmoji(_ emoji: EmojiRecord, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal)
+    mutating func putEmoji(_ emoji: EmojiRecord, _ actor: Principal, _ effects: inout ApplyEffects) throws(Refusal)
         -> EmojiRecord
     {
         if let refusal = self.refusal(of: actor, below: .member) { throw refusal }
@@ -32,7 +32,7 @@ extension ShardMachine {
     }
 
     /// One that is not there has been removed.
-    mutating func removeEmoji(_ name: String, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+    mutating func removeEmoji(_ name: String, _ actor: Principal, _ effects: inout ApplyEffects) throws(Refusal) {
         if let refusal = self.refusal(of: actor, below: .member) { throw refusal }
         let (place, isPresent) = self.directory.emojiPlace(of: name)
         guard isPresent else { return }
@@ -65,7 +65,7 @@ extension ShardMachine {
     package var emoji: [EmojiRecord] { self.directory.emoji }
 
     /// In the order of their names' bytes.
-    func emojiAnswer(_ after: String, _ limit: UInt32) throws(Refusal) -> Found<[EmojiRecord]> {
+    func emojiAnswer(_ after: String, _ limit: UInt32) throws(Refusal) -> QueryOutcome<[EmojiRecord]> {
         var start = 0
         if !after.isEmpty {
             let (place, isPresent) = self.directory.emojiPlace(of: after)

@@ -12,10 +12,10 @@ package struct CompleteFile: FileCommand {
     /// By the file's content.
     package let contentType: String
     package let picture: PictureSize?
-    package let actor: Actor
+    package let actor: Principal
 
     package init(
-        _ file: FileID, pieces: [UInt16]? = nil, contentType: String, picture: PictureSize? = nil, by actor: Actor
+        _ file: FileID, pieces: [UInt16]? = nil, contentType: String, picture: PictureSize? = nil, by actor: Principal
     ) {
         self.file = file
         self.pieces = pieces

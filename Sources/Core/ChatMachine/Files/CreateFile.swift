@@ -9,10 +9,10 @@ package struct CreateFile: FileCommand {
     package let record: FileRecord
     /// Bytes that the person may keep in one shard; nil for any number.
     package let quota: UInt64?
-    package let actor: Actor
+    package let actor: Principal
     package var file: FileID { self.record.id }
 
-    package init(_ record: FileRecord, quota: UInt64? = nil, by actor: Actor) {
+    package init(_ record: FileRecord, quota: UInt64? = nil, by actor: Principal) {
         self.record = record
         self.quota = quota
         self.actor = actor

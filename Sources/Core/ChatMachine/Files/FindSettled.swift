@@ -7,9 +7,9 @@ package struct FindSettled: Query {
     package static var result: AnswerCase<[MessageID]> { .messageIDs }
 
     package let messages: [MessageID]
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ messages: [MessageID], viewer: Actor) {
+    package init(_ messages: [MessageID], viewer: Principal) {
         self.messages = messages
         self.viewer = viewer
     }
@@ -26,7 +26,7 @@ package struct FindSettled: Query {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[MessageID]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[MessageID]> {
         .answer(self.messages.filter { machine.isSettled($0, for: self.viewer) })
     }
 }

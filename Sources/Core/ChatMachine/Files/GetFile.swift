@@ -7,9 +7,9 @@ package struct GetFile: FileQuery {
 
     package let file: FileID
     /// nil for a node's own work, which may see every file.
-    package let viewer: Actor?
+    package let viewer: Principal?
 
-    package init(_ file: FileID, for viewer: Actor?) {
+    package init(_ file: FileID, for viewer: Principal?) {
         self.file = file
         self.viewer = viewer
     }
@@ -23,7 +23,7 @@ package struct GetFile: FileQuery {
         self.viewer = try reader.readOptional()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         .answer(try machine.file(self.file, for: self.viewer))
     }
 }

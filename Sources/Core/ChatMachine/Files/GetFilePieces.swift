@@ -8,9 +8,9 @@ package struct GetFilePieces: FileQuery {
 
     package let file: FileID
     /// nil for a node's own work, which may see every file.
-    package let viewer: Actor?
+    package let viewer: Principal?
 
-    package init(_ file: FileID, for viewer: Actor?) {
+    package init(_ file: FileID, for viewer: Principal?) {
         self.file = file
         self.viewer = viewer
     }
@@ -24,7 +24,7 @@ package struct GetFilePieces: FileQuery {
         self.viewer = try reader.readOptional()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         let page = ItemPage(piecesOf: self.file)
         return .needsHistory(.items(page, as: .filePieces(try machine.file(self.file, for: self.viewer))))
     }

@@ -25,7 +25,7 @@ package struct GetFileUsage: Query {
         self.shard = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         .answer(machine.fileBytes(of: self.user))
     }
 }

@@ -7,14 +7,14 @@ package struct ListFiles: ChannelQuery {
     package static var result: AnswerCase<[FileRecord]> { .files }
 
     package let channel: ChannelID
-    package let viewer: Actor
+    package let viewer: Principal
     package let before: FileID?
     /// A query for `FileNameSearch`; nil for all.
     package let name: String?
     package let limit: UInt32
 
     package init(
-        in channel: ChannelID, for viewer: Actor, before: FileID? = nil, matching name: String? = nil, limit: UInt32
+        in channel: ChannelID, for viewer: Principal, before: FileID? = nil, matching name: String? = nil, limit: UInt32
     ) {
         self.channel = channel
         self.viewer = viewer
@@ -38,7 +38,7 @@ package struct ListFiles: ChannelQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         .answer(
             try machine.files(
                 in: self.channel, for: self.viewer, before: self.before, matching: self.name, self.limit))

@@ -30,7 +30,7 @@ package struct ListKeptChunks: Query {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         .needsHistory(
             .items(ItemPage(piecesAfter: self.after), as: .keptFiles(limit: ShardMachine.page(self.limit))))
     }

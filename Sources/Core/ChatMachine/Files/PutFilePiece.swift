@@ -9,9 +9,9 @@ package struct PutFilePiece: FileCommand {
 
     package let file: FileID
     package let piece: FilePiece
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ file: FileID, _ piece: FilePiece, by actor: Actor) {
+    package init(_ file: FileID, _ piece: FilePiece, by actor: Principal) {
         self.file = file
         self.piece = piece
         self.actor = actor

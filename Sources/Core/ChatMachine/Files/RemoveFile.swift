@@ -6,9 +6,9 @@ package struct RemoveFile: FileCommand {
     package static let kind = CommandKind.removeFile
 
     package let file: FileID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ file: FileID, by actor: Actor) {
+    package init(_ file: FileID, by actor: Principal) {
         self.file = file
         self.actor = actor
     }

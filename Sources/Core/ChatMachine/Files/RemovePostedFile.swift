@@ -10,9 +10,9 @@ package struct RemovePostedFile: MessageCommand {
     package let file: FileID
     package let message: MessageID
     package let snapshot: MessageSnapshot
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ file: FileID, from message: MessageID, _ snapshot: MessageSnapshot, by actor: Actor) {
+    package init(_ file: FileID, from message: MessageID, _ snapshot: MessageSnapshot, by actor: Principal) {
         self.file = file
         self.message = message
         self.snapshot = snapshot

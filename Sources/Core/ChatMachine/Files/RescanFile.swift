@@ -7,9 +7,9 @@ package struct RescanFile: FileCommand {
     package static var result: ResultCase<FileRecord> { .file }
 
     package let file: FileID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ file: FileID, by actor: Actor) {
+    package init(_ file: FileID, by actor: Principal) {
         self.file = file
         self.actor = actor
     }

@@ -5,7 +5,7 @@ import ClusterModel
 
 extension ShardMachine {
     /// - Parameter viewer: nil for a node's own work.
-    func file(_ file: FileID, for viewer: Actor?) throws(Refusal) -> FileRecord {
+    func file(_ file: FileID, for viewer: Principal?) throws(Refusal) -> FileRecord {
         guard let record = self.files[file], viewer.map({ self.isVisible(record, to: $0) }) ?? true else {
             throw .notFound
         }
@@ -13,7 +13,7 @@ extension ShardMachine {
     }
 
     /// A file is its uploader's alone until a message carries it.
-    private func isVisible(_ record: FileRecord, to viewer: Actor) -> Bool {
+    private func isVisible(_ record: FileRecord, to viewer: Principal) -> Bool {
         switch record.home {
         case .channel(let channel) where record.message == nil:
             record.uploader == viewer.user
@@ -24,7 +24,7 @@ extension ShardMachine {
     }
 
     func files(
-        in channel: ChannelID, for viewer: Actor, before: FileID?, matching name: String?, _ limit: UInt32
+        in channel: ChannelID, for viewer: Principal, before: FileID?, matching name: String?, _ limit: UInt32
     ) throws(Refusal) -> [FileRecord] {
         guard self.visible(channel, to: viewer) != nil else { throw .notFound }
         let posted = self.files.posted[channel] ?? []

@@ -13,7 +13,7 @@ extension ShardMachine {
     // MARK: Uploading
 
     mutating func createFile(
-        _ record: FileRecord, quota: UInt64?, _ actor: Actor, _ effects: inout ApplyEffects
+        _ record: FileRecord, quota: UInt64?, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> FileRecord {
         guard record.id.shard == self.shard else { throw .notFound }
         if let refusal = self.refusal(ofFileIn: record.home, by: actor) { throw refusal }
@@ -33,7 +33,7 @@ extension ShardMachine {
         return begun
     }
 
-    private func refusal(ofFileIn home: FileHome, by actor: Actor) -> Refusal? {
+    private func refusal(ofFileIn home: FileHome, by actor: Principal) -> Refusal? {
         switch home {
         case .channel(let channel):
             if self.mayImport(to: channel, actor) { return nil }
@@ -49,7 +49,7 @@ extension ShardMachine {
     }
 
     mutating func putFilePiece(
-        _ piece: FilePiece, of file: FileID, _ actor: Actor, _ effects: inout ApplyEffects
+        _ piece: FilePiece, of file: FileID, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> FileRecord {
         let record = try self.ownFile(file, actor)
         guard record.state == .pending else { throw .conflict }
@@ -67,7 +67,7 @@ extension ShardMachine {
     }
 
     mutating func completeFile(
-        _ file: FileID, pieces: [UInt16]?, contentType: String, _ picture: PictureSize?, _ actor: Actor,
+        _ file: FileID, pieces: [UInt16]?, contentType: String, _ picture: PictureSize?, _ actor: Principal,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> FileRecord {
         var record = try self.ownFile(file, actor)
@@ -92,7 +92,7 @@ extension ShardMachine {
         return record
     }
 
-    private func ownFile(_ file: FileID, _ actor: Actor) throws(Refusal) -> FileRecord {
+    private func ownFile(_ file: FileID, _ actor: Principal) throws(Refusal) -> FileRecord {
         guard let record = self.files[file], record.uploader == actor.user else { throw .notFound }
         return record
     }
@@ -126,7 +126,7 @@ extension ShardMachine {
 
     /// Has a file looked through again that the scanner has refused. Every other one is settled, or will be.
     mutating func rescanFile(
-        _ file: FileID, _ actor: Actor, _ effects: inout ApplyEffects
+        _ file: FileID, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> FileRecord {
         guard actor.role == .admin else { throw .forbidden }
         guard var record = self.files[file] else { throw .notFound }
@@ -138,14 +138,14 @@ extension ShardMachine {
 
     // MARK: The end
 
-    mutating func removeFile(_ file: FileID, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+    mutating func removeFile(_ file: FileID, _ actor: Principal, _ effects: inout ApplyEffects) throws(Refusal) {
         let record = try self.file(file, for: actor)
         guard record.uploader == actor.user || self.isModerated(record.home, by: actor) else { throw .forbidden }
         if let message = record.message { _ = self.files.takePosted(in: message.channel) { $0.id == file } }
         self.erase(record, &effects)
     }
 
-    private func isModerated(_ home: FileHome, by actor: Actor) -> Bool {
+    private func isModerated(_ home: FileHome, by actor: Principal) -> Bool {
         switch home {
         case .channel(let channel): self.channels[channel]?.isModerated(by: actor) ?? false
         case .person: actor.role == .admin

@@ -33,7 +33,7 @@ extension ShardMachine {
     }
 
     mutating func removePostedFile(
-        _ file: FileID, from message: MessageID, _ snapshot: MessageSnapshot, _ actor: Actor,
+        _ file: FileID, from message: MessageID, _ snapshot: MessageSnapshot, _ actor: Principal,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> MessageView {
         guard try self.file(file, for: actor).message == message, let found = self.find(message) else {
@@ -77,7 +77,7 @@ extension ShardMachine {
     // MARK: Pictures
 
     /// A picture that its uploader may show from now on.
-    func checkPicture(_ file: FileID, of home: FileHome, by actor: Actor) throws(Refusal) {
+    func checkPicture(_ file: FileID, of home: FileHome, by actor: Principal) throws(Refusal) {
         guard let record = self.files[file], record.home == home, record.uploader == actor.user, record.isUsable else {
             throw .unusableFile
         }

@@ -20,7 +20,7 @@ package struct FindUnclaimedAccounts: DirectoryQuery {
         self.users = try reader.readArray(bytesEach: 16)
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[UserID]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[UserID]> {
         .answer(
             self.users.filter {
                 machine.directory.unclaimed.contains($0) && machine.account($0)?.deactivatedAt == nil

@@ -10,9 +10,9 @@ package struct FinishImport: ChannelCommand {
     package let channel: ChannelID
     /// nil unless the export has it as archived. A time before the last event means that event's time.
     package let archivedAt: Timestamp?
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, archivedAt: Timestamp?, by actor: Actor) {
+    package init(_ channel: ChannelID, archivedAt: Timestamp?, by actor: Principal) {
         self.channel = channel
         self.archivedAt = archivedAt
         self.actor = actor

@@ -7,9 +7,9 @@ package struct GetImportProgress: ChannelQuery {
     package static var result: AnswerCase<ImportProgress> { .importProgress }
 
     package let channel: ChannelID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, by actor: Actor) {
+    package init(_ channel: ChannelID, by actor: Principal) {
         self.channel = channel
         self.actor = actor
     }
@@ -23,7 +23,7 @@ package struct GetImportProgress: ChannelQuery {
         self.actor = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<ImportProgress> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<ImportProgress> {
         .answer(machine.importProgress(in: try machine.importedChannel(self.channel, self.actor)))
     }
 }

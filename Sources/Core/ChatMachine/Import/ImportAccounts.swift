@@ -9,9 +9,9 @@ package struct ImportAccounts: DirectoryCommand {
     package static let countMax = 100
 
     package let accounts: [ImportedAccount]
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ accounts: [ImportedAccount], by actor: Actor) {
+    package init(_ accounts: [ImportedAccount], by actor: Principal) {
         self.accounts = accounts
         self.actor = actor
     }

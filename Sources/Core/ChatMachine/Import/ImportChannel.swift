@@ -12,10 +12,10 @@ package struct ImportChannel: ChannelCommand {
     package let people: [UserID]
     package let creator: UserID
     package let createdAt: Timestamp
-    package let actor: Actor
+    package let actor: Principal
 
     package init(
-        _ newChannel: NewChannel, people: [UserID] = [], creator: UserID, createdAt: Timestamp, by actor: Actor
+        _ newChannel: NewChannel, people: [UserID] = [], creator: UserID, createdAt: Timestamp, by actor: Principal
     ) {
         self.newChannel = newChannel
         self.people = people

@@ -12,9 +12,11 @@ package struct ImportMembers: ChannelCommand {
     package let channel: ChannelID
     package let members: [ImportedMember]
     package let removed: [UserID]
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, _ members: [ImportedMember], removing removed: [UserID] = [], by actor: Actor) {
+    package init(
+        _ channel: ChannelID, _ members: [ImportedMember], removing removed: [UserID] = [], by actor: Principal
+    ) {
         self.channel = channel
         self.members = members
         self.removed = removed

@@ -12,9 +12,9 @@ package struct ImportMessages: ChannelCommand {
     package let channel: ChannelID
     /// Ascending by position.
     package let messages: [ImportedMessage]
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, _ messages: [ImportedMessage], by actor: Actor) {
+    package init(_ channel: ChannelID, _ messages: [ImportedMessage], by actor: Principal) {
         self.channel = channel
         self.messages = messages
         self.actor = actor

@@ -19,7 +19,7 @@ package struct PlanAccountImport: DirectoryQuery {
         self.accounts = try reader.readArray(bytesEach: 24)
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[AccountImportOutcome]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[AccountImportOutcome]> {
         .answer(self.accounts.map(machine.outcome(ofImporting:)))
     }
 }

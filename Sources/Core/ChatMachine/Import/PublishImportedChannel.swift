@@ -10,9 +10,9 @@ package struct PublishImportedChannel: ChannelCommand {
     package let channel: ChannelID
     /// Otherwise a channel that people have used since its import is refused with `.conflict`.
     package let evenIfUsed: Bool
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, evenIfUsed: Bool, by actor: Actor) {
+    package init(_ channel: ChannelID, evenIfUsed: Bool, by actor: Principal) {
         self.channel = channel
         self.evenIfUsed = evenIfUsed
         self.actor = actor

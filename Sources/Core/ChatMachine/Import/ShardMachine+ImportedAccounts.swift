@@ -32,7 +32,7 @@ extension ShardMachine {
     }
 
     mutating func importAccounts(
-        _ accounts: [ImportedAccount], _ actor: Actor, _ effects: inout ApplyEffects
+        _ accounts: [ImportedAccount], _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> [AccountImportOutcome] {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
         guard !self.isTooBusyToImport else { throw .congested }

@@ -8,14 +8,14 @@ extension ShardMachine {
     /// The newest threads of a run, which their authors follow afterwards.
     static let importedFollowsMax = 500
 
-    func importedChannel(_ channel: ChannelID, _ actor: Actor) throws(Refusal) -> ChannelPlace {
+    func importedChannel(_ channel: ChannelID, _ actor: Principal) throws(Refusal) -> ChannelPlace {
         guard actor.role == .admin else { throw .forbidden }
         guard let index = self.channels.index(forKey: channel) else { throw .notFound }
         guard self.channels.values[index].imported != nil else { throw .alreadyExists }
         return index
     }
 
-    func mayImport(to channel: ChannelID, _ actor: Actor) -> Bool {
+    func mayImport(to channel: ChannelID, _ actor: Principal) -> Bool {
         actor.role == .admin && self.channels[channel]?.imported != nil
     }
 
@@ -139,7 +139,7 @@ extension ShardMachine {
     /// Nobody is added to a channel that is in use. They may have left it, and it holds more than the export showed them.
     /// Nobody is removed from it either: its owners decide now.
     mutating func importMembers(
-        _ members: [ImportedMember], removing removed: [UserID], in channel: ChannelID, _ actor: Actor,
+        _ members: [ImportedMember], removing removed: [UserID], in channel: ChannelID, _ actor: Principal,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> ImportProgress {
         let index = try self.importedChannel(channel, actor)
@@ -213,7 +213,7 @@ extension ShardMachine {
 
     /// The change counts as the import's own, so a later export can still add to an unused channel.
     mutating func publishImported(
-        _ channel: ChannelID, evenIfUsed: Bool, _ actor: Actor, _ effects: inout ApplyEffects
+        _ channel: ChannelID, evenIfUsed: Bool, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ImportProgress {
         let index = try self.importedChannel(channel, actor)
         guard !self.channels.values[index].isDirectOrGroup else { throw .forbidden }
@@ -233,7 +233,7 @@ extension ShardMachine {
 
     /// Whether a channel that is in use is archived is for its owners to say, not for an export.
     mutating func finishImport(
-        of channel: ChannelID, archivedAt: Timestamp?, _ actor: Actor, _ effects: inout ApplyEffects
+        of channel: ChannelID, archivedAt: Timestamp?, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ImportProgress {
         let index = try self.importedChannel(channel, actor)
         try self.checkRoom(for: 0, in: index)

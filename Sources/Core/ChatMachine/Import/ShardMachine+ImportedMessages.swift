@@ -6,7 +6,7 @@ import ClusterModel
 
 extension ShardMachine {
     mutating func importMessages(
-        _ messages: [ImportedMessage], to channel: ChannelID, _ actor: Actor, _ effects: inout ApplyEffects
+        _ messages: [ImportedMessage], to channel: ChannelID, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ImportProgress {
         let index = try self.importedChannel(channel, actor)
         var counts = ImportCounts()

@@ -38,7 +38,7 @@ package struct ListNotifications: UserQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.notificationsAnswer(self.user, self.kind, self.unreadOnly, self.before, self.limit)
     }
 }

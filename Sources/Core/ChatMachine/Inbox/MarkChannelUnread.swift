@@ -12,9 +12,9 @@ package struct MarkChannelUnread: ChannelCommand {
     package let seq: UInt64
     /// The messages from `seq` on that name the actor. The machine forgets a mention when it is read.
     package let mentions: [UInt64]
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, from seq: UInt64, mentions: [UInt64], by actor: Actor) {
+    package init(_ channel: ChannelID, from seq: UInt64, mentions: [UInt64], by actor: Principal) {
         self.channel = channel
         self.seq = seq
         self.mentions = mentions

@@ -8,9 +8,9 @@ package struct ReadChannel: ChannelCommand {
 
     package let channel: ChannelID
     package let seq: UInt64
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, seq: UInt64, by actor: Actor) {
+    package init(_ channel: ChannelID, seq: UInt64, by actor: Principal) {
         self.channel = channel
         self.seq = seq
         self.actor = actor

@@ -81,7 +81,7 @@ extension ShardMachine {
     ///
     /// A reply is read with its thread, or with the channel if that shows it too. Only what was said to be read counts:
     /// in the first version writing marked the channel, and left the inbox alone.
-    func isSettled(_ message: MessageID, for viewer: Actor) -> Bool {
+    func isSettled(_ message: MessageID, for viewer: Principal) -> Bool {
         guard let entry = self.channels[message.channel], entry.isVisible(to: viewer) else { return true }
         guard let mark = entry.index[message.seq] else { return message.seq <= entry.index.floor }
         guard !mark.isDeleted else { return true }
@@ -94,7 +94,7 @@ extension ShardMachine {
 
     func notificationsAnswer(
         _ user: UserID, _ kind: NotificationKind?, _ unreadOnly: Bool, _ before: UInt64?, _ limit: UInt32
-    ) throws(Refusal) -> Found<ListNotifications.Answer> {
+    ) throws(Refusal) -> QueryOutcome<ListNotifications.Answer> {
         guard let inbox = self.users[user]?.extras.inbox else { throw .notFound }
         let end = min(before ?? inbox.next, inbox.next)
         guard end > inbox.oldest, !unreadOnly || inbox.unread > 0 else {

@@ -158,7 +158,8 @@ extension ChannelEntry {
     ///
     /// - Parameter keepsChannels: whether channels may be named, which the first versions did not know.
     func allowed(
-        _ mentions: [Mention], _ broadcast: Broadcast?, by actor: Actor, _ right: BroadcastRight, keepsChannels: Bool
+        _ mentions: [Mention], _ broadcast: Broadcast?, by actor: Principal, _ right: BroadcastRight,
+        keepsChannels: Bool
     ) -> (mentions: [Mention], broadcast: Broadcast?) {
         // Names by their bytes: what Unicode finds equal changes between builds.
         var seen: Set<[UInt8]> = []
@@ -176,7 +177,7 @@ extension ChannelEntry {
         return (kept, .here(Set(online).filter { self.member($0) != nil }.sorted()))
     }
 
-    private func mayBroadcast(_ actor: Actor, _ workspace: BroadcastRight) -> Bool {
+    private func mayBroadcast(_ actor: Principal, _ workspace: BroadcastRight) -> Bool {
         guard actor.role > .guest else { return false }
         switch self.extra.broadcastRight ?? workspace {
         case .everyone: return true
@@ -186,7 +187,7 @@ extension ChannelEntry {
     }
 
     /// Its owners; in a public channel moderators too, and administrators wherever they are members.
-    func isModerated(by actor: Actor) -> Bool {
+    func isModerated(by actor: Principal) -> Bool {
         actor.role.manages(self.record.type, as: self.member(actor.user)?.role)
     }
 }

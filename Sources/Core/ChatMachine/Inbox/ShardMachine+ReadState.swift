@@ -16,7 +16,7 @@ extension ShardMachine {
     }
 
     /// Moves the own read marker, never back; a seq beyond the head is the head. Archived channels can be read too.
-    mutating func readChannel(_ channel: ChannelID, _ seq: UInt64, _ actor: Actor, _ effects: inout ApplyEffects)
+    mutating func readChannel(_ channel: ChannelID, _ seq: UInt64, _ actor: Principal, _ effects: inout ApplyEffects)
         throws(Refusal) -> ReadState
     {
         guard let index = self.channels.index(forKey: channel), self.channels.values[index].isVisible(to: actor) else {
@@ -35,7 +35,7 @@ extension ShardMachine {
 
     /// Moves the own read marker back to just before `seq`. A marker that is further back stays.
     mutating func markUnread(
-        _ channel: ChannelID, from seq: UInt64, mentions: [UInt64], _ actor: Actor, _ effects: inout ApplyEffects
+        _ channel: ChannelID, from seq: UInt64, mentions: [UInt64], _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ReadState {
         guard let index = self.channels.index(forKey: channel), self.channels.values[index].isVisible(to: actor) else {
             throw .notFound

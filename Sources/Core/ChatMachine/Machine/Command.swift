@@ -38,7 +38,7 @@ package protocol Command<Answer>: Sendable {
 
     /// This command with a key, where it takes one and has none: a router repeats what it got no answer to, and the log
     /// must recognise the repeat.
-    func settingKey(_ key: (Actor) -> IdempotencyKey) -> any Command
+    func settingKey(_ key: (Principal) -> IdempotencyKey) -> any Command
     /// What is posted; nil for every command that posts nothing.
     var post: PostMessage? { get }
 
@@ -64,7 +64,7 @@ extension Command {
         try self.init(from: &reader)
     }
 
-    package func settingKey(_ key: (Actor) -> IdempotencyKey) -> any Command { self }
+    package func settingKey(_ key: (Principal) -> IdempotencyKey) -> any Command { self }
     package var post: PostMessage? { nil }
 
     package func apply(on machine: inout ShardMachine, _ effects: inout ApplyEffects) -> CommandResult {
@@ -133,11 +133,11 @@ extension OwnCommand {
 
 /// A command whose repeats the log recognises by a key of its actor.
 package protocol KeyedCommand: Command {
-    var actor: Actor { get }
+    var actor: Principal { get }
     var key: IdempotencyKey? { get set }
 }
 extension KeyedCommand {
-    package func settingKey(_ key: (Actor) -> IdempotencyKey) -> any Command {
+    package func settingKey(_ key: (Principal) -> IdempotencyKey) -> any Command {
         guard self.key == nil else { return self }
         var keyed = self
         keyed.key = key(self.actor)

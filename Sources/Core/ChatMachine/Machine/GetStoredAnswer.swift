@@ -21,7 +21,7 @@ package struct GetStoredAnswer: UserQuery {
         self.key = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<StoredAnswer?> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<StoredAnswer?> {
         try machine.storedResponse(self.key)
     }
 }

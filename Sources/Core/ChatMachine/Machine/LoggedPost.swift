@@ -9,7 +9,7 @@ package struct LoggedPost: Sendable {
     package let rules: FeatureVersion
     package let at: Timestamp
     package let channel: ChannelID
-    package let actor: Actor
+    package let actor: Principal
     /// Text, client id and thread: the same bytes in a command and in an event.
     package let content: Range<Int>
     package let text: Range<Int>

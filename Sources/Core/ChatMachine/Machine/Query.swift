@@ -21,11 +21,11 @@ package protocol Query: Sendable {
     init(from reader: inout ByteReader) throws(WireError)
 
     /// Who may see what, and what of it the machine has itself.
-    func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer>
+    func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer>
 }
 
 /// What a machine finds for a query.
-package enum Found<Answer> {
+package enum QueryOutcome<Answer> {
     case answer(Answer)
     /// The viewer may; the projection, once it stands at `lastApplied` or later, has the rest.
     case needsHistory(HistoryRequest)

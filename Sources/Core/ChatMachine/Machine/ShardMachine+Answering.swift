@@ -3,7 +3,7 @@ import ClusterModel
 
 // Reads. Who may see what is decided on the same state as the commands; history itself is on disk.
 
-/// As `Found`, for whoever does not know the query's type.
+/// As `QueryOutcome`, for whoever does not know the query's type.
 package enum MachineAnswer: Hashable, Sendable {
     case answer(QueryAnswer)
     /// The viewer may; the projection, once it stands at `lastApplied` or later, has the rest.
@@ -27,14 +27,14 @@ extension ShardMachine {
 
     static func page(_ limit: UInt32) -> Int { min(max(Int(limit), 1), Self.pageMax) }
 
-    func view(of channel: ChannelID, for viewer: Actor) -> ChannelView? {
+    func view(of channel: ChannelID, for viewer: Principal) -> ChannelView? {
         guard let entry = self.channels[channel], entry.isVisible(to: viewer) else { return nil }
         return entry.view(for: viewer.user, since: self.secondRulesSince)
     }
 
     func events(
         of channel: ChannelID, after: UInt64, limit: UInt32
-    ) throws(Refusal) -> Found<GetEvents.Answer> {
+    ) throws(Refusal) -> QueryOutcome<GetEvents.Answer> {
         guard let head = self.head(of: channel) else { throw .notFound }
         guard after < head else { return .answer(([], head: head)) }
         return .needsHistory(.events(channel, after: after, limit: Self.page(limit), head: head))

@@ -34,7 +34,7 @@ extension ShardMachine {
             .keep(.keyedAnswer, key: ItemKey.of(key.user, stored), value: storedAnswer.encoded), &effects)
     }
 
-    func storedResponse(_ key: IdempotencyKey) throws(Refusal) -> Found<StoredAnswer?> {
+    func storedResponse(_ key: IdempotencyKey) throws(Refusal) -> QueryOutcome<StoredAnswer?> {
         let stored = key.storedForRequest()
         guard let claim = self.users[key.user]?.extras.keys[stored], claim.isComplete,
             claim.key.fingerprint == stored.fingerprint

@@ -19,7 +19,7 @@ package struct GetAddressClaim: DirectoryQuery {
         self.address = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<AddressClaim?> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<AddressClaim?> {
         .answer(machine.directory.addresses.claims[self.address])
     }
 }

@@ -19,7 +19,7 @@ package struct GetInviteMails: DirectoryQuery {
         self.invites = try reader.readArray(bytesEach: 16)
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[InviteMail]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[InviteMail]> {
         .answer(self.invites.compactMap { machine.directory.addresses.invites[$0] })
     }
 }

@@ -19,7 +19,7 @@ package struct GetMailAccount: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<MailAccount> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<MailAccount> {
         .answer(try machine.mailAccount(of: self.user))
     }
 }

@@ -9,9 +9,9 @@ package struct MailInvite: DirectoryCommand {
     package let invite: InviteID
     package let address: String
     package let language: String
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ invite: InviteID, to address: String, language: String, by actor: Actor) {
+    package init(_ invite: InviteID, to address: String, language: String, by actor: Principal) {
         self.invite = invite
         self.address = address
         self.language = language

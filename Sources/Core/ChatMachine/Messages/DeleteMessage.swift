@@ -8,10 +8,10 @@ package struct DeleteMessage: MessageCommand, KeyedCommand {
 
     package let message: MessageID
     package let asModerator: Bool
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
-    package init(_ message: MessageID, asModerator: Bool, by actor: Actor, _ key: IdempotencyKey? = nil) {
+    package init(_ message: MessageID, asModerator: Bool, by actor: Principal, _ key: IdempotencyKey? = nil) {
         self.message = message
         self.asModerator = asModerator
         self.actor = actor

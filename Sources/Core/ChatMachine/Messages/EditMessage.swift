@@ -11,12 +11,12 @@ package struct EditMessage: MessageCommand, KeyedCommand {
     package let mentions: [Mention]
     package let broadcast: Broadcast?
     package let snapshot: MessageSnapshot
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
     package init(
         _ message: MessageID, text: String, mentions: [Mention], broadcast: Broadcast?, _ snapshot: MessageSnapshot,
-        by actor: Actor, _ key: IdempotencyKey? = nil
+        by actor: Principal, _ key: IdempotencyKey? = nil
     ) {
         self.message = message
         self.text = text

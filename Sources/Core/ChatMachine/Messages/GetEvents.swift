@@ -7,11 +7,11 @@ package struct GetEvents: ChannelQuery {
     package static var result: AnswerCase<(events: [DurableEvent], head: UInt64)> { .events }
 
     package let channel: ChannelID
-    package let viewer: Actor
+    package let viewer: Principal
     package let after: UInt64
     package let limit: UInt32
 
-    package init(_ channel: ChannelID, viewer: Actor, after: UInt64, limit: UInt32) {
+    package init(_ channel: ChannelID, viewer: Principal, after: UInt64, limit: UInt32) {
         self.channel = channel
         self.viewer = viewer
         self.after = after
@@ -31,7 +31,7 @@ package struct GetEvents: ChannelQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         guard machine.channels[self.channel]?.isVisible(to: self.viewer) == true else { throw .notFound }
         return try machine.events(of: self.channel, after: self.after, limit: self.limit)
     }

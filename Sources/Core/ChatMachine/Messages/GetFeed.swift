@@ -27,7 +27,7 @@ package struct GetFeed: ChannelQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.events(of: self.channel, after: self.after, limit: self.limit)
     }
 }

@@ -7,11 +7,11 @@ package struct GetHistory: ChannelQuery {
     package static var result: AnswerCase<(messages: [MessageView], head: UInt64)> { .messages }
 
     package let channel: ChannelID
-    package let viewer: Actor
+    package let viewer: Principal
     package let position: HistoryPosition
     package let limit: UInt32
 
-    package init(_ channel: ChannelID, viewer: Actor, _ position: HistoryPosition, limit: UInt32) {
+    package init(_ channel: ChannelID, viewer: Principal, _ position: HistoryPosition, limit: UInt32) {
         self.channel = channel
         self.viewer = viewer
         self.position = position
@@ -31,7 +31,7 @@ package struct GetHistory: ChannelQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         guard let entry = machine.channels[self.channel], entry.isVisible(to: self.viewer) else { throw .notFound }
         return .needsHistory(
             entry.index.request(

@@ -7,7 +7,7 @@ package struct GetHistoryPage: ChannelQuery {
     package static var result: AnswerCase<(messages: [MessageView], head: UInt64)> { .messages }
 
     package let channel: ChannelID
-    package let viewer: Actor
+    package let viewer: Principal
     package let position: HistoryPosition
     /// Round the first event at or after this time, whatever `position` is.
     package let time: Timestamp?
@@ -15,7 +15,7 @@ package struct GetHistoryPage: ChannelQuery {
     package let limit: UInt32
 
     package init(
-        _ channel: ChannelID, viewer: Actor, _ position: HistoryPosition, at time: Timestamp? = nil,
+        _ channel: ChannelID, viewer: Principal, _ position: HistoryPosition, at time: Timestamp? = nil,
         hidesReplies: Bool, limit: UInt32
     ) {
         self.channel = channel
@@ -43,7 +43,7 @@ package struct GetHistoryPage: ChannelQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         guard let entry = machine.channels[self.channel], entry.isVisible(to: self.viewer) else { throw .notFound }
         let position = self.time.map { .around(entry.index.firstSeq(since: $0)) } ?? self.position
         let limit = ShardMachine.page(self.limit)

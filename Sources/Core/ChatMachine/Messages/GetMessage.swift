@@ -6,9 +6,9 @@ package struct GetMessage: MessageQuery {
     package static var result: AnswerCase<MessageView?> { .message }
 
     package let message: MessageID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ message: MessageID, viewer: Actor) {
+    package init(_ message: MessageID, viewer: Principal) {
         self.message = message
         self.viewer = viewer
     }
@@ -22,7 +22,7 @@ package struct GetMessage: MessageQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<MessageView?> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<MessageView?> {
         guard let entry = machine.channels[self.channel], entry.isVisible(to: self.viewer),
             self.message.seq > entry.index.floor, self.message.seq <= entry.record.seq
         else { throw .notFound }

@@ -8,9 +8,9 @@ package struct GetMessages: ChannelQuery {
 
     package let channel: ChannelID
     package let seqs: [UInt64]
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ channel: ChannelID, seqs: [UInt64], viewer: Actor) {
+    package init(_ channel: ChannelID, seqs: [UInt64], viewer: Principal) {
         self.channel = channel
         self.seqs = seqs
         self.viewer = viewer
@@ -27,7 +27,7 @@ package struct GetMessages: ChannelQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         guard let entry = machine.channels[self.channel], entry.isVisible(to: self.viewer) else { throw .notFound }
         let seqs = self.seqs.prefix(ShardMachine.pageMax).filter { entry.index.isMessage($0) }
         return .needsHistory(.views(self.channel, seqs: seqs, head: entry.record.seq))

@@ -7,9 +7,9 @@ package struct ListEdits: MessageQuery {
     package static var result: AnswerCase<[MessageEdit]> { .edits }
 
     package let message: MessageID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ message: MessageID, viewer: Actor) {
+    package init(_ message: MessageID, viewer: Principal) {
         self.message = message
         self.viewer = viewer
     }
@@ -23,7 +23,7 @@ package struct ListEdits: MessageQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[MessageEdit]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[MessageEdit]> {
         try machine.editsAnswer(self.message, self.viewer)
     }
 }

@@ -6,9 +6,9 @@ package struct ListPins: ChannelQuery {
     package static var result: AnswerCase<(messages: [MessageView], head: UInt64)> { .messages }
 
     package let channel: ChannelID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ channel: ChannelID, viewer: Actor) {
+    package init(_ channel: ChannelID, viewer: Principal) {
         self.channel = channel
         self.viewer = viewer
     }
@@ -22,7 +22,7 @@ package struct ListPins: ChannelQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.pinsAnswer(self.channel, self.viewer)
     }
 }

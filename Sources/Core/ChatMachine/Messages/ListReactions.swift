@@ -7,9 +7,9 @@ package struct ListReactions: MessageQuery {
     package static var result: AnswerCase<[ReactionGroup]> { .reactions }
 
     package let message: MessageID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ message: MessageID, viewer: Actor) {
+    package init(_ message: MessageID, viewer: Principal) {
         self.message = message
         self.viewer = viewer
     }
@@ -23,7 +23,7 @@ package struct ListReactions: MessageQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[ReactionGroup]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[ReactionGroup]> {
         try machine.reactionsAnswer(self.message, self.viewer)
     }
 }

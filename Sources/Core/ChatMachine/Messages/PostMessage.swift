@@ -9,10 +9,10 @@ package struct PostMessage: ChannelCommand, KeyedCommand {
 
     package let channel: ChannelID
     package let content: MessageContent
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
-    package init(_ channel: ChannelID, _ content: MessageContent, by actor: Actor, _ key: IdempotencyKey? = nil) {
+    package init(_ channel: ChannelID, _ content: MessageContent, by actor: Principal, _ key: IdempotencyKey? = nil) {
         self.channel = channel
         self.content = content
         self.actor = actor

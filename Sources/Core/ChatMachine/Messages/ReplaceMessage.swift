@@ -13,7 +13,7 @@ package struct ReplaceMessage: MessageCommand, KeyedCommand {
     package init(_ edit: EditMessage) { self.edit = edit }
 
     package var message: MessageID { self.edit.message }
-    package var actor: Actor { self.edit.actor }
+    package var actor: Principal { self.edit.actor }
     package var key: IdempotencyKey? {
         get { self.edit.key }
         set { self.edit.key = newValue }

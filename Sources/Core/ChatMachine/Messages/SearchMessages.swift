@@ -7,9 +7,9 @@ package struct SearchMessages: Query {
 
     package let shard: ShardID
     package let request: SearchRequest
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ shard: ShardID, _ request: SearchRequest, viewer: Actor) {
+    package init(_ shard: ShardID, _ request: SearchRequest, viewer: Principal) {
         self.shard = shard
         self.request = request
         self.viewer = viewer
@@ -28,7 +28,7 @@ package struct SearchMessages: Query {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.searchAnswer(self.shard, self.request, self.viewer)
     }
 }

@@ -6,7 +6,8 @@ import ClusterModel
 extension ShardMachine {
     /// Leaves a tombstone without text. `asModerator`: by the moderators' route, from outside the channel.
     mutating func deleteMessage(
-        _ message: MessageID, _ asModerator: Bool, _ actor: Actor, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
+        _ message: MessageID, _ asModerator: Bool, _ actor: Principal, _ key: IdempotencyKey?,
+        _ effects: inout ApplyEffects
     ) throws(Refusal) -> MessageView {
         let key = try self.recall(key, as: .deleteMessage, in: message.channel)
         if key.earlier != nil {

@@ -10,7 +10,7 @@ extension ShardMachine {
     /// The author changes the text; the snapshot must be what the message is.
     mutating func editMessage(
         _ message: MessageID, _ text: String, _ mentions: [Mention], _ broadcast: Broadcast?,
-        _ snapshot: MessageSnapshot, _ actor: Actor, _ key: IdempotencyKey?, setsBlocks: Bool = false,
+        _ snapshot: MessageSnapshot, _ actor: Principal, _ key: IdempotencyKey?, setsBlocks: Bool = false,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> MessageView {
         // Blocks describe one text, so an edit of the text alone removes them.
@@ -59,7 +59,7 @@ extension ShardMachine {
     /// What the message says afterwards.
     private func edited(
         _ found: FoundMessage, _ text: String, _ mentions: [Mention], _ broadcast: Broadcast?,
-        _ snapshot: MessageSnapshot, blocks: String, by actor: Actor
+        _ snapshot: MessageSnapshot, blocks: String, by actor: Principal
     ) -> MessageContent {
         let allowed = self.channels.values[found.index].allowed(
             mentions, broadcast, by: actor, self.broadcastRight, keepsChannels: self.rules >= .third)
@@ -125,7 +125,7 @@ extension ShardMachine {
 
     /// All texts that it had; of one that was never edited there is none beside its event, of a deleted one none at
     /// all.
-    func editsAnswer(_ message: MessageID, _ viewer: Actor) throws(Refusal) -> Found<[MessageEdit]> {
+    func editsAnswer(_ message: MessageID, _ viewer: Principal) throws(Refusal) -> QueryOutcome<[MessageEdit]> {
         guard let found = self.find(message, for: viewer) else { throw .notFound }
         let state = self.channels.values[found.index].content.states[message.seq]
         guard !found.mark.isDeleted, state?.edits.isEmpty == false else { return .answer([]) }

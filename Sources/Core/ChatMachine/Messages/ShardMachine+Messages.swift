@@ -13,7 +13,7 @@ struct FoundMessage {
 
 extension ShardMachine {
     /// - Returns: nil for what is not there, or not for this person: the two are one.
-    func find(_ message: MessageID, for actor: Actor) -> FoundMessage? {
+    func find(_ message: MessageID, for actor: Principal) -> FoundMessage? {
         guard let found = self.find(message), self.channels.values[found.index].isVisible(to: actor) else { return nil }
         return found
     }
@@ -26,7 +26,7 @@ extension ShardMachine {
     }
 
     /// Why somebody who sees a message may not write to its channel; nil when it may.
-    func refusal(ofWritingTo index: ChannelPlace, by actor: Actor) -> Refusal? {
+    func refusal(ofWritingTo index: ChannelPlace, by actor: Principal) -> Refusal? {
         guard self.channels.values[index].member(actor.user) != nil else { return .forbidden }
         guard self.channels.values[index].record.archivedAt == nil else { return .channelArchived }
         return self.channels.values[index].isFull ? .quota : nil

@@ -10,17 +10,17 @@ extension ShardMachine {
     static let pinEventsMax = 1000
 
     mutating func pin(
-        _ message: MessageID, _ snapshot: MessageSnapshot, _ actor: Actor, _ key: IdempotencyKey?,
+        _ message: MessageID, _ snapshot: MessageSnapshot, _ actor: Principal, _ key: IdempotencyKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> MessageView { try self.setPinned(true, message, snapshot, actor, key, as: .pin, &effects) }
 
     mutating func unpin(
-        _ message: MessageID, _ snapshot: MessageSnapshot, _ actor: Actor, _ key: IdempotencyKey?,
+        _ message: MessageID, _ snapshot: MessageSnapshot, _ actor: Principal, _ key: IdempotencyKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> MessageView { try self.setPinned(false, message, snapshot, actor, key, as: .unpin, &effects) }
 
     private mutating func setPinned(
-        _ isPinned: Bool, _ message: MessageID, _ snapshot: MessageSnapshot, _ actor: Actor, _ key: IdempotencyKey?,
+        _ isPinned: Bool, _ message: MessageID, _ snapshot: MessageSnapshot, _ actor: Principal, _ key: IdempotencyKey?,
         as kind: CommandKind, _ effects: inout ApplyEffects
     ) throws(Refusal) -> MessageView {
         let key = try self.recall(key, as: kind, in: message.channel)
@@ -54,7 +54,7 @@ extension ShardMachine {
         return view
     }
 
-    func pinsAnswer(_ channel: ChannelID, _ viewer: Actor) throws(Refusal) -> Found<ListPins.Answer> {
+    func pinsAnswer(_ channel: ChannelID, _ viewer: Principal) throws(Refusal) -> QueryOutcome<ListPins.Answer> {
         guard let entry = self.channels[channel], entry.isVisible(to: viewer) else {
             throw .notFound
         }

@@ -9,7 +9,7 @@ extension ShardMachine {
     ///
     /// - Parameter isOwed: it was accepted before, by another shard: effects that wait do not hold it up.
     mutating func post(
-        _ content: MessageContent, to channel: ChannelID, _ actor: Actor, _ key: IdempotencyKey?,
+        _ content: MessageContent, to channel: ChannelID, _ actor: Principal, _ key: IdempotencyKey?,
         isOwed: Bool = false, _ effects: inout ApplyEffects
     ) throws(Refusal) -> DurableEvent {
         guard let index = self.channels.index(forKey: channel) else { throw .notFound }
@@ -45,7 +45,7 @@ extension ShardMachine {
 
     /// A message that more follows from than its event: it names people, answers a thread or is for few.
     mutating func postAddressed(
-        _ content: MessageContent, in index: ChannelPlace, _ actor: Actor, _ key: StoredKey?,
+        _ content: MessageContent, in index: ChannelPlace, _ actor: Principal, _ key: StoredKey?,
         _ effects: inout ApplyEffects
     ) -> DurableEvent {
         var content = self.allowed(content, by: actor, in: index)
@@ -76,7 +76,7 @@ extension ShardMachine {
     }
 
     /// The content without what this author may not say here.
-    private func allowed(_ content: MessageContent, by actor: Actor, in index: ChannelPlace) -> MessageContent {
+    private func allowed(_ content: MessageContent, by actor: Principal, in index: ChannelPlace) -> MessageContent {
         guard !content.isPlain else { return content }
         let allowed = self.channels.values[index].allowed(
             content.mentions, content.broadcast, by: actor, self.broadcastRight, keepsChannels: self.rules >= .third)
@@ -137,7 +137,7 @@ extension ChannelEntry {
     /// references of every field.
     ///
     /// - Parameter isLost: the root of its thread has gone, and the thread has not.
-    fileprivate mutating func refusal(of content: MessageContent, _ isLost: Bool, by actor: Actor) -> Refusal? {
+    fileprivate mutating func refusal(of content: MessageContent, _ isLost: Bool, by actor: Principal) -> Refusal? {
         guard self.member(actor.user) != nil else { return self.isVisible(to: actor.browsing) ? .forbidden : .notFound }
         guard self.record.archivedAt == nil else { return .channelArchived }
         // A tombstone may be answered, a reply may not: threads are not nested.

@@ -10,7 +10,7 @@ extension ShardMachine {
     static let reactionsMax = 10_000
 
     mutating func react(
-        _ message: MessageID, _ emoji: String, _ actor: Actor, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
+        _ message: MessageID, _ emoji: String, _ actor: Principal, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
     ) throws(Refusal) -> [ReactionGroup] {
         let key = try self.recall(key, as: .react, in: message.channel)
         if key.earlier != nil { return self.reactions(message) }
@@ -42,7 +42,7 @@ extension ShardMachine {
     }
 
     mutating func unreact(
-        _ message: MessageID, _ emoji: String, _ actor: Actor, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
+        _ message: MessageID, _ emoji: String, _ actor: Principal, _ key: IdempotencyKey?, _ effects: inout ApplyEffects
     ) throws(Refusal) -> [ReactionGroup] {
         let key = try self.recall(key, as: .unreact, in: message.channel)
         if key.earlier != nil { return self.reactions(message) }
@@ -87,7 +87,7 @@ extension ShardMachine {
         self.channels[message.channel]?.content.reactions[message.seq]?.views(usersMax: .max, self.emojiNames) ?? []
     }
 
-    func reactionsAnswer(_ message: MessageID, _ viewer: Actor) throws(Refusal) -> Found<[ReactionGroup]> {
+    func reactionsAnswer(_ message: MessageID, _ viewer: Principal) throws(Refusal) -> QueryOutcome<[ReactionGroup]> {
         guard self.find(message, for: viewer) != nil else { throw .notFound }
         return .answer(self.reactions(message))
     }

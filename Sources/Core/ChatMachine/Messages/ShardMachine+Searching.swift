@@ -6,9 +6,11 @@ import ClusterModel
 extension ShardMachine {
     /// Channels that the viewer sees now and that may have such messages, of those asked for if any were; an index sees
     /// nothing else. Most shards have none of them: no file is touched there.
-    func searchAnswer(_ shard: ShardID, _ searchRequest: SearchRequest, _ viewer: Actor) throws(Refusal) -> Found<
-        SearchMessages.Answer
-    > {
+    func searchAnswer(_ shard: ShardID, _ searchRequest: SearchRequest, _ viewer: Principal) throws(Refusal)
+        -> QueryOutcome<
+            SearchMessages.Answer
+        >
+    {
         guard shard == self.shard else { throw .invalid }
         var channels: [ShardSearch.Channel] = []
         func take(_ entry: ChannelEntry) {

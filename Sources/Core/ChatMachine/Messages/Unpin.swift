@@ -7,10 +7,10 @@ package struct Unpin: MessageCommand, KeyedCommand {
 
     package let message: MessageID
     package let snapshot: MessageSnapshot
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
-    package init(_ message: MessageID, _ snapshot: MessageSnapshot, by actor: Actor, _ key: IdempotencyKey? = nil) {
+    package init(_ message: MessageID, _ snapshot: MessageSnapshot, by actor: Principal, _ key: IdempotencyKey? = nil) {
         self.message = message
         self.snapshot = snapshot
         self.actor = actor

@@ -7,10 +7,10 @@ package struct Unreact: MessageCommand, KeyedCommand {
 
     package let message: MessageID
     package let emoji: String
-    package let actor: Actor
+    package let actor: Principal
     package var key: IdempotencyKey?
 
-    package init(_ message: MessageID, emoji: String, by actor: Actor, _ key: IdempotencyKey? = nil) {
+    package init(_ message: MessageID, emoji: String, by actor: Principal, _ key: IdempotencyKey? = nil) {
         self.message = message
         self.emoji = emoji
         self.actor = actor

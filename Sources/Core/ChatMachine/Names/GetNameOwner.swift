@@ -19,7 +19,7 @@ package struct GetNameOwner: DirectoryQuery {
         self.name = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<NameOwner?> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<NameOwner?> {
         let held = machine.names[RecordKey.of(self.name)]
         if case .user(let user) = held?.owner, machine.isFormerUsername(self.name.name, of: user) {
             return .answer(nil)

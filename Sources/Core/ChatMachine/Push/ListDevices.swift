@@ -15,7 +15,7 @@ package struct ListDevices: UserQuery {
     package func encode(into writer: inout ByteWriter) { writer.write(self.user) }
     package init(from reader: inout ByteReader) throws(WireError) { self.user = try reader.read() }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[PushDevice]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[PushDevice]> {
         guard let entry = machine.users[self.user] else { throw .notFound }
         return .answer(entry.extras.devices.filter { entry.hasSession($0.session, at: machine.steadyClock) })
     }

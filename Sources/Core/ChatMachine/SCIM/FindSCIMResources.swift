@@ -46,7 +46,7 @@ package struct FindSCIMResources: DirectoryQuery {
         self.withLinks = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<SCIMPage> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<SCIMPage> {
         .answer(machine.scimPage(self))
     }
 }

@@ -11,7 +11,7 @@ package struct GetSCIMToken: DirectoryQuery {
     package func encode(into writer: inout ByteWriter) {}
     package init(from reader: inout ByteReader) throws(WireError) {}
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<SCIMToken?> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<SCIMToken?> {
         .answer(machine.directory.scim.token)
     }
 }

@@ -9,9 +9,9 @@ package struct SetSCIMToken: DirectoryCommand {
     /// nil revokes.
     package let digest: Digest?
     package let provider: String?
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ digest: Digest?, provider: String?, by actor: Actor) {
+    package init(_ digest: Digest?, provider: String?, by actor: Principal) {
         self.digest = digest
         self.provider = provider
         self.actor = actor

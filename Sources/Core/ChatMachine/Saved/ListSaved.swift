@@ -19,7 +19,7 @@ package struct ListSaved: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[SavedMessage]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[SavedMessage]> {
         guard machine.users[self.user] != nil else { throw .notFound }
         return .answer(machine.saved(by: self.user))
     }

@@ -18,7 +18,7 @@ package struct ListReminders: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[Reminder]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[Reminder]> {
         try machine.remindersAnswer(self.user)
     }
 }

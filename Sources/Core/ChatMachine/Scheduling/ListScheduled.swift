@@ -18,7 +18,7 @@ package struct ListScheduled: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[ScheduledMessage]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[ScheduledMessage]> {
         try machine.scheduledAnswer(self.user)
     }
 }

@@ -7,9 +7,9 @@ package struct ScheduleMessage: UserCommand {
 
     package let user: UserID
     package let message: ScheduledMessage
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ user: UserID, _ message: ScheduledMessage, by actor: Actor) {
+    package init(_ user: UserID, _ message: ScheduledMessage, by actor: Principal) {
         self.user = user
         self.message = message
         self.actor = actor

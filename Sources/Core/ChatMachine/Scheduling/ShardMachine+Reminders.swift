@@ -59,7 +59,7 @@ extension ShardMachine {
     }
 
     /// In the order of their times.
-    func remindersAnswer(_ user: UserID) throws(Refusal) -> Found<[Reminder]> {
+    func remindersAnswer(_ user: UserID) throws(Refusal) -> QueryOutcome<[Reminder]> {
         guard let reminders = self.users[user]?.extras.reminders else { throw .notFound }
         return .answer(reminders.sorted { ($0.at, $0.id) < ($1.at, $1.id) })
     }

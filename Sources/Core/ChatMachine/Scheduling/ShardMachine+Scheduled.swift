@@ -11,7 +11,7 @@ extension ShardMachine {
 
     /// The same id again is the same message.
     mutating func scheduleMessage(
-        _ user: UserID, _ scheduled: ScheduledMessage, _ actor: Actor, _ effects: inout ApplyEffects
+        _ user: UserID, _ scheduled: ScheduledMessage, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ScheduledMessage {
         guard let index = self.users.index(forKey: user) else { throw .notFound }
         guard self.users.values[index].record.deactivatedAt == nil else { throw .userDeactivated }
@@ -87,13 +87,13 @@ extension ShardMachine {
         guard let (user, id): (UserID, ScheduledID) = Self.owner(of: key), let role = self.users[user]?.record.role,
             let message = self.takeScheduled(user, id, &effects)
         else { return }
-        let author = Actor(user: user, role: role, session: SessionID(high: 0, low: 0))
+        let author = Principal(user: user, role: role, session: SessionID(high: 0, low: 0))
         self.send(.postScheduled(message, by: author), to: .channel(message.channel), &effects)
     }
 
     /// The channel's side: posts in the author's name, once, by the key that follows from the id.
     mutating func postScheduled(
-        _ message: ScheduledMessage, _ actor: Actor, _ effects: inout ApplyEffects
+        _ message: ScheduledMessage, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> DurableEvent {
         let key = IdempotencyKey(user: actor.user, key: "sch:\(message.id)", fingerprint: 0)
         do throws(Refusal) {
@@ -131,7 +131,7 @@ extension ShardMachine {
     }
 
     /// In the order of their times.
-    func scheduledAnswer(_ user: UserID) throws(Refusal) -> Found<[ScheduledMessage]> {
+    func scheduledAnswer(_ user: UserID) throws(Refusal) -> QueryOutcome<[ScheduledMessage]> {
         guard let scheduled = self.users[user]?.extras.scheduled else { throw .notFound }
         return .answer(scheduled.sorted { ($0.sendAt, $0.id) < ($1.sendAt, $1.id) })
     }

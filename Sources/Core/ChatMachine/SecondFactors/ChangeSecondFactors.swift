@@ -6,14 +6,14 @@ package struct ChangeSecondFactors: UserCommand {
     package static let kind = CommandKind.changeSecondFactors
     package static var introducedIn: FeatureVersion { .fourth }
 
-    package let actor: Actor
+    package let actor: Principal
     package let change: FactorChange
     /// Whether the workspace requires a second factor of the actor.
     package let isRequired: Bool
     /// Random. It identifies a command that is sent again.
     package let request: UInt64
 
-    package init(_ change: FactorChange, by actor: Actor, isRequired: Bool, request: UInt64) {
+    package init(_ change: FactorChange, by actor: Principal, isRequired: Bool, request: UInt64) {
         self.actor = actor
         self.change = change
         self.isRequired = isRequired

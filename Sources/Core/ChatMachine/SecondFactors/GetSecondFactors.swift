@@ -22,7 +22,7 @@ package struct GetSecondFactors: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<SecondFactors> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<SecondFactors> {
         guard machine.users[self.user] != nil else { throw .notFound }
         return .answer(machine.secondFactors[self.user] ?? SecondFactors())
     }

@@ -22,7 +22,7 @@ package struct GetSession: UserQuery {
         self.session = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<SessionRecord> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<SessionRecord> {
         guard let sessions = machine.users[self.user]?.sessions else { throw .sessionEnded }
         let (place, isPresent) = sessions.place(of: self.session, by: \.id)
         guard isPresent, sessions[place].expiresAt > machine.steadyClock else { throw .sessionEnded }

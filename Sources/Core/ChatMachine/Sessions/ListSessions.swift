@@ -18,7 +18,7 @@ package struct ListSessions: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[SessionView]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[SessionView]> {
         try machine.sessionsAnswer(self.user)
     }
 }

@@ -50,7 +50,7 @@ extension ShardMachine {
     }
 
     /// In the order of their ids; expired ones are gone.
-    func sessionsAnswer(_ user: UserID) throws(Refusal) -> Found<[SessionView]> {
+    func sessionsAnswer(_ user: UserID) throws(Refusal) -> QueryOutcome<[SessionView]> {
         guard let entry = self.users[user] else { throw .notFound }
         let live = entry.sessions.filter { $0.expiresAt > self.steadyClock }
         return .answer(live.map { SessionView(session: self.limited($0), detail: entry.extras.details[$0.id]) })

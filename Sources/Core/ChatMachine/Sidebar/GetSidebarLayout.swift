@@ -19,7 +19,7 @@ package struct GetSidebarLayout: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<SidebarLayout> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<SidebarLayout> {
         guard let entry = machine.users[self.user] else { throw .notFound }
         return .answer(entry.extras.sidebar)
     }

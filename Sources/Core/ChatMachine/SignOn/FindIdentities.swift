@@ -50,7 +50,7 @@ package enum FindIdentities: DirectoryQuery {
         }
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[AccountIdentities]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[AccountIdentities]> {
         let users: [UserID] =
             switch self {
             case .ofUser(let user): [user]

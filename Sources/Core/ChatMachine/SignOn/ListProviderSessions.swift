@@ -23,7 +23,7 @@ package struct ListProviderSessions: UserQuery {
         self.user = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[ProviderSession]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[ProviderSession]> {
         .answer(machine.liveProviderSessions(of: self.user))
     }
 }

@@ -25,7 +25,7 @@ package struct GetSurface: UserQuery {
         self.key = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Surface?> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Surface?> {
         guard let entry = machine.users[self.user] else { throw .notFound }
         guard entry.extras.surfaces[self.key] != nil else { return .answer(nil) }
         let key = self.key.recordKey(of: self.user)

@@ -7,9 +7,9 @@ package struct FollowThread: MessageCommand {
 
     package let message: MessageID
     package let isFollowing: Bool
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ message: MessageID, isFollowing: Bool, by actor: Actor) {
+    package init(_ message: MessageID, isFollowing: Bool, by actor: Principal) {
         self.message = message
         self.isFollowing = isFollowing
         self.actor = actor

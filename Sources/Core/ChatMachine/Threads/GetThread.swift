@@ -7,11 +7,11 @@ package struct GetThread: MessageQuery {
     package static var result: AnswerCase<(root: MessageView, replies: [MessageView], state: ThreadState)> { .thread }
 
     package let message: MessageID
-    package let viewer: Actor
+    package let viewer: Principal
     package let after: UInt64
     package let limit: UInt32
 
-    package init(_ message: MessageID, viewer: Actor, after: UInt64, limit: UInt32) {
+    package init(_ message: MessageID, viewer: Principal, after: UInt64, limit: UInt32) {
         self.message = message
         self.viewer = viewer
         self.after = after
@@ -31,7 +31,7 @@ package struct GetThread: MessageQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.threadAnswer(self.message, self.viewer, self.after, self.limit)
     }
 }

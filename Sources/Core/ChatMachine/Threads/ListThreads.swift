@@ -8,14 +8,15 @@ package struct ListThreads: Query {
     package static var result: AnswerCase<(threads: [FollowedThread], unread: UInt32)> { .followedThreads }
 
     package let channels: [ChannelID]
-    package let viewer: Actor
+    package let viewer: Principal
     package let isUnreadOnly: Bool
     /// Only threads that stand behind this place.
     package let before: ThreadPlace?
     package let limit: UInt32
 
     package init(
-        _ channels: [ChannelID], viewer: Actor, isUnreadOnly: Bool = false, before: ThreadPlace? = nil, limit: UInt32
+        _ channels: [ChannelID], viewer: Principal, isUnreadOnly: Bool = false, before: ThreadPlace? = nil,
+        limit: UInt32
     ) {
         self.channels = channels
         self.viewer = viewer
@@ -42,7 +43,7 @@ package struct ListThreads: Query {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         let followed = machine.followedThreads(in: self.channels, by: self.viewer)
         let wanted = followed.filter { thread in
             (!self.isUnreadOnly || thread.state.unread > 0) && (self.before.map { thread.place < $0 } ?? true)

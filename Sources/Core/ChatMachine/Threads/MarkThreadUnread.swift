@@ -9,9 +9,9 @@ package struct MarkThreadUnread: MessageCommand {
 
     package let message: MessageID
     package let seq: UInt64
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ message: MessageID, from seq: UInt64, by actor: Actor) {
+    package init(_ message: MessageID, from seq: UInt64, by actor: Principal) {
         self.message = message
         self.seq = seq
         self.actor = actor

@@ -5,7 +5,7 @@ import ClusterModel
 
 extension ShardMachine {
     /// In no order. Threads whose first message retention has taken are not among them.
-    func followedThreads(in channels: [ChannelID], by viewer: Actor) -> [FollowedThread] {
+    func followedThreads(in channels: [ChannelID], by viewer: Principal) -> [FollowedThread] {
         channels.flatMap { channel -> [FollowedThread] in
             guard let index = self.channels.index(forKey: channel), self.channels.values[index].isVisible(to: viewer),
                 self.channels.values[index].member(viewer.user) != nil

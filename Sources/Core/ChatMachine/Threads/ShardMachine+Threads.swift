@@ -141,7 +141,9 @@ extension ShardMachine {
 
     // MARK: Asked for
 
-    mutating func followThread(_ message: MessageID, _ isFollowing: Bool, _ actor: Actor, _ effects: inout ApplyEffects)
+    mutating func followThread(
+        _ message: MessageID, _ isFollowing: Bool, _ actor: Principal, _ effects: inout ApplyEffects
+    )
         throws(Refusal) -> ReadThread.Answer
     {
         guard let root = self.root(of: message, for: actor) else { throw .notFound }
@@ -164,7 +166,7 @@ extension ShardMachine {
     }
 
     /// Never back. Who does not follow has nothing unread, and nothing to remember.
-    mutating func readThread(_ message: MessageID, _ seq: UInt64, _ actor: Actor, _ effects: inout ApplyEffects)
+    mutating func readThread(_ message: MessageID, _ seq: UInt64, _ actor: Principal, _ effects: inout ApplyEffects)
         throws(Refusal) -> ReadThread.Answer
     {
         guard let root = self.root(of: message, for: actor) else { throw .notFound }
@@ -189,7 +191,7 @@ extension ShardMachine {
 
     /// Only followers have unread replies, so the actor becomes one.
     mutating func markThreadUnread(
-        _ message: MessageID, from seq: UInt64, _ actor: Actor, _ effects: inout ApplyEffects
+        _ message: MessageID, from seq: UInt64, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> ReadThread.Answer {
         let (summary, before) = try self.followThread(message, true, actor, &effects)
         guard let root = self.root(of: message, for: actor) else { throw .notFound }
@@ -204,7 +206,7 @@ extension ShardMachine {
     }
 
     /// The first message of the thread that a message belongs to.
-    private func root(of message: MessageID, for actor: Actor) -> FoundMessage? {
+    private func root(of message: MessageID, for actor: Principal) -> FoundMessage? {
         guard let found = self.find(message, for: actor) else {
             return self.lostRoot(message).flatMap { self.channels.values[$0.index].isVisible(to: actor) ? $0 : nil }
         }
@@ -235,23 +237,27 @@ extension ShardMachine {
     }
 
     /// Of a reply: the thread that it stands in.
-    func threadAnswer(_ message: MessageID, _ viewer: Actor, _ after: UInt64, _ limit: UInt32) throws(Refusal) -> Found<
-        GetThread.Answer
-    > {
+    func threadAnswer(_ message: MessageID, _ viewer: Principal, _ after: UInt64, _ limit: UInt32) throws(Refusal)
+        -> QueryOutcome<
+            GetThread.Answer
+        >
+    {
         guard let root = self.root(of: message, for: viewer) else { throw .notFound }
         let replies = self.channels.values[root.index].index.replies(to: root.id.seq).drop { $0 <= after }
         return self.threadPage(root, replies.prefix(Self.page(limit)), viewer)
     }
 
-    func threadAnswer(_ message: MessageID, _ viewer: Actor, before: UInt64, _ limit: UInt32) throws(Refusal) -> Found<
-        GetThread.Answer
-    > {
+    func threadAnswer(_ message: MessageID, _ viewer: Principal, before: UInt64, _ limit: UInt32) throws(Refusal)
+        -> QueryOutcome<
+            GetThread.Answer
+        >
+    {
         guard let root = self.root(of: message, for: viewer) else { throw .notFound }
         let replies = self.channels.values[root.index].index.replies(to: root.id.seq).prefix { $0 < before }
         return self.threadPage(root, replies.suffix(Self.page(limit)), viewer)
     }
 
-    private func threadPage(_ root: FoundMessage, _ replies: ArraySlice<UInt64>, _ viewer: Actor) -> Found<
+    private func threadPage(_ root: FoundMessage, _ replies: ArraySlice<UInt64>, _ viewer: Principal) -> QueryOutcome<
         GetThread.Answer
     > {
         guard root.id.seq > self.channels.values[root.index].index.floor else {

@@ -8,9 +8,9 @@ package struct ChangeUserGroup: DirectoryCommand {
 
     package let group: UserGroupID
     package let patch: UserGroupPatch
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ group: UserGroupID, _ patch: UserGroupPatch, by actor: Actor) {
+    package init(_ group: UserGroupID, _ patch: UserGroupPatch, by actor: Principal) {
         self.group = group
         self.patch = patch
         self.actor = actor

@@ -7,9 +7,9 @@ package struct DeleteUserGroup: DirectoryCommand {
     package static var introducedIn: FeatureVersion { .fourth }
 
     package let group: UserGroupID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ group: UserGroupID, by actor: Actor) {
+    package init(_ group: UserGroupID, by actor: Principal) {
         self.group = group
         self.actor = actor
     }

@@ -8,9 +8,9 @@ package struct FindUserGroups: DirectoryQuery {
 
     package let ids: [UserGroupID]
     package let handles: [String]
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(ids: [UserGroupID] = [], handles: [String] = [], viewer: Actor) {
+    package init(ids: [UserGroupID] = [], handles: [String] = [], viewer: Principal) {
         self.ids = ids
         self.handles = handles
         self.viewer = viewer
@@ -27,7 +27,7 @@ package struct FindUserGroups: DirectoryQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[UserGroupSummary]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[UserGroupSummary]> {
         let (ids, handles) = (Set(self.ids), Set(self.handles))
         let groups = machine.userGroups(for: self.viewer).filter { ids.contains($0.id) || handles.contains($0.handle) }
         return .answer(groups.map { $0.summary(for: self.viewer.user) })

@@ -7,9 +7,9 @@ package struct ListUserGroupMembers: DirectoryQuery {
     package static var result: AnswerCase<[UserID]> { .users }
 
     package let group: UserGroupID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ group: UserGroupID, viewer: Actor) {
+    package init(_ group: UserGroupID, viewer: Principal) {
         self.group = group
         self.viewer = viewer
     }
@@ -23,7 +23,7 @@ package struct ListUserGroupMembers: DirectoryQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[UserID]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[UserID]> {
         guard let group = machine.userGroups(for: self.viewer).first(where: { $0.id == self.group }) else {
             throw .notFound
         }

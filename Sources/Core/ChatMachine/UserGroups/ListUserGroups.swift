@@ -8,9 +8,9 @@ package struct ListUserGroups: DirectoryQuery {
 
     package let after: UserGroupID?
     package let limit: UInt32
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(after: UserGroupID?, limit: UInt32, viewer: Actor) {
+    package init(after: UserGroupID?, limit: UInt32, viewer: Principal) {
         self.after = after
         self.limit = limit
         self.viewer = viewer
@@ -27,7 +27,7 @@ package struct ListUserGroups: DirectoryQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<[UserGroupSummary]> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<[UserGroupSummary]> {
         let groups = machine.userGroups(for: self.viewer).drop { group in self.after.map { group.id <= $0 } ?? false }
         return .answer(groups.prefix(ShardMachine.page(self.limit)).map { $0.summary(for: self.viewer.user) })
     }

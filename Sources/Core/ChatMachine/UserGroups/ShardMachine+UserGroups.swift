@@ -11,7 +11,7 @@ extension ShardMachine {
     /// Sorted by id.
     package var userGroups: [UserGroup] { self.directory.userGroups }
 
-    func userGroups(for viewer: Actor) -> [UserGroup] {
+    func userGroups(for viewer: Principal) -> [UserGroup] {
         self.refusal(of: viewer, below: .member) == nil ? self.directory.userGroups : []
     }
 
@@ -22,7 +22,7 @@ extension ShardMachine {
     }
 
     mutating func createUserGroup(
-        _ id: UserGroupID, _ patch: UserGroupPatch, by actor: Actor, _ effects: inout ApplyEffects
+        _ id: UserGroupID, _ patch: UserGroupPatch, by actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) {
         if let refusal = self.refusal(of: actor, below: .moderator) { throw refusal }
         guard self.userGroup(id) == nil else { return }
@@ -34,7 +34,7 @@ extension ShardMachine {
     }
 
     mutating func changeUserGroup(
-        _ id: UserGroupID, _ patch: UserGroupPatch, by actor: Actor, _ effects: inout ApplyEffects
+        _ id: UserGroupID, _ patch: UserGroupPatch, by actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) {
         if let refusal = self.refusal(of: actor, below: .moderator) { throw refusal }
         guard let old = self.userGroup(id) else { throw .notFound }
@@ -47,7 +47,8 @@ extension ShardMachine {
         self.replace(old, with: group, by: actor.user, &effects)
     }
 
-    mutating func deleteUserGroup(_ id: UserGroupID, by actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+    mutating func deleteUserGroup(_ id: UserGroupID, by actor: Principal, _ effects: inout ApplyEffects) throws(Refusal)
+    {
         if let refusal = self.refusal(of: actor, below: .moderator) { throw refusal }
         guard self.userGroup(id) != nil else { return }
         guard !self.isCongested else { throw .congested }

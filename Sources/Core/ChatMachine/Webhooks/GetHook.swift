@@ -23,7 +23,7 @@ package struct GetHook: ChannelQuery {
         self.secret = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         guard let hook = machine.hook(of: self.channel, self.secret) else { throw .notFound }
         return .answer(hook)
     }

@@ -32,7 +32,7 @@ package struct GetHookEvents: ChannelQuery {
         self.limit = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.hookEventsAnswer(self.hook, self.channel, after: self.after, self.limit)
     }
 }

@@ -14,12 +14,12 @@ package struct ListDeliveries: Query {
     /// nil for all.
     package let state: HookDelivery.State?
     package let limit: UInt32
-    package let viewer: Actor
+    package let viewer: Principal
     package var shardKey: ShardKey { .shard(self.shard) }
 
     package init(
         _ shard: ShardID, _ hook: HookID, before: Timestamp?, since: Timestamp?, _ state: HookDelivery.State?,
-        limit: UInt32, viewer: Actor
+        limit: UInt32, viewer: Principal
     ) {
         self.shard = shard
         self.hook = hook
@@ -49,7 +49,7 @@ package struct ListDeliveries: Query {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.deliveriesAnswer(
             self.hook, before: self.before, since: self.since, self.state, self.limit, self.viewer)
     }

@@ -7,9 +7,9 @@ package struct ListHooks: ChannelQuery {
     package static var result: AnswerCase<[HookRecord]> { .hooks }
 
     package let channel: ChannelID
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(_ channel: ChannelID, viewer: Actor) {
+    package init(_ channel: ChannelID, viewer: Principal) {
         self.channel = channel
         self.viewer = viewer
     }
@@ -23,7 +23,7 @@ package struct ListHooks: ChannelQuery {
         self.viewer = try reader.read()
     }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.hooksAnswer(self.channel, self.viewer)
     }
 }

@@ -6,14 +6,14 @@ package struct ListOutgoingHooks: DirectoryQuery {
     package static let kind = QueryKind.outgoingHooks
     package static var result: AnswerCase<[OutgoingHook]> { .outgoingHooks }
 
-    package let viewer: Actor
+    package let viewer: Principal
 
-    package init(viewer: Actor) { self.viewer = viewer }
+    package init(viewer: Principal) { self.viewer = viewer }
 
     package func encode(into writer: inout ByteWriter) { writer.write(self.viewer) }
     package init(from reader: inout ByteReader) throws(WireError) { self.viewer = try reader.read() }
 
-    package func answer(from machine: ShardMachine) throws(Refusal) -> Found<Answer> {
+    package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
         try machine.outgoingHooksAnswer(self.viewer)
     }
 }

@@ -22,8 +22,8 @@ package struct PostByHook: ChannelCommand, KeyedCommand {
 
     /// No account has this id. It keeps the idempotency keys of one webhook apart from all others.
     package static func sender(_ secret: Digest) -> UserID { UserID(high: secret.first, low: secret.second) }
-    package var actor: Actor {
-        Actor(user: Self.sender(self.secret), role: .guest, session: SessionID(high: 0, low: 0))
+    package var actor: Principal {
+        Principal(user: Self.sender(self.secret), role: .guest, session: SessionID(high: 0, low: 0))
     }
 
     package var isWellFormed: Bool {

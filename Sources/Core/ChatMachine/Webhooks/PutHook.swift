@@ -11,9 +11,9 @@ package struct PutHook: ChannelCommand {
     /// nil for a hook that is there and keeps its name.
     package let name: String?
     package let secret: Digest
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, _ hook: HookID, name: String?, secret: Digest, by actor: Actor) {
+    package init(_ channel: ChannelID, _ hook: HookID, name: String?, secret: Digest, by actor: Principal) {
         self.channel = channel
         self.hook = hook
         self.name = name

@@ -7,9 +7,9 @@ package struct PutOutgoingHook: DirectoryCommand {
     package static var introducedIn: FeatureVersion { .third }
 
     package let hook: OutgoingHook
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ hook: OutgoingHook, by actor: Actor) {
+    package init(_ hook: OutgoingHook, by actor: Principal) {
         self.hook = hook
         self.actor = actor
     }

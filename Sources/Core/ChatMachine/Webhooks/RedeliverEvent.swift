@@ -9,10 +9,10 @@ package struct RedeliverEvent: ChannelCommand {
     package let event: MessageID
     package let eventKind: EventKind
     package let hook: HookID
-    package let actor: Actor
+    package let actor: Principal
     package var channel: ChannelID { self.event.channel }
 
-    package init(_ event: MessageID, _ eventKind: EventKind, to hook: HookID, by actor: Actor) {
+    package init(_ event: MessageID, _ eventKind: EventKind, to hook: HookID, by actor: Principal) {
         self.event = event
         self.eventKind = eventKind
         self.hook = hook

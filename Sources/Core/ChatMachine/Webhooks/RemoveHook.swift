@@ -8,9 +8,9 @@ package struct RemoveHook: ChannelCommand {
 
     package let channel: ChannelID
     package let hook: HookID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ channel: ChannelID, _ hook: HookID, by actor: Actor) {
+    package init(_ channel: ChannelID, _ hook: HookID, by actor: Principal) {
         self.channel = channel
         self.hook = hook
         self.actor = actor

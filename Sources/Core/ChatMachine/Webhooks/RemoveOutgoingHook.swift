@@ -6,9 +6,9 @@ package struct RemoveOutgoingHook: DirectoryCommand {
     package static var introducedIn: FeatureVersion { .third }
 
     package let hook: HookID
-    package let actor: Actor
+    package let actor: Principal
 
-    package init(_ hook: HookID, by actor: Actor) {
+    package init(_ hook: HookID, by actor: Principal) {
         self.hook = hook
         self.actor = actor
     }

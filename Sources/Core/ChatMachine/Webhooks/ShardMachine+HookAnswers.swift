@@ -26,7 +26,7 @@ extension ShardMachine {
         guard !self.isCongested else { throw .congested }
         var content = content
         if let root = content.thread, !self.mayBeAnswered(root.seq, in: index) { content.thread = nil }
-        let author = Actor(user: id.author, role: .member, session: SessionID(high: 0, low: 0))
+        let author = Principal(user: id.author, role: .member, session: SessionID(high: 0, low: 0))
         return self.postAddressed(content, in: index, author, stored, &effects)
     }
 

@@ -198,7 +198,7 @@ extension ShardMachine {
 
     /// Has an event posted once more, under its old id.
     mutating func redeliver(
-        _ event: MessageID, _ kind: EventKind, to hook: HookID, _ actor: Actor, _ effects: inout ApplyEffects
+        _ event: MessageID, _ kind: EventKind, to hook: HookID, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) {
         let (place, isPresent) = self.hookQueues.place(of: hook, by: \.hook.id)
         guard isPresent, self.hookQueues[place].hook.isManaged(by: actor) else { throw .notFound }
@@ -226,7 +226,7 @@ extension ShardMachine {
     /// For the leader's posts, and for an owner who looks at one.
     func hookEventsAnswer(
         _ hook: HookID, _ channel: ChannelID, after: UInt64, _ limit: UInt32
-    ) throws(Refusal) -> Found<GetEvents.Answer> {
+    ) throws(Refusal) -> QueryOutcome<GetEvents.Answer> {
         guard self.hookQueues.place(of: hook, by: \.hook.id).isPresent else { throw .notFound }
         return try self.events(of: channel, after: after, limit: limit)
     }
@@ -234,8 +234,8 @@ extension ShardMachine {
     /// The delivery log of one shard, newest first.
     func deliveriesAnswer(
         _ hook: HookID, before: Timestamp?, since: Timestamp?, _ state: HookDelivery.State?, _ limit: UInt32,
-        _ viewer: Actor
-    ) throws(Refusal) -> Found<[HookDelivery]> {
+        _ viewer: Principal
+    ) throws(Refusal) -> QueryOutcome<[HookDelivery]> {
         let (place, isPresent) = self.hookQueues.place(of: hook, by: \.hook.id)
         // A shard may not have heard of a new webhook, and has nothing to tell of it.
         guard isPresent else { return .answer([]) }
@@ -301,5 +301,5 @@ extension HookQueue.Repeat: Wire {
 }
 
 extension OutgoingHook {
-    package func isManaged(by actor: Actor) -> Bool { actor.user == self.createdBy || actor.role == .admin }
+    package func isManaged(by actor: Principal) -> Bool { actor.user == self.createdBy || actor.role == .admin }
 }

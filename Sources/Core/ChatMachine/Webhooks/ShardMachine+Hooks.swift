@@ -10,7 +10,7 @@ extension ShardMachine {
     // MARK: By the channel's owners
 
     mutating func putHook(
-        _ id: HookID, _ name: String?, _ secret: Digest, of channel: ChannelID, _ actor: Actor,
+        _ id: HookID, _ name: String?, _ secret: Digest, of channel: ChannelID, _ actor: Principal,
         _ effects: inout ApplyEffects
     ) throws(Refusal) {
         let index = try self.channelWithHooks(channel, of: actor)
@@ -36,7 +36,7 @@ extension ShardMachine {
         self.record(.put(kind: .hook, key: RecordKey.of(channel, id), value: hooks[place].encoded), &effects)
     }
 
-    mutating func removeHook(_ id: HookID, of channel: ChannelID, _ actor: Actor, _ effects: inout ApplyEffects)
+    mutating func removeHook(_ id: HookID, of channel: ChannelID, _ actor: Principal, _ effects: inout ApplyEffects)
         throws(Refusal)
     {
         _ = try self.channelWithHooks(channel, of: actor)
@@ -48,12 +48,12 @@ extension ShardMachine {
         self.record(.delete(kind: .hook, key: RecordKey.of(channel, id)), &effects)
     }
 
-    func hooksAnswer(_ channel: ChannelID, _ viewer: Actor) throws(Refusal) -> Found<[HookRecord]> {
+    func hooksAnswer(_ channel: ChannelID, _ viewer: Principal) throws(Refusal) -> QueryOutcome<[HookRecord]> {
         _ = try self.channelWithHooks(channel, of: viewer)
         return .answer(self.hooks[channel] ?? [])
     }
 
-    private func channelWithHooks(_ channel: ChannelID, of actor: Actor) throws(Refusal) -> ChannelPlace {
+    private func channelWithHooks(_ channel: ChannelID, of actor: Principal) throws(Refusal) -> ChannelPlace {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
         guard actor.role > .guest, !self.channels.values[index].isDirectOrGroup,
             self.channels.values[index].isModerated(by: actor)
@@ -88,7 +88,7 @@ extension ShardMachine {
         var content = content
         // An alert is not lost because what it answers is.
         if let root = content.thread, !self.mayBeAnswered(root.seq, in: index) { content.thread = nil }
-        let author = Actor(user: hook.id.author, role: .member, session: SessionID(high: 0, low: 0))
+        let author = Principal(user: hook.id.author, role: .member, session: SessionID(high: 0, low: 0))
         return self.postAddressed(content, in: index, author, stored, &effects)
     }
 

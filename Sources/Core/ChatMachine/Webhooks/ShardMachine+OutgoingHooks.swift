@@ -9,7 +9,9 @@ extension ShardMachine {
     static let outgoingHooksEachMax = 100
 
     /// Makes a webhook, or replaces all of it. One that is already so is an answer to a repetition.
-    mutating func putOutgoingHook(_ hook: OutgoingHook, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+    mutating func putOutgoingHook(_ hook: OutgoingHook, _ actor: Principal, _ effects: inout ApplyEffects)
+        throws(Refusal)
+    {
         if let refusal = self.refusal(of: actor, below: hook.channels == nil ? .admin : .member) { throw refusal }
         let (place, isPresent) = self.directory.outgoingHooks.place(of: hook.id, by: \.id)
         var old: OutgoingHook?
@@ -37,7 +39,7 @@ extension ShardMachine {
         self.tell(hook, instead: old, &effects)
     }
 
-    mutating func removeOutgoingHook(_ id: HookID, _ actor: Actor, _ effects: inout ApplyEffects) throws(Refusal) {
+    mutating func removeOutgoingHook(_ id: HookID, _ actor: Principal, _ effects: inout ApplyEffects) throws(Refusal) {
         let (place, isPresent) = self.directory.outgoingHooks.place(of: id, by: \.id)
         guard isPresent, self.directory.outgoingHooks[place].isManaged(by: actor) else { throw .notFound }
         if let refusal = self.refusal(of: actor, below: .member) { throw refusal }
@@ -68,7 +70,7 @@ extension ShardMachine {
     }
 
     /// Their owner's, or all for administrators.
-    func outgoingHooksAnswer(_ viewer: Actor) throws(Refusal) -> Found<[OutgoingHook]> {
+    func outgoingHooksAnswer(_ viewer: Principal) throws(Refusal) -> QueryOutcome<[OutgoingHook]> {
         .answer(self.directory.outgoingHooks.filter { $0.isManaged(by: viewer) })
     }
 }

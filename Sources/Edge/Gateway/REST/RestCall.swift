@@ -11,14 +11,14 @@ struct RestCall: Sendable {
     let request: Request
     let context: RestContext
     let query: QueryParameters
-    private let authenticatedActor: Actor?
+    private let authenticatedActor: Principal?
     /// Whether a request under the same key came before this one, and nobody knows what became of it: it may have been
     /// carried out. What finds its work done answers as the first would have.
     let isRepetition: Bool
     /// False for a token without the scope `read`. Its responses show only what its request contained or created.
     let mayRead: Bool
 
-    init(request: Request, context: RestContext, actor: Actor?, mayRead: Bool, isRepetition: Bool = false)
+    init(request: Request, context: RestContext, actor: Principal?, mayRead: Bool, isRepetition: Bool = false)
         throws(Problem)
     {
         self.mayRead = mayRead
@@ -37,7 +37,7 @@ struct RestCall: Sendable {
     }
 
     /// Who asks. Routes that are not open have one.
-    var actor: Actor {
+    var actor: Principal {
         get throws(Problem) {
             guard let actor = self.authenticatedActor else { throw Problem(.unauthenticated) }
             return actor

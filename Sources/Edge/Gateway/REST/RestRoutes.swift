@@ -171,7 +171,7 @@ extension RestService {
     /// things, and not for power over others: there the directory itself is asked.
     private func caller(
         of request: Request, _ context: RestContext, for route: RestRoute
-    ) async throws -> (Actor?, Scopes) {
+    ) async throws -> (Principal?, Scopes) {
         switch route.access {
         case .open: return (nil, [])
         case .bearer: return try await self.authenticate(request, context, for: route.operation)
@@ -184,13 +184,13 @@ extension RestService {
                 return (actor, scopes)
             }
             guard account.deactivatedAt == nil else { throw AuthFailure.revoked.problem }
-            return (Actor(user: actor.user, role: account.role, session: actor.session), scopes)
+            return (Principal(user: actor.user, role: account.role, session: actor.session), scopes)
         }
     }
 
     private func authenticate(
         _ request: Request, _ context: RestContext, for operation: RouteOperation
-    ) async throws -> (Actor, Scopes) {
+    ) async throws -> (Principal, Scopes) {
         let header = request.headers[.authorization]
         switch await self.authenticator.authenticate(authorization: header) {
         case .failure(.invalid) where header.flatMap(Authenticator.bearerToken) == nil:

@@ -15,7 +15,7 @@ final class AppSocket: ChannelInboundHandler, AppSocketOutput {
     private static let unsentMax = 4 << 20
 
     private let socketMode: SocketMode
-    private let actor: Actor
+    private let actor: Principal
     private let settings: GatewaySettings
     private var decoder = WebSocketDecoder(messageBytesMax: AppAnswer.bodyBytesMax)
     /// For frames that answer nothing.
@@ -25,7 +25,7 @@ final class AppSocket: ChannelInboundHandler, AppSocketOutput {
     private var unsent = 0
     private var isClosing = false
 
-    init(_ socketMode: SocketMode, of actor: Actor, settings: GatewaySettings) {
+    init(_ socketMode: SocketMode, of actor: Principal, settings: GatewaySettings) {
         self.socketMode = socketMode
         self.actor = actor
         self.settings = settings

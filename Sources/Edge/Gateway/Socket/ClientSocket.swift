@@ -53,7 +53,7 @@ final class ClientSocket: ChannelInboundHandler {
 
     /// Who it is; known from `enter` on.
     private(set) var user = UserID(high: 0, low: 0)
-    private(set) var actor: Actor?
+    private(set) var actor: Principal?
     /// What the last load found, until `enter` takes it.
     var entrance: SocketEntrance?
     var memberships: [ChannelID: Membership] = [:]
@@ -159,7 +159,7 @@ final class ClientSocket: ChannelInboundHandler {
     /// The account has another role from here on.
     func give(_ role: Role) {
         guard let actor = self.actor else { return }
-        self.actor = Actor(user: actor.user, role: role, session: actor.session)
+        self.actor = Principal(user: actor.user, role: role, session: actor.session)
     }
 
     /// The session has ended.

@@ -34,7 +34,7 @@ struct ConnectionState {
     }
 
     struct Session {
-        var actor: Actor
+        var actor: Principal
         /// When the socket ends unless a fresh token comes.
         var endsAt: Timestamp
         let scopes: Scopes
@@ -78,11 +78,11 @@ struct ConnectionState {
 
     enum Effect {
         case verify(token: String)
-        case load(Actor, resume: [ResumePoint], cluster: String?)
+        case load(Principal, resume: [ResumePoint], cluster: String?)
         /// The user is in: take part in its channels. Comes right after `ready` is said.
         case enter
         /// The socket belongs to another session of the same user now.
-        case rebind(Actor)
+        case rebind(Principal)
         /// One text frame.
         case say([UInt8])
         case post(MessageDraft, FrameRef?)

@@ -27,7 +27,7 @@ extension GatewayServer {
 extension SocketLoop {
     struct DetachedReader: Sendable {
         let socket: UInt64
-        let actor: Actor
+        let actor: Principal
         let channels: [ChannelID]
     }
 

@@ -61,7 +61,8 @@ extension SocketLoop {
     }
 
     /// nil for a message that is gone, out of sight, too long, or can not be read now.
-    private static func json(of message: MessageID, for viewer: Actor, _ service: any ChatService) async -> [UInt8]? {
+    private static func json(of message: MessageID, for viewer: Principal, _ service: any ChatService) async -> [UInt8]?
+    {
         do throws(ServiceError) {
             guard let view = try await service.answer(GetMessage(message, viewer: viewer)), view.deletedAt == nil else {
                 return nil

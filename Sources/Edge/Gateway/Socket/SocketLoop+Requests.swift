@@ -63,7 +63,7 @@ extension SocketLoop {
     }
 
     /// Watches the user first and reads its channels then, so that no change falls between the two.
-    func load(_ actor: Actor, resume: [ResumePoint], cluster: String?, for socket: ClientSocket) {
+    func load(_ actor: Principal, resume: [ResumePoint], cluster: String?, for socket: ClientSocket) {
         self.watch(socket, actor.user)
         let resume = self.distrusting(resume)
         let id = socket.id
@@ -110,7 +110,7 @@ extension SocketLoop {
         self.users[user]?.sockets.append(socket.id)
     }
 
-    func enter(_ socket: ClientSocket, _ actor: Actor) {
+    func enter(_ socket: ClientSocket, _ actor: Principal) {
         self.endSignIn(of: socket)
         self.addToSession(socket, actor.session)
     }
@@ -121,7 +121,7 @@ extension SocketLoop {
         oldest.loop.call { $0.sockets[oldest.id]?.step(.end(.policyViolation)) }
     }
 
-    func rebind(_ socket: ClientSocket, from old: Actor?, to new: Actor) {
+    func rebind(_ socket: ClientSocket, from old: Principal?, to new: Principal) {
         guard let old, old.session != new.session else { return }
         self.checkSecondFactor(of: socket, as: new)
         self.services.sessions.remove(SocketHandle(loop: self, id: socket.id), from: old.session)
@@ -165,7 +165,7 @@ extension SocketLoop {
     }
 
     /// Any thread.
-    private func propose(_ draft: MessageDraft, _ ref: FrameRef?, by actor: Actor, socket id: UInt64) {
+    private func propose(_ draft: MessageDraft, _ ref: FrameRef?, by actor: Principal, socket id: UInt64) {
         let named = draft.content.mentions
         self.services.service.perform(draft.command(by: actor)) { result in
             self.enqueue(.posted(socket: id, ref, result, naming: named))

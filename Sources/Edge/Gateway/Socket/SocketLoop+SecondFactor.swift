@@ -5,7 +5,7 @@ import ClusterModel
 
 extension SocketLoop {
     /// Closes an open socket whose session lacks a second factor that the workspace requires.
-    func checkSecondFactor(of socket: ClientSocket, as actor: Actor) {
+    func checkSecondFactor(of socket: ClientSocket, as actor: Principal) {
         let service = self.services.service
         guard socket.isOpen, service.directory.lacksSecondFactor(actor) else { return }
         let id = socket.id

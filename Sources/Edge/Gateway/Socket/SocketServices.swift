@@ -40,7 +40,7 @@ struct SocketServices: Sendable {
     /// The answer of a channel query in the viewer's own words, for several channels of any shards.
     ///
     /// - Returns: only the channels that the viewer is a member of, in the order of `channels`.
-    func states(of channels: [ChannelID], viewer: Actor) async throws(ServiceError) -> [ChannelView] {
+    func states(of channels: [ChannelID], viewer: Principal) async throws(ServiceError) -> [ChannelView] {
         let found = try await self.ownChannels(channels, viewer: viewer)
         guard found.unavailable.isEmpty else { throw .unavailable(retryAfterSeconds: 1) }
         return found.available.channels
@@ -49,7 +49,7 @@ struct SocketServices: Sendable {
     /// The same without the channels of unavailable shards, and the threads that the viewer follows in them that have
     /// unread replies, at most `GetOwnChannels.unreadThreadsMax`.
     func ownChannels(
-        _ channels: [ChannelID], viewer: Actor, consistency: Consistency = .linearizable
+        _ channels: [ChannelID], viewer: Principal, consistency: Consistency = .linearizable
     ) async throws(ServiceError) -> Partial<GetOwnChannels.Answer> {
         let service = self.service
         let version = service.directory.registry.activeVersion
@@ -84,7 +84,7 @@ struct SocketServices: Sendable {
     }
 
     /// What `ready` says: the user, and the channels with where they stand. nil when there is no such user.
-    func sidebar(of actor: Actor) async throws(ServiceError) -> Sidebar? {
+    func sidebar(of actor: Principal) async throws(ServiceError) -> Sidebar? {
         let (user, profile): GetProfile.Answer
         let (channels, settings): GetSidebar.Answer
         do throws(ServiceError) {

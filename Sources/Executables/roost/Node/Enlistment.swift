@@ -62,7 +62,7 @@ struct Enlistment {
     }
 
     /// - Parameter clearance: for a node without an identity.
-    func run(_ clearance: BootstrapGate.Clearance) async throws -> Member {
+    func run(_ clearance: BootstrapGate.Clearance) async throws -> ClusterNode {
         let file = IdentityFile(dataDirectory: self.dataDirectory)
         if var identity = try file.load() {
             identity.boot = identity.boot.next()
@@ -119,7 +119,7 @@ struct Enlistment {
         }
     }
 
-    private func foundOrJoin(_ file: IdentityFile, _ clearance: BootstrapGate.Clearance) async throws -> Member {
+    private func foundOrJoin(_ file: IdentityFile, _ clearance: BootstrapGate.Clearance) async throws -> ClusterNode {
         let prober = TransportProber(transport: self.transport)
         let founder = Founder(
             machine: FoundingMachine(
@@ -189,7 +189,7 @@ struct Enlistment {
     /// - Returns: nil when that member could not let us in now.
     private func join(
         _ cluster: ClusterID, via address: PeerAddress, as node: NodeID, _ file: IdentityFile
-    ) async throws -> Member? {
+    ) async throws -> ClusterNode? {
         guard case .success(let hello) = await self.transport.probe(address), let peer = hello.standing.node else {
             return nil
         }
@@ -246,7 +246,7 @@ struct Enlistment {
     private func member(
         _ identity: NodeIdentity, _ file: IdentityFile, _ system: ClusterActorSystem, _ executor: LoopExecutor,
         registry: NodeRegistry?
-    ) async throws -> Member {
+    ) async throws -> ClusterNode {
         system.start()
         self.transport.attach(system, directory: self.peers)
         let recorder = self.peers.recorder
@@ -255,7 +255,7 @@ struct Enlistment {
             var reader = reader
             if let mark = try? RunMark(from: &reader), reader.isAtEnd { recorder?.peerAnnounced(mark, node) }
         }
-        let member = try await Member(
+        let member = try await ClusterNode(
             identity: identity, identityFile: file, dataDirectory: self.dataDirectory,
             bucket: self.settings.bucket, backup: self.settings.backup.settings, system: system,
             transport: self.transport, peers: self.peers,

@@ -17,14 +17,14 @@ final class FilePlaces: FileCatalogue {
         let keepers: Task<Keepers, Never>
     }
 
-    private let router: Router
+    private let router: ShardRouter
     private let host: ReplicationHost
     private let report = Mutex<Report?>(nil)
 
     /// Who has left a group meanwhile hands over what it is sent, so the answer may be a little old.
     private static let reportAge: Duration = .seconds(10)
 
-    init(router: Router, host: ReplicationHost) {
+    init(router: ShardRouter, host: ReplicationHost) {
         self.router = router
         self.host = host
     }

@@ -53,7 +53,7 @@ final class Node: Sendable {
     private let metricsListener: Task<Void, Never>?
     private let redirects: (any Channel)?
     private let httpAddress: String
-    private let member = Mutex<Member?>(nil)
+    private let member = Mutex<ClusterNode?>(nil)
 
     private init(
         settings: ServeSettings, logger: Logger, dataDirectory: String, group: MultiThreadedEventLoopGroup,
@@ -333,7 +333,7 @@ final class Node: Sendable {
     }
 
     /// After a crash the log continues in a new segment. On a full disk, only the reserve has room for one.
-    private func enlist(_ enlistment: Enlistment, _ clearance: BootstrapGate.Clearance) async throws -> Member {
+    private func enlist(_ enlistment: Enlistment, _ clearance: BootstrapGate.Clearance) async throws -> ClusterNode {
         do {
             return try await enlistment.run(clearance)
         } catch ReplicationFailure.log(.disk(let failure)) where [ENOSPC, EDQUOT].contains(failure.errorNumber) {

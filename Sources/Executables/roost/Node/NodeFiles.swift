@@ -21,7 +21,7 @@ final class NodeFiles: Sendable {
 
     /// Opens the disk and starts the node's `PersistenceActor`, so it must run before the first peer connects.
     init(
-        dataDirectory: String, bucket: BucketSettings?, cluster: ClusterID, router: Router, host: ReplicationHost,
+        dataDirectory: String, bucket: BucketSettings?, cluster: ClusterID, router: ShardRouter, host: ReplicationHost,
         system: ClusterActorSystem
     ) throws {
         let logger = Logger(label: "roost.files")
@@ -43,7 +43,7 @@ final class NodeFiles: Sendable {
             chunks: self.chunks, bucket: self.bucket, catalogue: FilePlaces(router: router, host: host), system: system,
             logger: logger)
         var keeping = FileKeeperSettings()
-        // `Member.keep` logs why a disk cannot be measured.
+        // `ClusterNode.keep` logs why a disk cannot be measured.
         keeping.isShortOfSpace = { (try? reserve.measure().isShort) ?? false }
         self.keeper = FileKeeper(store: self.store, settings: keeping, now: { .wallClock })
         PersistenceActor.host(on: system, disk: self.chunks, bucket: self.bucket, replicas: host, logger: logger)

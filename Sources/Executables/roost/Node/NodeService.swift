@@ -15,7 +15,7 @@ import Synchronization
 /// that `/health` and `/ready` can say what it waits for.
 final class NodeService: ChatService, FeedSource {
     private struct State {
-        var router: Router?
+        var router: ShardRouter?
         var files: (any ChunkStore)?
         var webhooks: (any WebhookOperations)?
         var backups: (any BackupOperations)?
@@ -44,11 +44,11 @@ final class NodeService: ChatService, FeedSource {
         self.links = links
     }
 
-    private var router: Router? { self.state.withLock { $0.router } }
+    private var router: ShardRouter? { self.state.withLock { $0.router } }
 
     /// From now on everything goes to the router.
     func becameMember(
-        _ router: Router, files: any ChunkStore, webhooks: any WebhookOperations, backups: any BackupOperations
+        _ router: ShardRouter, files: any ChunkStore, webhooks: any WebhookOperations, backups: any BackupOperations
     ) {
         let sink = self.state.withLock { state in
             state.router = router
@@ -87,7 +87,7 @@ final class NodeService: ChatService, FeedSource {
     }
 
     func searchAvailable(
-        _ request: SearchRequest, viewer: Actor, consistency: Consistency
+        _ request: SearchRequest, viewer: Principal, consistency: Consistency
     ) async throws(ServiceError) -> PartialSearch {
         guard let router = self.router else { throw .unavailable(retryAfterSeconds: 1) }
         return try await router.searchAvailable(request, viewer: viewer, consistency: consistency)

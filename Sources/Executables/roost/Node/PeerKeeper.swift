@@ -30,7 +30,7 @@ final class PeerKeeper: PeerDirectory, Sendable {
     }
     private struct Parts {
         let host: ReplicationHost
-        let router: Router
+        let router: ShardRouter
         let gossip: GossipShell
         let links: NodeLinks
     }
@@ -51,7 +51,7 @@ final class PeerKeeper: PeerDirectory, Sendable {
     func isConnected(_ node: NodeID) -> Bool { self.state.withLock { $0.connected.contains(node) } }
 
     /// The parts hear of what is connected already: a join goes over a connection.
-    func becameMember(node: NodeID, host: ReplicationHost, router: Router, gossip: GossipShell, links: NodeLinks) {
+    func becameMember(node: NodeID, host: ReplicationHost, router: ShardRouter, gossip: GossipShell, links: NodeLinks) {
         let connected = self.state.withLock { state in
             state.node = node
             state.member = Parts(host: host, router: router, gossip: gossip, links: links)

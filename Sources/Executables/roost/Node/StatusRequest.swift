@@ -55,7 +55,7 @@ struct StatusRequest: Sendable {
     private var failure: NodeFailure { NodeFailure("\(self.path): \(String(cString: strerror(errno)))") }
 }
 
-extension Member {
+extension ClusterNode {
     /// Until the task is cancelled.
     func answerStatusRequests(dataDirectory: String) async {
         let request = StatusRequest(dataDirectory: dataDirectory)

@@ -18,14 +18,14 @@ final class RecoveryAgent: Sendable {
     private static let leaseTime = Duration.seconds(30)
     private static let callTimeout = Duration.seconds(10)
 
-    let member: Member
+    let member: ClusterNode
     private let transport: PeerTransport
     private let gateway: GatewayServer
     private let lease = Mutex<(run: UInt64, until: ContinuousClock.Instant)?>(nil)
     /// The incarnations that the sockets were reset for, and until when starting nodes are told of them.
     private let announced = Mutex<[ShardID: (incarnation: GroupIncarnation, until: ContinuousClock.Instant)]>([:])
 
-    init(member: Member, transport: PeerTransport, gateway: GatewayServer) {
+    init(member: ClusterNode, transport: PeerTransport, gateway: GatewayServer) {
         self.member = member
         self.transport = transport
         self.gateway = gateway

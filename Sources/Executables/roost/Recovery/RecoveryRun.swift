@@ -33,7 +33,7 @@ struct RecoveryRun {
     /// For the audit log, which may take entries only after the run.
     private(set) var note: AuditNote?
 
-    var member: Member { self.agent.member }
+    var member: ClusterNode { self.agent.member }
     var node: NodeID { self.member.identity.node }
     var registry: NodeRegistry { self.member.router.directory.registry }
     var replicas: [ReplicaReport] { self.surveys.values.flatMap(\.replicas) }

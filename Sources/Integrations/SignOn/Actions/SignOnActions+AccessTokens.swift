@@ -65,7 +65,7 @@ private final class ProviderTokenCheck: ProviderTokens {
                 SessionID(of: account.id, sid: SessionHandle.sid($0, at: identity.provider), at: identity.provider)
             } ?? SessionID(of: account.id, "token", access.tokenID, at: identity.provider)
         return Authenticated(
-            actor: Actor(user: account.id, role: account.role, session: session), issuedAt: access.issuedAt,
+            actor: Principal(user: account.id, role: account.role, session: session), issuedAt: access.issuedAt,
             expiresAt: access.expiresAt)
     }
 

@@ -9,7 +9,7 @@ import UseCases
 // An administrator links and unlinks the identities of other people.
 
 extension SignOnActions {
-    package func assign(_ identity: IdentityKey, to user: UserID, by actor: Actor) async throws {
+    package func assign(_ identity: IdentityKey, to user: UserID, by actor: Principal) async throws {
         try self.actions.requireFifthVersion(to: "link an identity")
         _ = try await self.actions.otherPerson(user, than: actor)
         guard self.providers[identity.provider] != nil else {
@@ -34,7 +34,8 @@ extension SignOnActions {
     }
 
     /// Also ends the sessions that came through the provider, which need not be configured any more.
-    package func removeIdentity(at name: String, from user: UserID, by actor: Actor, _ logger: Logger) async throws {
+    package func removeIdentity(at name: String, from user: UserID, by actor: Principal, _ logger: Logger) async throws
+    {
         try self.actions.requireFifthVersion(to: "unlink an identity")
         _ = try await self.actions.otherPerson(user, than: actor)
         guard try await self.identities(of: user).contains(where: { $0.key.provider == name }) else {

@@ -25,7 +25,7 @@ extension SignOnActions {
 
     /// The URL that starts a link for `actor`, whose identity the caller has confirmed.
     package func prepareLink(
-        of provider: any RedirectProvider, by actor: Actor, next: String?, publicURL: String
+        of provider: any RedirectProvider, by actor: Principal, next: String?, publicURL: String
     ) throws -> (url: String, cookie: FlowCookie) {
         let seal = try self.seal()
         let secret = FlowSecret(next: try ReturnPath.checked(next), linkingSession: actor.session)

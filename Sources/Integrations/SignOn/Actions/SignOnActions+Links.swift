@@ -56,7 +56,7 @@ extension SignOnActions {
     }
 
     /// Also ends the other sessions that came through the provider.
-    package func unlink(_ name: String, by actor: Actor, _ logger: Logger) async throws {
+    package func unlink(_ name: String, by actor: Principal, _ logger: Logger) async throws {
         let identities = try await self.identities(of: actor.user).map(\.key)
         let linked = identities.map(\.provider)
         guard let identity = identities.first(where: { $0.provider == name }) else {

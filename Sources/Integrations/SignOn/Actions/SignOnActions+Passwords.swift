@@ -52,7 +52,7 @@ extension SignOnActions {
 
     /// Links an LDAP identity to `actor`, whose own identity the caller has confirmed.
     package func link(
-        _ provider: any PasswordProvider, username: String, password: String, by actor: Actor,
+        _ provider: any PasswordProvider, username: String, password: String, by actor: Principal,
         with signIn: SignInActions, from client: SignInClient
     ) async throws {
         let name = FoldedName.typedUsername(username)

@@ -62,7 +62,7 @@ extension ChatActions {
     package func content(
         of post: HookPost, in channel: ChannelID, thread: MessageID?, attachments: String,
         isAlsoInChannel: Bool = false,
-        by actor: Actor
+        by actor: Principal
     ) async -> MessageContent {
         var (mentions, broadcast) = await self.addressees(of: post, in: channel, by: actor)
         if post.call == .channel {
@@ -76,7 +76,7 @@ extension ChatActions {
     }
 
     private func addressees(
-        of post: HookPost, in channel: ChannelID, by actor: Actor
+        of post: HookPost, in channel: ChannelID, by actor: Principal
     ) async -> (mentions: [Mention], broadcast: Broadcast?) {
         guard post.linksNames || !post.mentioned.isEmpty else { return ([], nil) }
         let draft = MessageDraft(
@@ -95,7 +95,7 @@ extension ChatActions {
     /// The message that a reply to `message` belongs under: its thread's root, or the message itself.
     ///
     /// - Returns: nil if `actor` cannot see such a message.
-    package func threadRoot(of message: MessageID, for actor: Actor) async throws -> MessageID? {
+    package func threadRoot(of message: MessageID, for actor: Principal) async throws -> MessageID? {
         do {
             return try await self.answer(GetMessage(message, viewer: actor)).map { $0.content.thread ?? message }
         } catch let problem as Problem where problem.code == .notFound {

@@ -113,7 +113,7 @@ extension ChatActions {
     }
 
     package func joining<Result>(
-        _ channel: ChannelID, by actor: Actor, _ work: () async throws -> Result
+        _ channel: ChannelID, by actor: Principal, _ work: () async throws -> Result
     ) async throws -> Result {
         do {
             return try await work()

@@ -92,7 +92,7 @@ package struct UploadMethods: Sendable {
     }
 
     /// A file whose bytes have all arrived, and the pieces that they are in.
-    private func arrived(_ id: FileID, by actor: Actor) async throws -> (file: FileRecord, pieces: [FilePiece]) {
+    private func arrived(_ id: FileID, by actor: Principal) async throws -> (file: FileRecord, pieces: [FilePiece]) {
         let refusal = SlackRefusal("file_not_found", "'\(id)' is not a pending upload of this bot.")
         guard id.shard == .directory || self.actions.chat.channelShards.contains(id.shard) else { throw refusal }
         do {
@@ -112,7 +112,7 @@ package struct UploadMethods: Sendable {
 
     /// The same file in a channel, complete.
     private func copy(
-        _ file: FileRecord, _ pieces: [FilePiece], to channel: ChannelID, by actor: Actor
+        _ file: FileRecord, _ pieces: [FilePiece], to channel: ChannelID, by actor: Principal
     ) async throws -> FileRecord {
         guard let place = try await self.admit(actor.user) else { throw Problem(.overloaded) }
         defer { withExtendedLifetime(place) {} }
@@ -132,7 +132,7 @@ package struct UploadMethods: Sendable {
         return try await self.files.complete(made, pieces, by: actor)
     }
 
-    private func copy(_ piece: FilePiece, from shard: ShardID, to file: FileID, by actor: Actor) async throws {
+    private func copy(_ piece: FilePiece, from shard: ShardID, to file: FileID, by actor: Principal) async throws {
         if shard != file.shard {
             let store = try self.files.chunks()
             try await store.read(piece.chunks, of: shard) { _, bytes in

@@ -75,7 +75,7 @@ extension ChatActions {
                 let query = ListDeliveries(
                     shard, HookID(subscriptionOf: bot), before: before, since: nil, stored,
                     limit: UInt32(ShardMachine.pageMax),
-                    viewer: Actor(bot, as: .member))
+                    viewer: Principal(bot, as: .member))
                 tasks.addTask { try await self.answer(query) }
             }
             return try await tasks.reduce([], +).sorted { ($1.at, $1.event) < ($0.at, $0.event) }

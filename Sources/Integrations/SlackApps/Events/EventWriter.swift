@@ -28,7 +28,7 @@ struct EventWriter: Sendable {
             if source.event.channel == .accounts {
                 self.account = try await chat.answer(GetProfile(source.event.actor))
             } else if case .messageEdited(let view) = source.event.body {
-                let query = ListEdits(view.id, viewer: Actor(source.app.bot, as: .member))
+                let query = ListEdits(view.id, viewer: Principal(source.app.bot, as: .member))
                 self.previous = try await chat.answer(query, consistency: .local).last { $0.seq < source.event.seq }
             }
         } catch .refused(.notFound) {

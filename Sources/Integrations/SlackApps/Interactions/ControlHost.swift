@@ -18,7 +18,7 @@ package struct ControlHost: Sendable {
     private let place: Place
     private let controls: [BlockControl]
 
-    package init(message id: MessageID, of person: Actor, clientID: String?, _ environment: Interaction.Environment)
+    package init(message id: MessageID, of person: Principal, clientID: String?, _ environment: Interaction.Environment)
         async throws
     {
         try Interaction.checkIsPerson(person)
@@ -33,7 +33,7 @@ package struct ControlHost: Sendable {
         self.controls = BlockControl.all(in: MessageBlocks(stored: view.content.blocks).all)
     }
 
-    package init(ephemeral id: String, of person: Actor, clientID: String?, _ environment: Interaction.Environment)
+    package init(ephemeral id: String, of person: Principal, clientID: String?, _ environment: Interaction.Environment)
         async throws
     {
         try Interaction.checkIsPerson(person)
@@ -51,7 +51,7 @@ package struct ControlHost: Sendable {
         self.controls = BlockControl.all(in: stored.blocks)
     }
 
-    package init(view id: String, of person: Actor, clientID: String?, _ environment: Interaction.Environment)
+    package init(view id: String, of person: Principal, clientID: String?, _ environment: Interaction.Environment)
         async throws
     {
         let open = try await OpenView(id, of: person, clientID: clientID, environment)

@@ -28,7 +28,7 @@ package struct Interaction: Sendable {
 
     let environment: Environment
     let app: BotApp
-    let person: Actor
+    let person: Principal
     let username: String
     /// Acts as the app's bot.
     let slack: SlackActions
@@ -38,7 +38,7 @@ package struct Interaction: Sendable {
     var ids: SlackIDs { self.slack.encoder.ids }
     var appName: String { self.slack.encoder.directory.accounts[self.app.bot]?.username ?? "app" }
 
-    package init(of person: Actor, with bot: UserID, clientID: String?, _ environment: Environment) async throws {
+    package init(of person: Principal, with bot: UserID, clientID: String?, _ environment: Environment) async throws {
         let directory = environment.actions.chat.directory
         guard directory.accounts.app(bot) != nil else { throw Problem(.notFound) }
         guard let app = directory.accounts.runningApp(bot),
@@ -59,7 +59,7 @@ package struct Interaction: Sendable {
     }
 
     /// An approval by a click must be a person's.
-    static func checkIsPerson(_ actor: Actor) throws(Problem) {
+    static func checkIsPerson(_ actor: Principal) throws(Problem) {
         guard !actor.isBot else { throw Problem(.forbidden, detail: "Bots cannot use an app's controls.") }
     }
 
@@ -155,7 +155,7 @@ extension SlackActions {
     init?(_ actions: ChatActions, for app: BotApp, baseURL: String) {
         guard let actor = app.actor else { return nil }
         let role = actions.chat.directory.accounts[app.bot]?.role ?? actor.role
-        self.init(actions, as: Actor(user: actor.user, role: role, session: actor.session), baseURL: baseURL)
+        self.init(actions, as: Principal(user: actor.user, role: role, session: actor.session), baseURL: baseURL)
     }
 
     var canWrite: Bool { self.encoder.directory.accounts.bot(self.actor.user)?.scopes.contains(.write) ?? false }
@@ -168,18 +168,18 @@ extension ChatActions {
     }
 
     /// nil unless the viewer is in the channel or could join it.
-    func visible(_ channel: ChannelID, to viewer: Actor) async throws -> ChannelView? {
+    func visible(_ channel: ChannelID, to viewer: Principal) async throws -> ChannelView? {
         try await self.channels([channel], viewer: viewer.browsing, .linearizable).first
     }
 
     /// With the user's current role; nil for an unknown or deactivated user.
-    func activeActor(_ user: UserID) async throws -> Actor? {
+    func activeActor(_ user: UserID) async throws -> Principal? {
         if let account = self.chat.directory.accounts[user] {
-            return account.deactivatedAt == nil ? Actor(user, as: account.role) : nil
+            return account.deactivatedAt == nil ? Principal(user, as: account.role) : nil
         }
         do {
             let record = try await self.user(user)
-            return record.deactivatedAt == nil ? Actor(user, as: record.role) : nil
+            return record.deactivatedAt == nil ? Principal(user, as: record.role) : nil
         } catch let problem as Problem where problem.code == .notFound {
             return nil
         }

@@ -17,7 +17,7 @@ struct InteractionClaim: Sendable, Hashable {
     }
 
     /// The app, with the session of its current secrets. Rotating them revokes the claim.
-    let app: Actor
+    let app: Principal
     let user: UserID
     let at: Timestamp
     /// Random, and not 0.

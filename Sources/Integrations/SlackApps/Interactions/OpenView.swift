@@ -17,7 +17,7 @@ package struct OpenView: Sendable {
     var controls: [BlockControl] { BlockControl.all(in: self.view.childObjects("blocks")) }
 
     /// Throws `notFound` for anyone else's view.
-    package init(_ text: String, of person: Actor, clientID: String?, _ environment: Interaction.Environment)
+    package init(_ text: String, of person: Principal, clientID: String?, _ environment: Interaction.Environment)
         async throws
     {
         try Interaction.checkIsPerson(person)

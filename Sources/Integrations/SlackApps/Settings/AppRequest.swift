@@ -14,7 +14,7 @@ package struct AppRequest: Sendable {
     ///   - botScopes: nil for a bot that does not exist yet.
     ///   - posts: judges the URLs that are new.
     package init(
-        _ object: JSONObject, changing old: AppSettings = AppSettings(), botScopes: Scopes?, by actor: Actor,
+        _ object: JSONObject, changing old: AppSettings = AppSettings(), botScopes: Scopes?, by actor: Principal,
         posts: (any OutgoingPosts)?
     ) throws(Problem) {
         let mayReadEmail = old.readsEmail || actor.role == .admin

@@ -11,13 +11,13 @@ import UseCases
 
 extension ChatActions {
     /// - Returns: nil if the bot has no app.
-    package func app(of bot: UserID, for viewer: Actor) async throws -> BotApp? {
+    package func app(of bot: UserID, for viewer: Principal) async throws -> BotApp? {
         try self.requireApps()
         return try await self.answer(GetBotApp(bot, viewer: viewer))
     }
 
     /// - Throws: 404 if the bot has no app.
-    package func existingApp(of bot: UserID, for viewer: Actor) async throws -> BotApp {
+    package func existingApp(of bot: UserID, for viewer: Principal) async throws -> BotApp {
         guard let app = try await self.app(of: bot, for: viewer) else {
             throw Problem(.notFound, detail: "The bot has no app.")
         }
@@ -30,7 +30,7 @@ extension ChatActions {
 
     /// Creates a bot with its app. A deleted bot keeps its username, so whatever could refuse the app is checked first.
     package func createApp(
-        _ request: AppRequest, with bot: BotRequest, by actor: Actor, _ logger: Logger
+        _ request: AppRequest, with bot: BotRequest, by actor: Principal, _ logger: Logger
     ) async throws -> (bot: UserID, secrets: IssuedAppSecrets) {
         try self.requireApps()
         guard self.chat.directory.accounts.apps.count < BotApp.countMax else { throw Self.tooManyApps }
@@ -39,7 +39,8 @@ extension ChatActions {
         return (id, try await self.createApp(request, of: id, by: actor))
     }
 
-    package func createApp(_ request: AppRequest, of bot: UserID, by actor: Actor) async throws -> IssuedAppSecrets {
+    package func createApp(_ request: AppRequest, of bot: UserID, by actor: Principal) async throws -> IssuedAppSecrets
+    {
         let secrets = IssuedAppSecrets(for: bot, at: self.now())
         try await self.put(request.settings, request.commands, secrets, of: bot, version: 1, by: actor)
         return secrets
@@ -49,7 +50,7 @@ extension ChatActions {
     ///
     /// - Parameter secrets: replace the present ones.
     package func changeApp(
-        of bot: UserID, secrets: IssuedAppSecrets? = nil, by actor: Actor,
+        of bot: UserID, secrets: IssuedAppSecrets? = nil, by actor: Principal,
         _ change: (AppSettings) throws -> (AppSettings, [BotCommand]?) = { ($0, nil) }
     ) async throws {
         var triesLeft = 5
@@ -67,7 +68,7 @@ extension ChatActions {
 
     private func put(
         _ settings: AppSettings, _ commands: [BotCommand]?, _ secrets: IssuedAppSecrets?, of bot: UserID,
-        version: UInt64, by actor: Actor
+        version: UInt64, by actor: Principal
     ) async throws {
         var settings = settings
         settings.eventKinds = AppEventNames.kinds(of: settings.events)
@@ -88,7 +89,7 @@ extension ChatActions {
     }
 
     /// Names the command that another bot has. The directory's own refusal does not.
-    private func checkCommands(_ commands: [BotCommand]?, of bot: UserID?, _ actor: Actor) async throws {
+    private func checkCommands(_ commands: [BotCommand]?, of bot: UserID?, _ actor: Principal) async throws {
         guard let commands, !commands.isEmpty else { return }
         let accounts = self.chat.directory.accounts
         // Offers leave out the bots of guests, which keep their commands.

@@ -48,7 +48,7 @@ package final class AppConnection: @unchecked Sendable {
     private static let unreadMax = 256 << 10
     private static let frameCost = 1 << 10
 
-    let actor: Actor
+    let actor: Principal
     let loop: any EventLoop
     private let node: NodeID
     private let isAllowed: () -> Bool
@@ -72,7 +72,8 @@ package final class AppConnection: @unchecked Sendable {
 
     /// - Parameter isAllowed: whether the app still has the right to this connection.
     init(
-        actor: Actor, node: NodeID, loop: any EventLoop, output: any AppSocketOutput, isAllowed: @escaping () -> Bool,
+        actor: Principal, node: NodeID, loop: any EventLoop, output: any AppSocketOutput,
+        isAllowed: @escaping () -> Bool,
         isNodeReady: @escaping () -> Bool, onClose: @escaping (AppConnection) -> Void
     ) {
         self.actor = actor

@@ -32,14 +32,14 @@ final class LocalConnections: Sendable {
     }
 
     /// Whether these secrets are current, the bot and its owner have their rights, and the app is in Socket Mode.
-    func allows(_ actor: Actor) -> Bool {
+    func allows(_ actor: Principal) -> Bool {
         let accounts = self.chat.directory.accounts
         guard let app = accounts.app(actor.user) else { return false }
         return app.settings.requestURL == nil && !accounts.haveEnded(actor.user, actor.session)
     }
 
     /// Call it on `loop`.
-    func add(_ output: any AppSocketOutput, of actor: Actor, on loop: any EventLoop) -> AppConnection {
+    func add(_ output: any AppSocketOutput, of actor: Principal, on loop: any EventLoop) -> AppConnection {
         let connection = AppConnection(
             actor: actor, node: self.chat.nodeID, loop: loop, output: output, isAllowed: { self.allows(actor) },
             isNodeReady: { self.chat.readiness.isReady }, onClose: { self.remove($0) })

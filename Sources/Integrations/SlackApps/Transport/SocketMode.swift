@@ -49,13 +49,13 @@ package final class SocketMode: Sendable {
     // MARK: Connecting
 
     /// A ticket for one connection of the app whose app token `actor` has shown.
-    package func ticket(for actor: Actor) -> String { self.tickets.issue(to: actor, by: self.chat.nodeID).text }
+    package func ticket(for actor: Principal) -> String { self.tickets.issue(to: actor, by: self.chat.nodeID).text }
 
     /// Uses up the ticket.
     ///
     /// - Returns: whose it is; nil if it is not valid or its app has lost the right to connect.
     /// - Throws: if the node that issued it does not respond.
-    package func redeem(_ text: String) async throws -> Actor? {
+    package func redeem(_ text: String) async throws -> Principal? {
         guard let ticket = SocketTicket(text) else { return nil }
         let session: SessionID?
         if ticket.issuer == self.chat.nodeID {
@@ -66,7 +66,7 @@ package final class SocketMode: Sendable {
             session = reply.session
         }
         guard let session else { return nil }
-        let actor = Actor(user: ticket.bot, role: .member, session: session)
+        let actor = Principal(user: ticket.bot, role: .member, session: session)
         // This node's copy of the directory may be behind the issuer's.
         for _ in 0..<20 where ticket.issuer != self.chat.nodeID && !self.local.allows(actor) {
             try await Task.sleep(for: .milliseconds(50))
@@ -75,7 +75,7 @@ package final class SocketMode: Sendable {
     }
 
     /// Greets the app on a socket whose ticket was redeemed. Call it on `loop`.
-    package func connect(_ output: any AppSocketOutput, of actor: Actor, on loop: any EventLoop) -> AppConnection {
+    package func connect(_ output: any AppSocketOutput, of actor: Principal, on loop: any EventLoop) -> AppConnection {
         self.local.add(output, of: actor, on: loop)
     }
 

@@ -54,7 +54,7 @@ final class SocketTickets: Sendable {
 
     private let issued = Mutex<[UserID: [Issued]]>([:])
 
-    func issue(to actor: Actor, by node: NodeID, at now: ContinuousClock.Instant = .now) -> SocketTicket {
+    func issue(to actor: Principal, by node: NodeID, at now: ContinuousClock.Instant = .now) -> SocketTicket {
         let ticket = SocketTicket(issuer: node, bot: actor.user)
         self.issued.withLock { issued in
             issued = issued.filter { $0.value.contains { $0.expiry > now } }

@@ -43,7 +43,7 @@ import Testing
                 id: Self.outgoing, name: "", url: "https://ci.example/", events: EventKinds(.messageCreated),
                 channels: nil, secret: "whsec_a", createdBy: ada, createdAt: .zero)
             world.service.apply(SetActiveVersion(.third))
-            let by = Actor(user: ada, role: .admin, session: SessionID(high: 0, low: 0))
+            let by = Principal(user: ada, role: .admin, session: SessionID(high: 0, low: 0))
             try #require(world.service.apply(PutOutgoingHook(hook, by: by)) == .done)
         }
 
@@ -55,7 +55,7 @@ import Testing
                 id: try Self.file(in: world), home: .channel(channel), uploader: ada, createdAt: .zero, name: "a",
                 contentType: "text/plain", size: 0)
             world.service.apply(SetActiveVersion(.third))
-            let by = Actor(user: ada, role: .admin, session: SessionID(high: 0, low: 0))
+            let by = Principal(user: ada, role: .admin, session: SessionID(high: 0, low: 0))
             guard case .file = world.service.apply(CreateFile(file, by: by)) else { throw MissingFile() }
         }
 

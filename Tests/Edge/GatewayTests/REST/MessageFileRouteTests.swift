@@ -16,7 +16,7 @@ import Testing
         let home = try #require(ChannelID(channel))
         let shard = node.service.shard(of: home)
         let file = FileID(high: 5, low: 1 << 16 | UInt64(shard.rawValue))
-        let by = Actor(user: try #require(UserID(ada.id)), role: .member, session: SessionID(high: 0, low: 0))
+        let by = Principal(user: try #require(UserID(ada.id)), role: .member, session: SessionID(high: 0, low: 0))
         func post(_ fields: String, to path: String = "/v1/messages") async throws -> RestReply {
             try await node.send(
                 .post, path, #"{"channel_id":"\#(channel)","file_ids":["\#(file)"]\#(fields)}"#, token: ada.access)

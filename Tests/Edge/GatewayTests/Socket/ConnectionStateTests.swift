@@ -7,7 +7,8 @@ import Testing
 @testable import Gateway
 
 @Suite struct ConnectionStateTests {
-    private static let anna = Actor(user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 2))
+    private static let anna = Principal(
+        user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 2))
     private static let start: Int64 = 1_000_000
 
     /// A machine with its clock.
@@ -40,7 +41,7 @@ import Testing
         }
     }
 
-    private static func token(until milliseconds: Int64, actor: Actor = Self.anna) -> Authenticated {
+    private static func token(until milliseconds: Int64, actor: Principal = Self.anna) -> Authenticated {
         Authenticated(
             actor: actor, issuedAt: Timestamp(milliseconds: Self.start),
             expiresAt: Timestamp(milliseconds: Self.start + milliseconds))
@@ -182,7 +183,7 @@ import Testing
         bench.goLive(for: 20_000)
         #expect(self.closeCode(bench.tick(at: 19_999)) == nil)
         _ = bench.text(#"{"type":"auth","token":"u","ref":"again"}"#)
-        let stranger = Actor(user: UserID(high: 9, low: 9), role: .admin, session: SessionID(high: 9, low: 9))
+        let stranger = Principal(user: UserID(high: 9, low: 9), role: .admin, session: SessionID(high: 9, low: 9))
         let refused = self.said(bench.step(.verified(.success(Self.token(until: 90_000, actor: stranger)))))
         #expect(refused.first?.string("code") == "forbidden")
         _ = bench.text(#"{"type":"auth","token":"u","ref":"again"}"#)

@@ -60,8 +60,8 @@ final class SocketScene: Sendable {
         await scene.server.stop()
     }
 
-    func actor(_ user: UserID, session: UInt64 = 1) -> Actor {
-        Actor(user: user, role: .member, session: SessionID(high: user.low, low: session))
+    func actor(_ user: UserID, session: UInt64 = 1) -> Principal {
+        Principal(user: user, role: .member, session: SessionID(high: user.low, low: session))
     }
 
     func token(_ user: UserID, session: UInt64 = 1) async throws -> String {

@@ -111,7 +111,7 @@ extension RestService {
     /// The accounts of a page, and where the next one begins if there is one. A guest's page has people it shares a
     /// channel with only, and so has its cursor.
     private func accounts(
-        prefix: String, after: String, limit: UInt32, includesDeactivated: Bool, viewer: Actor,
+        prefix: String, after: String, limit: UInt32, includesDeactivated: Bool, viewer: Principal,
         _ consistency: Consistency
     ) async throws -> (page: [AccountRecord], next: String?) {
         func listed(after: String, limit: UInt32) async throws -> [AccountRecord] {

@@ -34,7 +34,7 @@ extension RestService {
     }
 
     /// Everybody loads it from now on, so it has to be one, and nothing bad may be in it.
-    private func checkPicture(_ id: FileID, by actor: Actor) async throws {
+    private func checkPicture(_ id: FileID, by actor: Principal) async throws {
         func unusable(_ detail: String) -> Problem { Problem([FieldError(field: "file_id", detail: detail)]) }
         // People's pictures are in other shards.
         guard id.shard == .directory else { throw unusable("must be a file with the purpose 'emoji'") }

@@ -56,7 +56,7 @@ extension RestService {
         return .noContent
     }
 
-    private func flag(_ id: FlagID, isOpen: Bool, _ actor: Actor) async throws -> FlagRecord? {
+    private func flag(_ id: FlagID, isOpen: Bool, _ actor: Principal) async throws -> FlagRecord? {
         let query = ListFlags(isOpen: isOpen, after: id.predecessor, limit: 1, by: actor)
         let flags = try await self.answer(query)
         return flags.first { $0.id == id }

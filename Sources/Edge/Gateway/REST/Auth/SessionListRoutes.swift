@@ -43,7 +43,7 @@ extension RestService {
     }
 
     private func page(
-        _ views: ArraySlice<SessionView>, _ page: ListPage, _ actor: Actor, isLast: Bool = true
+        _ views: ArraySlice<SessionView>, _ page: ListPage, _ actor: Principal, isLast: Bool = true
     ) -> RestAnswer {
         .json { writer in
             page.write(Array(views), next: isLast ? nil : views.last?.session.id.description, to: &writer) {

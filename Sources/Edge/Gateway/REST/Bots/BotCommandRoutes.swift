@@ -89,7 +89,7 @@ extension RestService {
         }
     }
 
-    private func thread(of request: InvokeRequest, for actor: Actor) async throws -> MessageID? {
+    private func thread(of request: InvokeRequest, for actor: Principal) async throws -> MessageID? {
         guard let named = request.thread else { return nil }
         // Older nodes would reject the bot's response.
         guard self.chat.directory.registry.activeVersion >= .fourth else { throw Problem(.unsupportedVersion) }
@@ -101,7 +101,7 @@ extension RestService {
 
     /// Who asks is told at once where no answer could come.
     private func checkAnswering(_ bot: BotRecord, named name: String, in channel: ChannelID) async throws {
-        let actor = Actor(user: bot.id, role: .member, session: SessionID(high: 0, low: 0))
+        let actor = Principal(user: bot.id, role: .member, session: SessionID(high: 0, low: 0))
         do {
             _ = try await self.actions.channel(channel, viewer: actor)
         } catch let problem as Problem where problem.code == .notFound {
@@ -128,7 +128,7 @@ extension RestService {
         } else {
             // Both must still see the channel: the response may quote it.
             let asker = try await self.account(claim.user)
-            for viewer in [actor, Actor(asker.id, as: asker.role)] {
+            for viewer in [actor, Principal(asker.id, as: asker.role)] {
                 _ = try await self.actions.channel(claim.channel, viewer: viewer)
             }
             let answer = CommandAnswer(id: id, text: request.text, channel: claim.channel, bot: actor.user)

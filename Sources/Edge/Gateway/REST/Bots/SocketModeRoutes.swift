@@ -36,7 +36,7 @@ extension RestService {
         return "\(scheme)://\(base.authority)\(base.path)/ws?ticket=\(socketMode.ticket(for: actor))"
     }
 
-    private func appTokenHolder(_ call: RestCall) async throws -> Actor {
+    private func appTokenHolder(_ call: RestCall) async throws -> Principal {
         let arguments = try await call.slackArguments()
         let header = call.request.headers[.authorization].flatMap(Authenticator.bearerToken)
         guard let token = header ?? arguments.object["token"]?.asString else {

@@ -24,7 +24,7 @@ extension RestService {
     }
 
     /// What a request made of which nobody heard: it is repeated within minutes.
-    private func isRecent(_ channel: ChannelRecord, by actor: Actor) -> Bool {
+    private func isRecent(_ channel: ChannelRecord, by actor: Principal) -> Bool {
         channel.createdBy == actor.user && channel.createdAt > self.now().advanced(byMilliseconds: -600_000)
     }
 }

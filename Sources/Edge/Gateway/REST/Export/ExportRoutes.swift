@@ -102,7 +102,7 @@ extension RestService {
         guard let user = scope.user else { return [] }
         let account = try await self.account(user)
         guard account.deactivatedAt == nil else { return Set(channels) }
-        let seen = try await self.actions.channels(channels, viewer: Actor(user, as: account.role), .linearizable)
+        let seen = try await self.actions.channels(channels, viewer: Principal(user, as: account.role), .linearizable)
         return Set(channels).subtracting(seen.map(\.channel.id))
     }
 

@@ -31,7 +31,7 @@ struct FileAddresses: Sendable {
 
     /// Good for an hour at least. All that are made within one hour are equal, so that browsers find pictures again.
     func download(
-        _ file: FileID, _ purpose: FileGrant.Purpose, for actor: Actor, asAttachment: Bool = false
+        _ file: FileID, _ purpose: FileGrant.Purpose, for actor: Principal, asAttachment: Bool = false
     ) -> Address {
         let span = Self.downloadSeconds * 1_000
         let start = Timestamp(milliseconds: self.now.milliseconds / span * span)
@@ -41,7 +41,7 @@ struct FileAddresses: Sendable {
     }
 
     /// `{method, url, headers, expires_at, s3}`: for one PUT, and for clients that speak S3.
-    func write(upload file: FileID, for actor: Actor, to writer: inout JSONWriter) {
+    func write(upload file: FileID, for actor: Principal, to writer: inout JSONWriter) {
         let end = self.now.advanced(byMilliseconds: Self.uploadSeconds * 1_000)
         let grant = FileGrant(.write, file, for: actor, until: end)
         let address = self.address("PUT", grant, from: self.now, [])
@@ -66,7 +66,7 @@ struct FileAddresses: Sendable {
     }
 
     /// For one POST of the bytes, which is what clients of Slack send.
-    func post(upload file: FileID, for actor: Actor) -> Address {
+    func post(upload file: FileID, for actor: Principal) -> Address {
         let end = self.now.advanced(byMilliseconds: Self.uploadSeconds * 1_000)
         return self.address("POST", FileGrant(.write, file, for: actor, until: end), from: self.now, [])
     }

@@ -107,7 +107,7 @@ extension RestService {
 
     private func files(
         named name: String?, in channels: [ChannelID], before cursor: FileID?, _ wanted: SearchRequest,
-        _ viewer: Actor, _ consistency: Consistency
+        _ viewer: Principal, _ consistency: Consistency
     ) async throws -> FoundFiles {
         try await withThrowingTaskGroup(of: FoundFiles.self) { group in
             var found = FoundFiles()
@@ -136,7 +136,8 @@ extension RestService {
     private static let pagesMax = 20
 
     private func files(
-        named name: String?, in channel: ChannelID, before cursor: FileID?, _ wanted: SearchRequest, _ viewer: Actor,
+        named name: String?, in channel: ChannelID, before cursor: FileID?, _ wanted: SearchRequest,
+        _ viewer: Principal,
         _ consistency: Consistency
     ) async throws -> FoundFiles {
         // Ids begin with the time at which their upload began, by the clock of some node.

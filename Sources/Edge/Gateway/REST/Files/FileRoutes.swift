@@ -83,7 +83,7 @@ extension RestService {
     }
 
     /// Before data version 4 a message keeps the name of its deleted file.
-    private func removeFile(_ file: FileID, by actor: Actor) async throws {
+    private func removeFile(_ file: FileID, by actor: Principal) async throws {
         guard self.chat.directory.registry.activeVersion >= .fourth,
             let message = try await self.answer(GetFile(file, for: actor)).message
         else { return try await self.performRepeatedly(RemoveFile(file, by: actor)) }

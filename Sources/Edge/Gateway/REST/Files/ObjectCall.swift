@@ -19,7 +19,7 @@ struct ObjectCall: Sendable {
     let signing: ChunkSigning
     let grant: FileGrant
     /// For whom the access key was made, with the role that the directory knows now.
-    let actor: Actor
+    let actor: Principal
 
     var file: FileID { self.grant.file }
     var uploadID: String? { self.signed.parameter("uploadId") }
@@ -66,7 +66,7 @@ extension RestService {
             throw ObjectError(.accessDenied, "The session that requested this access key has ended.")
         }
         let role = accounts[grant.actor.user]?.role ?? grant.actor.role
-        let actor = Actor(user: grant.actor.user, role: role, session: grant.actor.session)
+        let actor = Principal(user: grant.actor.user, role: role, session: grant.actor.session)
         guard try await !self.chat.lacksSecondFactor(actor) else {
             throw ObjectError(.accessDenied, "The session that requested this access key lacks a second factor.")
         }
@@ -76,7 +76,7 @@ extension RestService {
     }
 
     /// The directory forgets a revoked session long before an access key expires, so this also asks the user's shard.
-    func isSignedIn(_ actor: Actor) async throws -> Bool {
+    func isSignedIn(_ actor: Principal) async throws -> Bool {
         let directory = self.chat.directory
         guard !directory.accounts.haveEnded(actor.user, actor.session),
             !directory.revokedSessions.contains(actor.session)

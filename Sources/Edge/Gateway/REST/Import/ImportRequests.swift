@@ -135,7 +135,7 @@ enum AccountItem {
 }
 
 extension ImportChannel {
-    init(_ object: JSONObject, by actor: Actor) throws(Problem) {
+    init(_ object: JSONObject, by actor: Principal) throws(Problem) {
         var fields = FieldReader(object)
         let createdAt = fields.milliseconds("created_at")
         let creator: UserID? = fields.has("created_by") ? fields.importedID("created_by") : nil

@@ -35,12 +35,12 @@ struct HistorySelection: Sendable {
     }
 
     /// What every version answers.
-    func plainQuery(_ channel: ChannelID, viewer: Actor, limit: UInt32) -> GetHistory? {
+    func plainQuery(_ channel: ChannelID, viewer: Principal, limit: UInt32) -> GetHistory? {
         guard self.time == nil, !self.hidesReplies else { return nil }
         return GetHistory(channel, viewer: viewer, self.position, limit: limit)
     }
 
-    func query(_ channel: ChannelID, viewer: Actor, limit: UInt32) -> GetHistoryPage {
+    func query(_ channel: ChannelID, viewer: Principal, limit: UInt32) -> GetHistoryPage {
         GetHistoryPage(
             channel, viewer: viewer, self.position, at: self.time, hidesReplies: self.hidesReplies, limit: limit)
     }
@@ -48,7 +48,7 @@ struct HistorySelection: Sendable {
 
 extension RestService {
     func history(
-        _ selection: HistorySelection, of channel: ChannelID, viewer: Actor, limit: UInt32, _ call: RestCall
+        _ selection: HistorySelection, of channel: ChannelID, viewer: Principal, limit: UInt32, _ call: RestCall
     ) async throws -> (messages: [MessageView], head: UInt64) {
         if let query = selection.plainQuery(channel, viewer: viewer, limit: limit) {
             return try await self.answer(query, call.consistency)

@@ -31,7 +31,7 @@ extension RestService {
     }
 
     /// A guest is an outsider, and must not read pages of the internal network.
-    private static func allowsPrivate(_ actor: Actor) -> Bool { actor.role > .guest }
+    private static func allowsPrivate(_ actor: Principal) -> Bool { actor.role > .guest }
 
     private func previewLink(_ call: RestCall) async throws -> RestAnswer {
         let url = try Self.url(call)
@@ -101,7 +101,7 @@ extension RestService {
             try await self.isSignedIn(holder)
         else { throw Problem(.forbidden, detail: "The image URL is not valid, or has expired.") }
         let role = self.chat.directory.accounts[holder.user]?.role ?? holder.role
-        let actor = Actor(user: holder.user, role: role, session: holder.session)
+        let actor = Principal(user: holder.user, role: role, session: holder.session)
         guard let picture = await self.settings.links?.picture(at: url, allowsPrivate: Self.allowsPrivate(actor)) else {
             throw Problem(.notFound, detail: "The image can no longer be fetched.")
         }

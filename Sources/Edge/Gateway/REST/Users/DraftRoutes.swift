@@ -35,7 +35,7 @@ extension RestService {
     }
 
     /// Those of channels that one still sees. The others are kept: one may come back.
-    private func visibleDrafts(of actor: Actor, _ consistency: Consistency) async throws -> [Draft] {
+    private func visibleDrafts(of actor: Principal, _ consistency: Consistency) async throws -> [Draft] {
         let drafts = try await self.answer(ListDrafts(actor.user), consistency)
         guard !drafts.isEmpty else { return [] }
         let channels = Array(Set(drafts.map(\.channel)))

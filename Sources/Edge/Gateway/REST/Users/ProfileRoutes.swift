@@ -44,7 +44,7 @@ extension RestService {
     }
 
     /// Refuses a file that `/media` could not serve. Whose file it is, and for what purpose, is the shard's decision.
-    private func checkAvatar(_ id: FileID, by actor: Actor) async throws {
+    private func checkAvatar(_ id: FileID, by actor: Principal) async throws {
         let file: FileRecord
         do {
             file = try await self.answer(GetFile(id, for: actor))

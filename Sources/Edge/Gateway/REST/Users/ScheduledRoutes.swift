@@ -70,7 +70,7 @@ extension RestService {
         return try await self.schedule(message, by: actor)
     }
 
-    private func contentForLater(_ draft: MessageDraft, by actor: Actor) async throws -> MessageContent {
+    private func contentForLater(_ draft: MessageDraft, by actor: Principal) async throws -> MessageContent {
         var content = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content
         // Who is here now is not who will be.
         if case .here = content.broadcast { content.broadcast = nil }
@@ -79,7 +79,7 @@ extension RestService {
 
     /// What the list of scheduled messages tells of them. The log decides once more when the message is sent.
     private func postable(
-        _ files: [AttachedFile], to channel: ChannelID, by actor: Actor
+        _ files: [AttachedFile], to channel: ChannelID, by actor: Principal
     ) async throws -> [AttachedFile] {
         var postable: [AttachedFile] = []
         for file in files {
@@ -121,7 +121,7 @@ extension RestService {
     }
 
     /// A repetition under the same key finds the first one's message, which may have begun a moment earlier.
-    private func schedule(_ message: ScheduledMessage, by actor: Actor) async throws -> RestAnswer {
+    private func schedule(_ message: ScheduledMessage, by actor: Principal) async throws -> RestAnswer {
         do {
             let command = ScheduleMessage(actor.user, message, by: actor)
             let message = try await self.performRepeatedly(

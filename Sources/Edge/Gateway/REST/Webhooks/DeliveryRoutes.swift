@@ -84,7 +84,7 @@ extension RestService {
     /// Newest first, of all shards that may have some; a little more than `limit` shows whether more follow.
     private func deliveries(
         of hook: OutgoingHook, before: Timestamp?, since: Timestamp?, _ state: HookDelivery.State?, limit: UInt32,
-        _ actor: Actor
+        _ actor: Principal
     ) async throws -> [HookDelivery] {
         let shards = hook.channels.map { Set($0.map { self.chat.shard(of: $0) }) } ?? Set(self.chat.channelShards)
         return try await withThrowingTaskGroup(of: [HookDelivery].self) { tasks in
@@ -102,7 +102,7 @@ extension RestService {
     }
 
     /// The log keeps the receiver's responses, which may quote messages.
-    private func readable(_ deliveries: [HookDelivery], by actor: Actor) async throws -> [HookDelivery] {
+    private func readable(_ deliveries: [HookDelivery], by actor: Principal) async throws -> [HookDelivery] {
         let managed = try await self.actions.managed(deliveries.map(\.event.channel), by: actor)
         return deliveries.filter { managed.contains($0.event.channel) }
     }

@@ -96,7 +96,7 @@ extension RestService {
     /// Posts the message, and the rest of a long text into its thread.
     private func deliver(_ post: HookPost, of hook: HookRecord, _ token: HookToken, _ call: RestCall) async throws {
         let (channel, secret) = (token.channel, token.digest)
-        let creator = Actor(user: hook.createdBy, role: .member, session: SessionID(high: 0, low: 0))
+        let creator = Principal(user: hook.createdBy, role: .member, session: SessionID(high: 0, low: 0))
         var thread: MessageID?
         if let named = post.thread.flatMap({ MessageID($0) }), named.channel == channel {
             thread = try await self.actions.threadRoot(of: named, for: creator)

@@ -189,11 +189,11 @@ extension RestService {
 
     /// A webhook of all public channels is for administrators, which the log checks; one of some channels is for those
     /// who manage each of them.
-    private func checkRights(in channels: [ChannelID]?, of actor: Actor) async throws {
+    private func checkRights(in channels: [ChannelID]?, of actor: Principal) async throws {
         for channel in channels ?? [] { _ = try await self.answer(ListHooks(channel, viewer: actor)) }
     }
 
-    private func checkScopes(postsAnswers: Bool?, of actor: Actor) throws(Problem) {
+    private func checkScopes(postsAnswers: Bool?, of actor: Principal) throws(Problem) {
         guard postsAnswers == true, let bot = self.bot(actor.user) else { return }
         if let problem = Problem(of: bot.scopes, without: .write) { throw problem }
     }

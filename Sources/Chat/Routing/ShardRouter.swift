@@ -19,7 +19,7 @@ import Telemetry
 ///
 /// Threading: `perform`, `answer` and the feed calls come from any thread; all state but the inbox and the
 /// directory snapshot lives on the replication host's loop, which makes `@unchecked Sendable` true.
-package final class Router: @unchecked Sendable {
+package final class ShardRouter: @unchecked Sendable {
     package let host: ReplicationHost
     package let loop: any EventLoop
     let shardMap: ShardMap
@@ -95,7 +95,7 @@ package final class Router: @unchecked Sendable {
     /// - Parameter duties: Returns the duties of features. They run after the router's own, in this order.
     package init(
         host: ReplicationHost, links: any RouterLinks, settings: RouterSettings = RouterSettings(), logger: Logger,
-        duties: (Router) -> [any LeaderDuty] = { _ in [] }
+        duties: (ShardRouter) -> [any LeaderDuty] = { _ in [] }
     ) {
         self.host = host
         self.loop = host.loop

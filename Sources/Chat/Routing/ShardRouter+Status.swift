@@ -9,7 +9,7 @@ import Placement
 import Replication
 import Telemetry
 
-extension Router {
+extension ShardRouter {
     package func clusterStatus() async -> ClusterStatus {
         let registry: NodeRegistry = self.directory.registry
         let peers: [NodeID] = self.connectedPeers

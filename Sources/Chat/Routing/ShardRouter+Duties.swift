@@ -13,7 +13,7 @@ import Placement
 import Replication
 import Telemetry
 
-extension Router {
+extension ShardRouter {
     /// The wall clock. Tests and the simulator replace it, so duties read no other.
     package var now: Timestamp { self.settings.now() }
 

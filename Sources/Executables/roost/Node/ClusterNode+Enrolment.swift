@@ -18,7 +18,7 @@ struct Enrolment: Sendable {
     let requiresSetupCode: Bool
 }
 
-extension Member {
+extension ClusterNode {
     /// Brings the directory to say of this node what is true: registered, this process, this address. Returns when
     /// the directory's leader has let it in. Asks again until it does; every step is idempotent.
     ///

@@ -6,7 +6,7 @@ import NIOPosix
 import Replication
 import Routing
 
-extension Member {
+extension ClusterNode {
     /// After a release, the log and SQLite first take the space that they were waiting for.
     private static let refillDelay = Duration.seconds(10)
     private static let retryDelay = Duration.seconds(60)

@@ -12,7 +12,7 @@ import WriteAheadLog
 
 // What `/metrics` tells of a member's log, replicas and disk.
 
-extension Member {
+extension ClusterNode {
     /// Once, when the parts are there.
     func registerMetrics(transport: PeerTransport) {
         let metrics = Metrics.shared

@@ -10,7 +10,7 @@ import Placement
 import Replication
 import Synchronization
 
-extension Router: ReplicationObserver {
+extension ShardRouter: ReplicationObserver {
     package func leaderChanged(_ shard: ShardID, leader: NodeID?) {
         // What was given to the last leader may be lost with it; sending it again is safe.
         if let leader {

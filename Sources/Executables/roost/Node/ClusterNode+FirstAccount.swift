@@ -6,7 +6,7 @@ import Logging
 import Membership
 import Routing
 
-extension Member {
+extension ClusterNode {
     /// Shows the setup code in the data directory while it is required. Then records that this machine has a workspace.
     func awaitFirstAccount(_ file: SetupCodeFile, marker: String?) async {
         while !Task.isCancelled {

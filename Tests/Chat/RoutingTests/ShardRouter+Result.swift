@@ -4,7 +4,7 @@ import ChatService
 
 @testable import Routing
 
-extension Router {
+extension ShardRouter {
     /// What the log says of a command, a refusal included.
     func result(_ command: any Command) async throws(ServiceError) -> CommandResult {
         let result: Result<CommandResult, ServiceError> = await withCheckedContinuation { continuation in

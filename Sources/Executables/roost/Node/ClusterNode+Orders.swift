@@ -5,7 +5,7 @@ import ClusterModel
 import Logging
 import Routing
 
-extension Member {
+extension ClusterNode {
     /// Carries out the requests of `roost node` until the task is cancelled.
     func obeyOrders(dataDirectory: String, _ agent: RecoveryAgent, ldapProviders: [String]) async {
         let recovery = RecoveryRequest(dataDirectory: dataDirectory)

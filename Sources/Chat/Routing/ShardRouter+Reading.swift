@@ -9,7 +9,7 @@ import Placement
 import Replication
 import Synchronization
 
-extension Router: ChatService {
+extension ShardRouter: ChatService {
     package var clusterID: ClusterID { self.host.cluster }
 
     package var feeds: any FeedSource { self.subscriptions }
@@ -48,7 +48,7 @@ extension Router: ChatService {
     }
 
     package func searchAvailable(
-        _ request: SearchRequest, viewer: Actor, consistency: Consistency
+        _ request: SearchRequest, viewer: Principal, consistency: Consistency
     ) async throws(ServiceError) -> PartialSearch {
         let result: Result<PartialSearch, ServiceError> = await withCheckedContinuation { continuation in
             self.search.begin(request, viewer, consistency, allowsPartial: true) { continuation.resume(returning: $0) }
@@ -156,7 +156,7 @@ extension Router: ChatService {
     package func rebuildIndicesHere() async -> Int { await self.search.rebuildIndicesHere() }
 }
 
-extension Router {
+extension ShardRouter {
     /// One attempt at this node's own replica, which ends once: by an outcome or by its deadline. Any thread.
     private final class LocalAttempt: Sendable {
         private let read: Mutex<PendingQuery?>

@@ -7,7 +7,7 @@ import Membership
 import Routing
 import SCIM
 
-extension Member {
+extension ClusterNode {
     /// Carries out the pending order of `roost node reset-password`, if there is one.
     ///
     /// - Parameter directories: the LDAP providers. Their links stay, or the directory could no longer lock the account.

@@ -28,9 +28,9 @@ import Telemetry
 import WriteAheadLog
 
 /// What a node has once it belongs to a cluster: actors, gossip, replicas, router.
-final class Member: Sendable {
+final class ClusterNode: Sendable {
     let identity: NodeIdentity
-    let router: Router
+    let router: ShardRouter
     let identityFile: IdentityFile
     let nonce: UInt64
     let host: ReplicationHost
@@ -88,7 +88,7 @@ final class Member: Sendable {
         routing.steward = steward
         routing.scrubMilliseconds = Int64(upkeep.scrubHours) * 3_600_000
         routing.usage = usage
-        let router = Router(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) {
+        let router = ShardRouter(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) {
             router in
             [
                 WebhookActor.host(

@@ -7,7 +7,7 @@ import NIOCore
 import Replication
 import Routing
 
-extension Member {
+extension ClusterNode {
     private static let handOverTimeout = Duration.seconds(5)
 
     /// A draining node is not ready.

@@ -14,7 +14,7 @@ enum StartPhase {
     case over
 }
 
-extension Router {
+extension ShardRouter {
     private static let startWait = TimeAmount.seconds(10)
 
     package var readiness: Readiness { self.health.withLock { $0 } }
