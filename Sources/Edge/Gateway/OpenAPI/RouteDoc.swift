@@ -59,10 +59,11 @@ struct RouteDoc: Sendable, Hashable {
     let answers: [Answer]
     /// What this route refuses with, beside what its kind refuses with anyway (`RouteOperation.refusals`).
     let refusals: [ProblemCode]
+    let details: ProblemDetails
 
     init(
         _ operation: String, _ tag: Tag, _ summary: String, _ parameters: [Parameter] = [], body: Body? = nil,
-        answers: [Answer], refusals: [ProblemCode] = []
+        answers: [Answer], refusals: [ProblemCode] = [], details: ProblemDetails = ProblemDetails()
     ) {
         self.operation = operation
         self.tag = tag
@@ -71,6 +72,7 @@ struct RouteDoc: Sendable, Hashable {
         self.body = body
         self.answers = answers
         self.refusals = refusals
+        self.details = details
     }
 }
 

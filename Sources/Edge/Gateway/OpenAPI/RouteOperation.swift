@@ -8,6 +8,7 @@ struct RouteOperation: Sendable {
     let path: String
     let access: RestRoute.Access
     let keying: RestRoute.Keying
+    let traits: RestRoute.Traits
     let doc: RouteDoc
 }
 
@@ -19,13 +20,15 @@ extension RouteOperation {
     }
 
     /// Whether a node looks at `Idempotency-Key` here.
-    var takesKey: Bool {
-        switch self.keying {
-        case .ignored: false
-        case .byCommand: true
-        // What signs in and out is never answered from memory.
-        case .byGateway: !self.path.hasPrefix("/auth/")
+    var takesKey: Bool { self.keying != .ignored }
+
+    /// Adds the route's detail to a problem that has none.
+    func explain(_ problem: Problem) -> Problem {
+        var problem = self.doc.details.explain(problem)
+        if problem.code == .unsupportedVersion, problem.detail == nil {
+            problem.detail = "An administrator must upgrade all nodes and run `roost ctl upgrade finalize` first."
         }
+        return problem
     }
 
     /// Everything that the route may refuse with, in the order of the table of codes.
@@ -41,13 +44,13 @@ extension RouteOperation {
                 .forbidden,
             ])
             if self.method != .get { codes.formUnion([.outcomeUnknown, .diskFull]) }
+            if !self.traits.contains(.worksWithoutSecondFactor) { codes.insert(.secondFactorRequired) }
         }
-        if !self.worksWithoutSecondFactor { codes.insert(.secondFactorRequired) }
         if self.doc.parameters.contains(where: { $0.place == .path }) { codes.insert(.notFound) }
         if self.doc.parameters.contains(where: \.mayBeWrong) { codes.insert(.invalid) }
         if self.doc.body != nil { codes.insert(.invalid) }
         if self.takesKey { codes.formUnion([.invalid, .idempotencyKeyReused]) }
-        if self.doc.body != nil || (self.takesKey && self.keying == .byGateway) {
+        if self.doc.body != nil || self.keying == .byGateway {
             codes.formUnion([.timeout, .tooLarge, .unsupportedMediaType])
         }
         return ProblemCode.allCases.filter(codes.contains)

@@ -21,8 +21,7 @@ extension RestService {
     /// while the first is under way, or after it was cut off, is carried out too: what it makes has the same ids. What
     /// is wrong with such a repetition is not kept: the first may have been carried out, and have an answer of its own.
     func carryOut(_ call: RestCall, by route: RestRoute) async throws -> RestAnswer {
-        // What signs in and out is never answered from memory.
-        guard route.keying == .byGateway, !route.path.hasPrefix("/auth/"), let text = try call.idempotencyKey() else {
+        guard route.keying == .byGateway, let text = try call.idempotencyKey() else {
             return try await route.handler(call)
         }
         let body = try await RestBody.collect(call.request)
@@ -40,7 +39,7 @@ extension RestService {
         do {
             answer = try await route.handler(call)
         } catch let problem as Problem where problem.isWorthKeeping && !isRepetition {
-            answer = .problem(ProblemDetails.explain(problem, in: route.operation), requestID: call.context.requestID)
+            answer = .problem(route.operation.explain(problem), requestID: call.context.requestID)
         }
         await self.keep(answer, under: key, call)
         return answer

@@ -100,7 +100,7 @@ extension RestService {
     /// `GET /openapi.json`: a document about `routes` and itself, made once.
     func contractRoute(beside routes: [RestRoute]) -> RestRoute {
         let operation = RouteOperation(
-            method: .get, path: "/openapi.json", access: .open, keying: .ignored, doc: .getContract)
+            method: .get, path: "/openapi.json", access: .open, keying: .ignored, traits: [], doc: .getContract)
         let operations = routes.map(\.operation) + [operation]
         // Written for the first request: most nodes never get one. The key is the path under which the client sees the API.
         let written = Mutex<[String: RestAnswer]>([:])

@@ -8,76 +8,6 @@ import Identity
 import Telemetry
 import UseCases
 
-/// One line of the table of routes.
-struct RestRoute: Sendable {
-    enum Access: Sendable, Hashable {
-        /// For everyone.
-        case open
-        /// With a good access token.
-        case bearer
-        /// Moderators and administrators.
-        case moderator
-        case admin
-
-        /// - Parameter role: nil for who has not signed in, which only open routes allow.
-        func allows(_ role: Role?) -> Bool {
-            switch self {
-            case .open: true
-            case .bearer: role != nil
-            case .moderator: role.map { $0 >= .moderator } ?? false
-            case .admin: role == .admin
-            }
-        }
-    }
-
-    /// Who tells a repetition of a request from another one by its `Idempotency-Key`.
-    enum Keying: Sendable, Hashable {
-        /// Nobody: the header is ignored.
-        case ignored
-        /// The command that the request becomes.
-        case byCommand
-        /// The gateway, which keeps the first answer.
-        case byGateway
-    }
-
-    typealias Handler = @Sendable (RestCall) async throws -> RestAnswer
-
-    /// What the contract tells of it.
-    let operation: RouteOperation
-    let handler: Handler
-    /// Whether the node's own copy of the caller's role counts while the directory is unavailable.
-    private(set) var worksWithoutDirectory = false
-
-    var method: HTTPRequest.Method { self.operation.method }
-    var path: String { self.operation.path }
-    var access: Access { self.operation.access }
-    var keying: Keying { self.operation.keying }
-
-    /// - Parameter keying: nil for what is usual: the gateway keeps the answers to what signed-in people post.
-    init(
-        _ method: HTTPRequest.Method, _ path: String, _ access: Access, keying: Keying? = nil, doc: RouteDoc,
-        _ handler: @escaping Handler
-    ) {
-        self.init(
-            RouteOperation(
-                method: method, path: path, access: access,
-                keying: keying ?? (method == .post && access != .open ? .byGateway : .ignored), doc: doc),
-            handler)
-    }
-
-    init(_ operation: RouteOperation, _ handler: @escaping Handler) {
-        self.operation = operation
-        self.handler = handler
-    }
-
-    /// Only for routes that change nothing, and that an operator needs during an outage.
-    func workingWithoutDirectory() -> RestRoute {
-        var route = self
-        route.worksWithoutDirectory = true
-        return route
-    }
-}
-
 /// The REST side of a node as a router that a listener serves.
 ///
 /// - Parameters:
@@ -139,13 +69,13 @@ extension RestService {
 
     func respond(to request: Request, _ context: RestContext, by route: RestRoute) async throws -> Response {
         let (actor, scopes) = try await self.caller(of: request, context, for: route)
-        if let actor, self.chat.directory.lacksSecondFactor(actor), !route.operation.worksWithoutSecondFactor,
+        if let actor, self.chat.directory.lacksSecondFactor(actor), !route.traits.contains(.worksWithoutSecondFactor),
             try await self.chat.lacksSecondFactor(actor)
         {
             throw Problem(ProblemCode.secondFactorRequired)
         }
         guard route.access.allows(actor?.role) else {
-            let roles = route.access == .admin ? "administrators" : "moderators and administrators"
+            let roles = route.access.allows(.moderator) ? "moderators and administrators" : "administrators"
             throw Problem(.forbidden, detail: "Only \(roles) can do this.")
         }
         let call = try RestCall(request: request, context: context, actor: actor, mayRead: scopes.contains(.read))
@@ -153,11 +83,11 @@ extension RestService {
         do {
             answer = try await self.carryOut(call, by: route)
         } catch let problem as Problem {
-            throw ProblemDetails.explain(problem, in: route.operation)
+            throw route.operation.explain(problem)
         } catch let error as ServiceError {
-            throw ProblemDetails.explain(Problem(error), in: route.operation)
+            throw route.operation.explain(Problem(error))
         }
-        if !call.mayRead, answer.status.kind == .successful, route.operation.respondsWithStoredData {
+        if !call.mayRead, answer.status.kind == .successful, route.traits.contains(.respondsWithStoredData) {
             answer = .noContent
         }
         // Whoever asks for what may be past learns that it is: a client can show it so.
@@ -180,7 +110,7 @@ extension RestService {
             let account: AccountRecord
             do {
                 account = try await self.account(actor.user)
-            } catch ServiceError.unavailable where route.worksWithoutDirectory {
+            } catch ServiceError.unavailable where route.traits.contains(.worksWithoutDirectory) {
                 return (actor, scopes)
             }
             guard account.deactivatedAt == nil else { throw AuthFailure.revoked.problem }
@@ -199,10 +129,10 @@ extension RestService {
             throw failure.problem
         case .success(let authenticated):
             context.caller?.identify(as: authenticated.actor.user)
-            if !operation.isImport && !operation.readsExport || authenticated.actor.role != .admin {
+            if !operation.traits.contains(.unlimitedForAdministrators) || authenticated.actor.role != .admin {
                 try self.spend(authenticated.actor.user, context)
             }
-            if let problem = Problem(of: authenticated.scopes, without: operation.scope) { throw problem }
+            if let problem = Problem(of: authenticated.scopes, without: operation.access.scopes) { throw problem }
             return (authenticated.actor, authenticated.scopes)
         }
     }

@@ -22,16 +22,17 @@ extension SocketLoop {
             }
         case .delete(let message):
             let service = self.services.service
-            self.perform(DeleteMessage(message, asModerator: false, by: actor), like: "deleteMessage", ref, for: socket)
-            {
+            self.perform(
+                DeleteMessage(message, asModerator: false, by: actor), details: .deleteMessage, ref, for: socket
+            ) {
                 ServerFrame.ok(ref, view: $0, viewer: actor.user, isBot: service.isBot)
             }
         case .react(let message, let emoji):
-            self.perform(React(message, emoji: emoji, by: actor), like: "addReaction", ref, for: socket) {
+            self.perform(React(message, emoji: emoji, by: actor), details: .addReaction, ref, for: socket) {
                 ServerFrame.ok(ref, reactions: $0)
             }
         case .unreact(let message, let emoji):
-            self.perform(Unreact(message, emoji: emoji, by: actor), like: "removeReaction", ref, for: socket) {
+            self.perform(Unreact(message, emoji: emoji, by: actor), details: .removeReaction, ref, for: socket) {
                 ServerFrame.ok(ref, reactions: $0)
             }
         case .edit(let message, let text): self.edit(message, text, ref, for: socket)
@@ -41,7 +42,7 @@ extension SocketLoop {
 
     /// No task: what the shard decides comes back through the inbox.
     private func perform<Asked: Command>(
-        _ command: Asked, like operation: String? = nil, _ ref: FrameRef?, for socket: ClientSocket,
+        _ command: Asked, details: ProblemDetails = ProblemDetails(), _ ref: FrameRef?, for socket: ClientSocket,
         _ answer: @escaping @Sendable (Asked.Answer) -> [UInt8]
     ) {
         let id = socket.id
@@ -50,7 +51,7 @@ extension SocketLoop {
             do throws(ServiceError) {
                 frame = answer(try Asked.answer(in: result))
             } catch {
-                frame = ServerFrame.error(ref, ProblemDetails.explain(Problem(error), ofFrameLike: operation))
+                frame = ServerFrame.error(ref, details.explain(Problem(error)))
             }
             self.call { $0.sockets[id]?.step(.answered(frame)) }
         }
@@ -69,8 +70,7 @@ extension SocketLoop {
                 let (view, absent) = try await MessageChanges(service).edit(message, text, by: actor)
                 frame = ServerFrame.ok(ref, view: view, viewer: actor.user, absent: absent, isBot: service.isBot)
             } catch {
-                frame = ServerFrame.error(
-                    ref, ProblemDetails.explain(Problem(anyOf: error), ofFrameLike: "editMessage"))
+                frame = ServerFrame.error(ref, ProblemDetails.editMessage.explain(Problem(anyOf: error)))
             }
             self.call { $0.sockets[id]?.step(.answered(frame)) }
         }

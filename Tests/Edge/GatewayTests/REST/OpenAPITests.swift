@@ -74,7 +74,7 @@ import Testing
             let parameters = try Self.operation(route, in: document)["parameters"]?.asArray ?? []
             let references = parameters.compactMap { $0.asObject?["$ref"]?.asString }
             let isKeyed =
-                route.method == .post && route.access != .open && !route.path.hasPrefix("/auth/")
+                route.method == .post && route.access != .open
                 && !route.operation.isImport && !Self.repeatable.union(Self.idempotent).contains(route.path)
             #expect(references == (isKeyed ? ["#/components/parameters/IdempotencyKey"] : []), "\(route.path)")
         }

@@ -7,17 +7,10 @@ import Testing
 @testable import Gateway
 
 @Suite struct ProblemDetailsTests {
-    @Test func `every explanation belongs to an existing route`() {
-        let operations = Set(RestNode().routes.map(\.operation.doc.operation))
-        for table in [ProblemDetails.subjects, ProblemDetails.permissions, ProblemDetails.limits] {
-            #expect(Set(table.keys).subtracting(operations) == [])
-        }
-    }
-
     @Test func `every authenticated route that can answer 404 names what it looks up`() {
         let unnamed = RestNode().routes.map(\.operation).filter { operation in
             operation.access != .open && operation.refusals.contains(.notFound)
-                && ProblemDetails.subject(of: operation) == nil
+                && operation.doc.details.subject == nil
         }
         #expect(unnamed.map(\.doc.operation) == [])
     }

@@ -20,16 +20,19 @@ import Testing
 
     private static func line(_ route: RestRoute) -> String {
         let operation = route.operation
-        let scopes = operation.scope.names.joined(separator: "+")
-        var facts = ["\(route.path) \(route.method)", operation.doc.operation, "\(route.access)"]
-        if route.access != .open { facts.append("scope=\(operation.scope == .account ? "account" : scopes)") }
+        let scopes = route.access.scopes == .account ? ["account"] : route.access.scopes.names
+        let access = "\(route.access)".prefix { $0 != "(" }
+        var facts = ["\(route.path) \(route.method)", operation.doc.operation, "\(access)"]
+        if route.access != .open { facts.append("scope=\(scopes.joined(separator: "+"))") }
         if operation.takesKey { facts.append("key=\(route.keying)") }
-        if route.access != .open, operation.worksWithoutSecondFactor { facts.append("worksWithoutSecondFactor") }
-        if route.worksWithoutDirectory { facts.append("worksWithoutDirectory") }
-        if operation.isImport || operation.readsExport { facts.append("unlimitedForAdministrators") }
-        if operation.respondsWithStoredData { facts.append("respondsWithStoredData") }
+        let traits: KeyValuePairs<String, RestRoute.Traits> = [
+            "worksWithoutSecondFactor": .worksWithoutSecondFactor, "worksWithoutDirectory": .worksWithoutDirectory,
+            "unlimitedForAdministrators": .unlimitedForAdministrators,
+            "respondsWithStoredData": .respondsWithStoredData,
+        ]
+        facts += traits.filter { route.traits.contains($0.value) }.map(\.key)
         for code in [ProblemCode.notFound, .forbidden, .quota] {
-            if let detail = ProblemDetails.explain(Problem(code), in: operation).detail {
+            if let detail = operation.explain(Problem(code)).detail {
                 facts.append("\(code): \(detail)")
             }
         }

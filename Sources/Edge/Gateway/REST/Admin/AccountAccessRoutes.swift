@@ -12,33 +12,35 @@ import UseCases
 extension RestService {
     var accountAccessRoutes: [RestRoute] {
         [
-            RestRoute(.put, "/v1/admin/users/:id/username", .admin, doc: .changeUsername) { call in
+            RestRoute(.put, "/v1/admin/users/:id/username", .admin(.account), doc: .changeUsername) { call in
                 let username = FoldedName.username(try await call.text("username", .username))
                 try await self.actions.changeUsername(of: try call.pathID(), to: username, by: try call.actor)
                 return try await self.fullUser(try await self.account(try call.pathID()))
             },
-            RestRoute(.put, "/v1/admin/users/:id/email", .admin, doc: .vouchForEmail) { call in
+            RestRoute(.put, "/v1/admin/users/:id/email", .admin(.account), doc: .vouchForEmail) { call in
                 let address = try await call.text("email", .emailAddress)
                 try await self.actions.vouch(for: address, of: try call.pathID(), by: try call.actor)
                 return try await self.fullUser(try await self.account(try call.pathID()))
             },
-            RestRoute(.get, "/v1/admin/users/:id/identities", .admin, doc: .listUserIdentities) { call in
+            RestRoute(.get, "/v1/admin/users/:id/identities", .admin(.account), doc: .listUserIdentities) { call in
                 try await self.identityList(of: try await self.account(try call.pathID()).id, showsSubjects: true)
             },
-            RestRoute(.put, "/v1/admin/users/:id/identities/:provider", .admin, doc: .linkUserIdentity) { call in
+            RestRoute(.put, "/v1/admin/users/:id/identities/:provider", .admin(.account), doc: .linkUserIdentity) {
+                call in
                 let identity = IdentityKey(
                     provider: call.context.parameters.get("provider") ?? "",
                     subject: try Self.subject(in: try await call.object()))
                 try await self.signOn.assign(identity, to: try call.pathID(), by: try call.actor)
                 return .noContent
             },
-            RestRoute(.delete, "/v1/admin/users/:id/identities/:provider", .admin, doc: .unlinkUserIdentity) { call in
+            RestRoute(.delete, "/v1/admin/users/:id/identities/:provider", .admin(.account), doc: .unlinkUserIdentity) {
+                call in
                 try await self.signOn.removeIdentity(
                     at: call.context.parameters.get("provider") ?? "", from: try call.pathID(), by: try call.actor,
                     call.context.logger)
                 return .noContent
             },
-            RestRoute(.get, "/v1/admin/providers", .admin, doc: .listProviders) { _ in self.providerList },
+            RestRoute(.get, "/v1/admin/providers", .admin(.account), doc: .listProviders) { _ in self.providerList },
         ]
     }
 

@@ -14,22 +14,22 @@ import UseCases
 extension RestService {
     var accountRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/users", .bearer, doc: .findUsers) { call in
+            RestRoute(.get, "/v1/users", .bearer(.read), doc: .findUsers) { call in
                 if let ids = call.query["ids"] { return try await self.namedUsers(ids, call) }
                 return try await self.findUsers(call, parameter: "query")
             },
-            RestRoute(.get, "/v1/search/users", .bearer, doc: .searchUsers) {
+            RestRoute(.get, "/v1/search/users", .bearer(.read), doc: .searchUsers) {
                 try await self.findUsers($0, parameter: "q")
             },
-            RestRoute(.put, "/v1/admin/users/:id/role", .admin, doc: .setRole) { call in
+            RestRoute(.put, "/v1/admin/users/:id/role", .admin(.account), doc: .setRole) { call in
                 let request = try RoleRequest(try await call.object())
                 return try await self.setStanding(call, role: request.role) { try await self.fullUser($0) }
             },
-            RestRoute(.post, "/v1/admin/users/:id/deactivate", .admin, doc: .deactivateUser) { call in
+            RestRoute(.post, "/v1/admin/users/:id/deactivate", .admin(.account), doc: .deactivateUser) { call in
                 let request = try DeactivateRequest(try await RestBody.optionalObject(call.request))
                 return try await self.setStanding(call, isDeactivated: true, policy: request.policy) { _ in .noContent }
             },
-            RestRoute(.post, "/v1/admin/users/:id/reactivate", .admin, doc: .reactivateUser) { call in
+            RestRoute(.post, "/v1/admin/users/:id/reactivate", .admin(.account), doc: .reactivateUser) { call in
                 try await self.setStanding(call, isDeactivated: false) { _ in .noContent }
             },
         ] + self.accountAccessRoutes

@@ -12,26 +12,28 @@ import UseCases
 extension RestService {
     var clusterRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/cluster", .admin, doc: .getCluster) { _ in
+            RestRoute(.get, "/v1/cluster", .admin(.account), traits: .worksWithoutDirectory, doc: .getCluster) { _ in
                 let status = await self.chat.clusterStatus()
                 return .json { $0.cluster(status) }
-            }.workingWithoutDirectory(),
-            RestRoute(.post, "/v1/cluster/nodes/:id/drain", .admin, doc: .drainNode) { call in
+            },
+            RestRoute(.post, "/v1/cluster/nodes/:id/drain", .admin(.account), doc: .drainNode) { call in
                 let id = try self.node(call)
                 return try await self.operate(
                     DrainNode(id), on: id, "node.drain", until: [.draining, .removed], call)
             },
-            RestRoute(.post, "/v1/cluster/nodes/:id/undrain", .admin, keying: .ignored, doc: .undrainNode) {
+            RestRoute(.post, "/v1/cluster/nodes/:id/undrain", .admin(.account), keying: .ignored, doc: .undrainNode) {
                 try await self.undrainNode($0)
             },
-            RestRoute(.get, "/v1/cluster/can-stop", .admin, doc: .canStopNodes) { try await self.canStop($0) },
-            RestRoute(.post, "/v1/cluster/nodes/:id/remove", .admin, doc: .removeNode) {
+            RestRoute(.get, "/v1/cluster/can-stop", .admin(.account), doc: .canStopNodes) {
+                try await self.canStop($0)
+            },
+            RestRoute(.post, "/v1/cluster/nodes/:id/remove", .admin(.account), doc: .removeNode) {
                 try await self.removeNode($0)
             },
-            RestRoute(.post, "/v1/cluster/upgrade/finalize", .admin, doc: .finalizeUpgrade) {
+            RestRoute(.post, "/v1/cluster/upgrade/finalize", .admin(.account), doc: .finalizeUpgrade) {
                 try await self.finalizeUpgrade($0)
             },
-            RestRoute(.post, "/v1/cluster/scrub", .admin, keying: .ignored, doc: .scrubCluster) { _ in
+            RestRoute(.post, "/v1/cluster/scrub", .admin(.account), keying: .ignored, doc: .scrubCluster) { _ in
                 try await self.requestScrub()
             },
         ]

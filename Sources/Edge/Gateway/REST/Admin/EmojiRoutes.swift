@@ -12,8 +12,8 @@ import Identity
 extension RestService {
     var emojiRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/emoji", .bearer, doc: .listEmoji) { try await self.listEmoji($0) },
-            RestRoute(.post, "/v1/emoji", .bearer, doc: .putEmoji) { call in
+            RestRoute(.get, "/v1/emoji", .bearer(.read), doc: .listEmoji) { try await self.listEmoji($0) },
+            RestRoute(.post, "/v1/emoji", .bearer(.manage), doc: .putEmoji) { call in
                 let actor = try call.actor
                 let request = try EmojiRequest(try await call.object())
                 try self.checkName(of: request)
@@ -23,7 +23,7 @@ extension RestService {
                 let kept = try await self.performRepeatedly(PutEmoji(emoji, by: actor))
                 return .json(.created) { $0.emoji(kept) }
             },
-            RestRoute(.delete, "/v1/emoji/:name", .bearer, doc: .deleteEmoji) { call in
+            RestRoute(.delete, "/v1/emoji/:name", .bearer(.manage), doc: .deleteEmoji) { call in
                 guard let name = call.context.parameters.get("name"), EmojiRequest.isName(name) else {
                     throw Problem(.notFound)
                 }

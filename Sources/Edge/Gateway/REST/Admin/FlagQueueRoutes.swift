@@ -13,8 +13,8 @@ import UseCases
 extension RestService {
     var flagQueueRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/admin/flags", .moderator, doc: .listFlags) { try await self.listFlags($0) },
-            RestRoute(.post, "/v1/admin/flags/:id/resolve", .moderator, doc: .resolveFlag) {
+            RestRoute(.get, "/v1/admin/flags", .moderator(.account), doc: .listFlags) { try await self.listFlags($0) },
+            RestRoute(.post, "/v1/admin/flags/:id/resolve", .moderator(.account), doc: .resolveFlag) {
                 try await self.resolveFlag($0)
             },
         ]

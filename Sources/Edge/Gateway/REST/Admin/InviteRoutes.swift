@@ -13,9 +13,13 @@ import UseCases
 extension RestService {
     var inviteRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/admin/invites", .admin, doc: .createInvite) { try await self.createInvite($0) },
-            RestRoute(.get, "/v1/admin/invites", .admin, doc: .listInvites) { try await self.listInvites($0) },
-            RestRoute(.delete, "/v1/admin/invites/:id", .admin, doc: .revokeInvite) { call in
+            RestRoute(.post, "/v1/admin/invites", .admin(.account), doc: .createInvite) {
+                try await self.createInvite($0)
+            },
+            RestRoute(.get, "/v1/admin/invites", .admin(.account), doc: .listInvites) {
+                try await self.listInvites($0)
+            },
+            RestRoute(.delete, "/v1/admin/invites/:id", .admin(.account), doc: .revokeInvite) { call in
                 try await self.performRepeatedly(RevokeInvite(try call.pathID(), by: try call.actor))
                 return .noContent
             },

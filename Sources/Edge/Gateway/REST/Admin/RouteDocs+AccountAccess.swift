@@ -6,12 +6,14 @@ extension RouteDoc {
         "changeUsername", .administration,
         "Change a username. The former name still mentions the account, and nobody else can take it.", [.user],
         body: .json([.init("username", TextRule.username.schema)]), answers: [.ok(.ref(.user), "The updated user.")],
-        refusals: [.nameTaken, .quota, .unsupportedVersion])
+        refusals: [.nameTaken, .quota, .unsupportedVersion],
+        details: .init(subject: "user"))
 
     static let vouchForEmail = RouteDoc(
         "vouchForEmail", .administration, "Set another user's email address and mark it as verified.", [.user],
         body: .json([.init("email", TextRule.emailAddress.schema)]), answers: [.ok(.ref(.user), "The updated user.")],
-        refusals: [.emailTaken, .conflict, .unsupportedVersion])
+        refusals: [.emailTaken, .conflict, .unsupportedVersion],
+        details: .init(subject: "user"))
 
     static let listUserIdentities = RouteDoc(
         "listUserIdentities", .administration, "List the identities that sign in to an account.", [.user],
@@ -33,7 +35,8 @@ extension RouteDoc {
                             ]))),
                     .init("has_password", .bool),
                 ]))
-        ])
+        ],
+        details: .init(subject: "user"))
 
     static let linkUserIdentity = RouteDoc(
         "linkUserIdentity", .administration, "Link an identity to another user's account.", Self.identityPath,
@@ -41,12 +44,14 @@ extension RouteDoc {
             .optional("subject", .described(.text, "The value of the provider's id claim.")),
             .optional("subject_base64", .described(.text, "Instead of `subject`, for a binary id.")),
         ]),
-        answers: [.noContent], refusals: [.identityTaken, .conflict, .quota, .unsupportedVersion])
+        answers: [.noContent], refusals: [.identityTaken, .conflict, .quota, .unsupportedVersion],
+        details: .init(subject: "user"))
 
     static let unlinkUserIdentity = RouteDoc(
         "unlinkUserIdentity", .administration,
         "Unlink another user's identity, and end the sessions that came through its provider.", Self.identityPath,
-        answers: [.noContent], refusals: [.unsupportedVersion])
+        answers: [.noContent], refusals: [.unsupportedVersion],
+        details: .init(subject: "user"))
 
     static let listProviders = RouteDoc(
         "listProviders", .administration, "List the sign-on providers, with the role that each gives a new account.",

@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 
@@ -23,7 +24,8 @@ extension RouteDoc {
         answers: [.created(.ref(.invite))],
         refusals: [
             .quota, .alreadyExists, .emailTaken, .mailNotConfigured, .unsupportedVersion, .passwordLoginDisabled,
-        ])
+        ],
+        details: .init(quota: "A workspace can have at most \(CountLimits.invites) valid invites. Revoke one first."))
 
     static let checkInvite = RouteDoc(
         "checkInvite", .sessions, "Check whether a sign-up with an invite would be accepted. No use is counted.",
@@ -37,11 +39,13 @@ extension RouteDoc {
 
     static let revokeInvite = RouteDoc(
         "revokeInvite", .administration, "Revoke an invite.",
-        [.path("id", .id(InviteID.self), "The invite.")], answers: [.noContent])
+        [.path("id", .id(InviteID.self), "The invite.")], answers: [.noContent],
+        details: .init(subject: "invite"))
 
     static let setRole = RouteDoc(
         "setRole", .administration, "Set a user's role.", [.user], body: .json([.init("role", .role)]),
-        answers: [.ok(.ref(.user), "The updated user.")], refusals: [.conflict])
+        answers: [.ok(.ref(.user), "The updated user.")], refusals: [.conflict],
+        details: .init(subject: "user"))
 
     static let deactivateUser = RouteDoc(
         "deactivateUser", .administration, "Deactivate a user and end all their sessions.", [.user],
@@ -50,16 +54,19 @@ extension RouteDoc {
                 "policy",
                 .described(.contentPolicy, "What happens to the user's content. Default: the workspace setting."))
         ]),
-        answers: [.noContent], refusals: [.conflict])
+        answers: [.noContent], refusals: [.conflict],
+        details: .init(subject: "user"))
 
     static let reactivateUser = RouteDoc(
         "reactivateUser", .administration, "Reactivate a user.", [.user], answers: [.noContent],
-        refusals: [.conflict])
+        refusals: [.conflict],
+        details: .init(subject: "user"))
 
     static let resetPassword = RouteDoc(
         "resetPassword", .administration,
         "Reset another user's password and end all their sessions.", [.user],
-        body: .json([.init("new_password", TextRule.password.schema)]), answers: [.noContent])
+        body: .json([.init("new_password", TextRule.password.schema)]), answers: [.noContent],
+        details: .init(subject: "user"))
 
     static let getWorkspaceSettings = RouteDoc(
         "getWorkspaceSettings", .administration, "Get the workspace settings.", [.consistency],
@@ -111,7 +118,8 @@ extension RouteDoc {
             .init("action", .flagAction),
             .optional("note", .text(bytesMax: FormLimits.noteBytesMax)),
         ]),
-        answers: [.noContent], refusals: [.quota, .channelArchived])
+        answers: [.noContent], refusals: [.quota, .channelArchived],
+        details: .init(subject: "report"))
 
     static let listEmoji = RouteDoc(
         "listEmoji", .administration, "List custom emoji.",
@@ -133,11 +141,15 @@ extension RouteDoc {
                 "file_id",
                 .described(.id(FileID.self), "An image that you uploaded with `purpose: \"emoji\"`.")),
         ]),
-        answers: [.created(.ref(.emoji))], refusals: [.forbidden, .quota, .nameTaken, .scanning, .infected, .unscanned])
+        answers: [.created(.ref(.emoji))],
+        refusals: [.forbidden, .quota, .nameTaken, .scanning, .infected, .unscanned],
+        details: .init(quota: "A workspace can have at most \(CountLimits.customEmoji) custom emoji. Delete one first.")
+    )
 
     static let deleteEmoji = RouteDoc(
         "deleteEmoji", .administration, "Delete a custom emoji. Allowed for its creator and for moderators.",
-        [.path("name", .emojiName, "The emoji name.")], answers: [.noContent], refusals: [.forbidden])
+        [.path("name", .emojiName, "The emoji name.")], answers: [.noContent], refusals: [.forbidden],
+        details: .init(subject: "custom emoji"))
 }
 
 extension Schema {

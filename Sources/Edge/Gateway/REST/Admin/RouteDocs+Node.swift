@@ -36,15 +36,18 @@ extension RouteDoc {
     static let drainNode = RouteDoc(
         "drainNode", .cluster, "Drain a node: move all its shards to other nodes and take it out of service.",
         [Self.node],
-        answers: [.noContent], refusals: [.conflict])
+        answers: [.noContent], refusals: [.conflict],
+        details: .init(subject: "node"))
 
     static let removeNode = RouteDoc(
         "removeNode", .cluster, "Remove a permanently lost node.", [Self.node],
-        answers: [.noContent], refusals: [.conflict, .wouldStrandShards])
+        answers: [.noContent], refusals: [.conflict, .wouldStrandShards],
+        details: .init(subject: "node"))
 
     static let undrainNode = RouteDoc(
         "undrainNode", .cluster, "Cancel a drain: the node serves again, and its shards move back.", [Self.node],
-        answers: [.noContent], refusals: [.conflict, .unsupportedVersion])
+        answers: [.noContent], refusals: [.conflict, .unsupportedVersion],
+        details: .init(subject: "node"))
 
     static let canStopNodes = RouteDoc(
         "canStopNodes", .cluster, "Check whether every shard keeps a caught-up majority without some nodes.",

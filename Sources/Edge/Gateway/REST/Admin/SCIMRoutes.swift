@@ -49,12 +49,12 @@ extension RestService {
     var scimTokenRoutes: [RestRoute] {
         let path = "/v1/admin/scim/token"
         return [
-            RestRoute(.get, path, .admin, doc: .getSCIMToken) { try await self.getSCIMToken($0) },
+            RestRoute(.get, path, .admin(.account), doc: .getSCIMToken) { try await self.getSCIMToken($0) },
             // A response that is stored for a key would put the token into the log.
-            RestRoute(.post, path, .admin, keying: .ignored, doc: .createSCIMToken) {
+            RestRoute(.post, path, .admin(.account), keying: .ignored, doc: .createSCIMToken) {
                 try await self.createSCIMToken($0)
             },
-            RestRoute(.delete, path, .admin, doc: .revokeSCIMToken) { call in
+            RestRoute(.delete, path, .admin(.account), doc: .revokeSCIMToken) { call in
                 if self.actions.hasFourthVersion {
                     try await self.performRepeatedly(SetSCIMToken(nil, provider: nil, by: try call.actor))
                 }

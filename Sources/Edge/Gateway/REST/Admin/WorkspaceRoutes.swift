@@ -12,11 +12,11 @@ import UseCases
 extension RestService {
     var workspaceRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/admin/settings", .admin, doc: .getWorkspaceSettings) { call in
+            RestRoute(.get, "/v1/admin/settings", .admin(.account), doc: .getWorkspaceSettings) { call in
                 let settings = try await self.answer(GetWorkspace(), call.consistency)
                 return .json { $0.workspace(settings) }
             },
-            RestRoute(.put, "/v1/admin/settings", .admin, doc: .changeWorkspaceSettings) { call in
+            RestRoute(.put, "/v1/admin/settings", .admin(.account), doc: .changeWorkspaceSettings) { call in
                 let request = try WorkspaceRequest(try await call.object())
                 let settings = try await self.actions.changeWorkspace(request, by: try call.actor)
                 try await self.awaitLocalCopy(of: settings)

@@ -11,11 +11,13 @@ import UseCases
 extension RestService {
     var identityRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/auth/identities", .bearer, doc: .listIdentities) {
+            RestRoute(.get, "/auth/identities", .bearer(.account), doc: .listIdentities) {
                 try await self.identityList(of: try $0.actor.user, showsSubjects: false)
             },
-            RestRoute(.post, "/auth/identities", .bearer, doc: .linkIdentity) { try await self.linkIdentity($0) },
-            RestRoute(.delete, "/auth/identities/:provider", .bearer, doc: .unlinkIdentity) { call in
+            RestRoute(.post, "/auth/identities", .bearer(.account), keying: .ignored, doc: .linkIdentity) {
+                try await self.linkIdentity($0)
+            },
+            RestRoute(.delete, "/auth/identities/:provider", .bearer(.account), doc: .unlinkIdentity) { call in
                 try await self.signOn.unlink(
                     call.context.parameters.get("provider") ?? "", by: try call.actor, call.context.logger)
                 return .noContent

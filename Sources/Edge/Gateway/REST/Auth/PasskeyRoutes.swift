@@ -16,12 +16,21 @@ extension RestService {
             RestRoute(.post, "/auth/login/options", .open, doc: .getPasskeySignInOptions) { _ in
                 try self.requestOptions()
             },
-            RestRoute(.post, "/auth/passkeys/options", .bearer, doc: .beginPasskey) {
+            RestRoute(
+                .post, "/auth/passkeys/options", .bearer(.account), keying: .ignored, traits: .worksWithoutSecondFactor,
+                doc: .beginPasskey
+            ) {
                 try await self.creationOptions($0)
             },
-            RestRoute(.post, "/auth/passkeys", .bearer, doc: .addPasskey) { try await self.addPasskey($0) },
-            RestRoute(.get, "/auth/passkeys", .bearer, doc: .listPasskeys) { try await self.listPasskeys($0) },
-            RestRoute(.delete, "/auth/passkeys/:id", .bearer, doc: .removePasskey) { call in
+            RestRoute(
+                .post, "/auth/passkeys", .bearer(.account), keying: .ignored, traits: .worksWithoutSecondFactor,
+                doc: .addPasskey
+            ) { try await self.addPasskey($0) },
+            RestRoute(.get, "/auth/passkeys", .bearer(.account), traits: .worksWithoutSecondFactor, doc: .listPasskeys)
+            { try await self.listPasskeys($0) },
+            RestRoute(
+                .delete, "/auth/passkeys/:id", .bearer(.account), traits: .worksWithoutSecondFactor, doc: .removePasskey
+            ) { call in
                 try await self.signIn.removePasskey(
                     try call.pathID(), by: try call.actor, password: try await call.confirmingPassword(),
                     from: call.client)

@@ -12,10 +12,10 @@ import UseCases
 extension RestService {
     var passwordRoutes: [RestRoute] {
         [
-            RestRoute(.put, "/v1/users/me/password", .bearer, doc: .changePassword) {
+            RestRoute(.put, "/v1/users/me/password", .bearer(.account), doc: .changePassword) {
                 try await self.changePassword($0)
             },
-            RestRoute(.put, "/v1/admin/users/:id/password", .admin, doc: .resetPassword) {
+            RestRoute(.put, "/v1/admin/users/:id/password", .admin(.account), doc: .resetPassword) {
                 try await self.resetPassword($0)
             },
         ]

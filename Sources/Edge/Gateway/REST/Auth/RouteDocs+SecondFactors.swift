@@ -73,7 +73,8 @@ extension RouteDoc {
 
     static let removeTOTP = RouteDoc(
         "removeTOTP", .sessions, "Remove your authenticator app, with one of its codes or a recovery code.",
-        body: .json([.init("code", .oneTimeCode)]), answers: [.noContent], refusals: [.totpInvalid, .notFound])
+        body: .json([.init("code", .oneTimeCode)]), answers: [.noContent], refusals: [.totpInvalid, .notFound],
+        details: .init(subject: "authenticator app"))
 
     static let replaceRecoveryCodes = RouteDoc(
         "replaceRecoveryCodes", .sessions, "Get new recovery codes. The old ones stop working.",
@@ -84,7 +85,8 @@ extension RouteDoc {
 
     static let resetSecondFactor = RouteDoc(
         "resetSecondFactor", .administration, "Remove another user's authenticator app, passkeys and recovery codes.",
-        [.user], answers: [.noContent], refusals: [.unsupportedVersion])
+        [.user], answers: [.noContent], refusals: [.unsupportedVersion],
+        details: .init(subject: "user"))
 
     static let getPasskeySignInOptions = RouteDoc(
         "getPasskeySignInOptions", .sessions, "Get the WebAuthn request options for signing in with a passkey.",
@@ -115,7 +117,8 @@ extension RouteDoc {
                         .array(.object([.init("type", .text), .init("alg", .integer(-257 ... -7))]))),
                     .init("excludeCredentials", .array(.object([.init("type", .text), .init("id", .text)]))),
                 ]))
-        ], refusals: Self.changeRefusals + [.passwordRequired, .publicURLMissing, .quota, .forbidden])
+        ], refusals: Self.changeRefusals + [.passwordRequired, .publicURLMissing, .quota, .forbidden],
+        details: .init(quota: "You can have at most \(SecondFactors.passkeysMax) passkeys. Remove one first."))
 
     static let addPasskey = RouteDoc(
         "addPasskey", .sessions, "Add a passkey. Your first second factor comes with recovery codes.",
@@ -123,12 +126,14 @@ extension RouteDoc {
             .init("name", TextRule.displayName.schema),
             .init("credential", .credential([.init("attestationObject", .text)])),
         ]), answers: [.created(.object(Component.passkeyFields + [.sometimes("recovery_codes", .recoveryCodes)]))],
-        refusals: Self.changeRefusals + [.publicURLMissing, .alreadyExists, .quota])
+        refusals: Self.changeRefusals + [.publicURLMissing, .alreadyExists, .quota],
+        details: .init(quota: "You can have at most \(SecondFactors.passkeysMax) passkeys. Remove one first."))
 
     static let listPasskeys = RouteDoc(
         "listPasskeys", .sessions, "List your passkeys, oldest first.", answers: [.ok(.list(.passkey))])
 
     static let removePasskey = RouteDoc(
         "removePasskey", .sessions, "Remove one of your passkeys.", [.path("id", .id(PasskeyID.self), "The passkey.")],
-        body: .confirmation, answers: [.noContent], refusals: Self.changeRefusals + [.passwordRequired])
+        body: .confirmation, answers: [.noContent], refusals: Self.changeRefusals + [.passwordRequired],
+        details: .init(subject: "passkey"))
 }

@@ -116,5 +116,6 @@ extension RouteDoc {
 
     static let endSession = RouteDoc(
         "endSession", .sessions, "End one of your sessions and close its sockets.",
-        [.path("id", .id(SessionID.self), "The session.")], answers: [.noContent])
+        [.path("id", .id(SessionID.self), "The session.")], answers: [.noContent],
+        details: .init(subject: "session"))
 }

@@ -1,3 +1,4 @@
+import ChatModel
 import ClientProtocol
 import SignOn
 
@@ -36,7 +37,7 @@ extension RouteDoc {
             answers: [
                 Answer(status: 302, summary: "To the provider, with the flow's cookie.", schema: nil, contentType: ""),
                 Answer(status: 303, summary: Self.errorPage, schema: nil, contentType: ""),
-            ], refusals: Self.ofFlows)
+            ], refusals: Self.ofFlows, details: .init(subject: "provider"))
     }
 
     static let finishOIDC = RouteDoc(
@@ -44,12 +45,14 @@ extension RouteDoc {
         [
             Self.providerName, .query("state", .text, "Identifies the flow."),
             .query("code", .text, "The authorization code."),
-        ], answers: [Self.ticketPage], refusals: Self.ofResponses)
+        ], answers: [Self.ticketPage], refusals: Self.ofResponses,
+        details: .init(subject: "provider"))
 
     static let finishSAML = RouteDoc(
         "finishSAML", .sessions, "Receive a SAML provider's response (the assertion consumer service).",
         [Self.providerName], body: .jsonOrForm([.init("SAMLResponse", .text), .init("RelayState", .text)]),
-        answers: [Self.ticketPage], refusals: Self.ofResponses)
+        answers: [Self.ticketPage], refusals: Self.ofResponses,
+        details: .init(subject: "provider"))
 
     static let logOutOIDC = RouteDoc(
         "logOutOIDC", .sessions, "End the sessions that an OpenID provider names (back-channel logout).",
@@ -58,12 +61,14 @@ extension RouteDoc {
         refusals: [
             .signOnInvalid, .unsupportedVersion, .providerUnavailable, .notReady, .unavailable, .outcomeUnknown,
             .overloaded, .diskFull,
-        ])
+        ],
+        details: .init(subject: "provider"))
 
     static let getSAMLMetadata = RouteDoc(
         "getSAMLMetadata", .sessions, "Get Roost's SAML metadata. Its URL is Roost's entity id.", [Self.providerName],
         answers: [Answer(status: 200, summary: "The metadata.", schema: .text, contentType: Self.samlMetadataType)],
-        refusals: [.publicURLMissing, .notReady])
+        refusals: [.publicURLMissing, .notReady],
+        details: .init(subject: "provider"))
 
     static let listIdentities = RouteDoc(
         "listIdentities", .sessions, "List the providers that your account is linked to.",
@@ -110,10 +115,13 @@ extension RouteDoc {
         ],
         refusals: Self.ofFlows + [
             .notFound, .passwordRequired, .signOnRefused, .userDeactivated, .identityTaken, .conflict, .quota,
-        ])
+        ],
+        details: .init(subject: "provider", quota: "An account can have at most \(LinkedIdentity.countMax) identities.")
+    )
 
     static let unlinkIdentity = RouteDoc(
         "unlinkIdentity", .sessions, "Unlink a provider, and end your other sessions that came through it.",
         [.path("provider", .text, "The provider's name.")], answers: [.noContent],
-        refusals: [.lastSignInMethod, .conflict])
+        refusals: [.lastSignInMethod, .conflict],
+        details: .init(subject: "linked provider"))
 }

@@ -14,21 +14,31 @@ import UseCases
 extension RestService {
     var secondFactorRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/auth/second-factor", .bearer, doc: .getSecondFactor) {
+            RestRoute(
+                .get, "/auth/second-factor", .bearer(.account), traits: .worksWithoutSecondFactor, doc: .getSecondFactor
+            ) {
                 try await self.secondFactorStatus($0)
             },
-            RestRoute(.post, "/auth/totp", .bearer, doc: .beginTOTP) { try await self.beginTOTP($0) },
-            RestRoute(.post, "/auth/totp/confirm", .bearer, doc: .confirmTOTP) { call in
+            RestRoute(
+                .post, "/auth/totp", .bearer(.account), keying: .ignored, traits: .worksWithoutSecondFactor,
+                doc: .beginTOTP
+            ) { try await self.beginTOTP($0) },
+            RestRoute(
+                .post, "/auth/totp/confirm", .bearer(.account), keying: .ignored, traits: .worksWithoutSecondFactor,
+                doc: .confirmTOTP
+            ) { call in
                 let request = try CodeRequest(try await call.object())
                 try await self.signIn.confirmTOTP(code: request.code, by: try call.actor)
                 return .noContent
             },
-            RestRoute(.delete, "/auth/totp", .bearer, doc: .removeTOTP) { call in
+            RestRoute(.delete, "/auth/totp", .bearer(.account), traits: .worksWithoutSecondFactor, doc: .removeTOTP) {
+                call in
                 let request = try CodeRequest(try await RestBody.optionalObject(call.request))
                 try await self.signIn.removeTOTP(code: request.code, by: try call.actor)
                 return .noContent
             },
-            RestRoute(.post, "/auth/recovery-codes", .bearer, doc: .replaceRecoveryCodes) { call in
+            RestRoute(.post, "/auth/recovery-codes", .bearer(.account), keying: .ignored, doc: .replaceRecoveryCodes) {
+                call in
                 let codes = try await self.signIn.replaceRecoveryCodes(
                     by: try call.actor, password: try await call.confirmingPassword(), from: call.client)
                 return .json { writer in
@@ -37,7 +47,7 @@ extension RestService {
                     writer.endObject()
                 }
             },
-            RestRoute(.delete, "/v1/admin/users/:id/second-factor", .admin, doc: .resetSecondFactor) {
+            RestRoute(.delete, "/v1/admin/users/:id/second-factor", .admin(.account), doc: .resetSecondFactor) {
                 try await self.resetSecondFactor($0)
             },
         ]
@@ -120,15 +130,5 @@ extension JSONWriter {
     mutating func recoveryCodes(_ codes: [String]) {
         self.key("recovery_codes")
         self.value(JSONValue.array(codes.map(JSONValue.string)))
-    }
-}
-
-extension RouteOperation {
-    /// Whether a session may call this without the second factor that the workspace requires: to enrol, or to leave.
-    var worksWithoutSecondFactor: Bool {
-        if self.access == .open || self.method == .get && self.path == "/v1/users/me" { return true }
-        return ["/auth/logout", "/auth/second-factor", "/auth/totp", "/auth/passkeys"].contains {
-            self.path.hasPrefix($0)
-        }
     }
 }

@@ -12,13 +12,17 @@ import Identity
 extension RestService {
     var sessionListRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/auth/sessions", .bearer, doc: .listSessions) { try await self.listSessions($0) },
-            RestRoute(.delete, "/auth/sessions", .bearer, doc: .endOtherSessions) { call in
+            RestRoute(.get, "/auth/sessions", .bearer(.account), doc: .listSessions) {
+                try await self.listSessions($0)
+            },
+            RestRoute(.delete, "/auth/sessions", .bearer(.account), doc: .endOtherSessions) { call in
                 let actor = try call.actor
                 try await self.performRepeatedly(EndSessions(actor.user, keeping: actor.session))
                 return .noContent
             },
-            RestRoute(.delete, "/auth/sessions/:id", .bearer, doc: .endSession) { try await self.endOwnSession($0) },
+            RestRoute(.delete, "/auth/sessions/:id", .bearer(.account), doc: .endSession) {
+                try await self.endOwnSession($0)
+            },
         ]
     }
 

@@ -17,8 +17,13 @@ extension RestService {
             RestRoute(.post, "/auth/register", .open, doc: .register) { try await self.register($0) },
             RestRoute(.post, "/auth/login", .open, doc: .login) { try await self.login($0) },
             RestRoute(.post, "/auth/refresh", .open, doc: .refresh) { try await self.refresh($0) },
-            RestRoute(.post, "/auth/logout", .bearer, doc: .logout) { try await self.logout($0) },
-            RestRoute(.post, "/auth/introspect", .bearer, doc: .introspect) { try await self.introspect($0) },
+            RestRoute(
+                .post, "/auth/logout", .bearer(.account), keying: .ignored, traits: .worksWithoutSecondFactor,
+                doc: .logout
+            ) { try await self.logout($0) },
+            RestRoute(.post, "/auth/introspect", .bearer(.read), keying: .ignored, doc: .introspect) {
+                try await self.introspect($0)
+            },
         ]
     }
 

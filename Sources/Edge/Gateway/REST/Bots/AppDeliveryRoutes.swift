@@ -14,7 +14,7 @@ import UseCases
 extension RestService {
     var appDeliveryRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/bots/:id/app/deliveries", .bearer, doc: .listAppDeliveries) {
+            RestRoute(.get, "/v1/bots/:id/app/deliveries", .bearer(.account), doc: .listAppDeliveries) {
                 try await self.listAppDeliveries($0)
             }
         ]
@@ -74,5 +74,6 @@ extension RouteDoc {
         ],
         answers: [
             .ok(.object([.init("items", .array(.object(appDeliveryFields))), .init("next_cursor", .nullable(.text))]))
-        ], refusals: [.forbidden, .unsupportedVersion])
+        ], refusals: [.forbidden, .unsupportedVersion],
+        details: .init(subject: "bot"))
 }

@@ -15,19 +15,25 @@ extension RestService {
     var appSettingsRoutes: [RestRoute] {
         let path = "/v1/bots/:id/app"
         return [
-            RestRoute(.post, "/v1/apps", .bearer, keying: .ignored, doc: .createApp) { try await self.createApp($0) },
-            RestRoute(.post, "/v1/apps/manifest", .bearer, keying: .ignored, doc: .readAppManifest) {
+            RestRoute(.post, "/v1/apps", .bearer(.account), keying: .ignored, doc: .createApp) {
+                try await self.createApp($0)
+            },
+            RestRoute(.post, "/v1/apps/manifest", .bearer(.account), keying: .ignored, doc: .readAppManifest) {
                 try await self.readManifest($0)
             },
-            RestRoute(.post, path, .bearer, keying: .ignored, doc: .createBotApp) { try await self.addApp($0) },
-            RestRoute(.get, path, .bearer, doc: .getBotApp) { try await self.shownApp(try $0.pathID(), to: $0) },
-            RestRoute(.patch, path, .bearer, doc: .updateBotApp) { try await self.updateApp($0) },
-            RestRoute(.delete, path, .bearer, doc: .deleteBotApp) { call in
+            RestRoute(.post, path, .bearer(.account), keying: .ignored, doc: .createBotApp) {
+                try await self.addApp($0)
+            },
+            RestRoute(.get, path, .bearer(.account), doc: .getBotApp) {
+                try await self.shownApp(try $0.pathID(), to: $0)
+            },
+            RestRoute(.patch, path, .bearer(.account), doc: .updateBotApp) { try await self.updateApp($0) },
+            RestRoute(.delete, path, .bearer(.account), doc: .deleteBotApp) { call in
                 let app = try await self.actions.existingApp(of: try call.pathID(), for: try call.actor)
                 try await self.performRepeatedly(RemoveBotApp(app.bot, by: try call.actor))
                 return .noContent
             },
-            RestRoute(.post, "\(path)/rotate", .bearer, keying: .ignored, doc: .rotateBotApp) { call in
+            RestRoute(.post, "\(path)/rotate", .bearer(.account), keying: .ignored, doc: .rotateBotApp) { call in
                 let bot: UserID = try call.pathID()
                 let secrets = IssuedAppSecrets(for: bot, at: self.now())
                 try await self.actions.changeApp(of: bot, secrets: secrets, by: try call.actor)

@@ -15,15 +15,17 @@ import UseCases
 extension RestService {
     var botCommandRoutes: [RestRoute] {
         [
-            RestRoute(.put, "/v1/bots/:id/commands", .bearer, doc: .putBotCommands) { call in
+            RestRoute(.put, "/v1/bots/:id/commands", .bearer(.write), doc: .putBotCommands) { call in
                 let bot: UserID = try call.pathID()
                 let request = try BotCommandsRequest(try await call.object())
                 try await self.performRepeatedly(PutBotCommands(bot, request.commands, by: try call.actor))
                 return .noContent
             },
-            RestRoute(.get, "/v1/commands", .bearer, doc: .listCommands) { try await self.listCommands($0) },
-            RestRoute(.post, "/v1/commands", .bearer, doc: .invokeCommand) { try await self.invoke($0) },
-            RestRoute(.post, "/v1/commands/:id/answer", .bearer, doc: .answerCommand) { try await self.answer($0) },
+            RestRoute(.get, "/v1/commands", .bearer(.read), doc: .listCommands) { try await self.listCommands($0) },
+            RestRoute(.post, "/v1/commands", .bearer(.write), doc: .invokeCommand) { try await self.invoke($0) },
+            RestRoute(.post, "/v1/commands/:id/answer", .bearer(.write), doc: .answerCommand) {
+                try await self.answer($0)
+            },
         ]
     }
 

@@ -14,14 +14,16 @@ extension RestService {
     var botRoutes: [RestRoute] {
         let path = "/v1/bots"
         return [
-            RestRoute(.post, path, .bearer, keying: .byCommand, doc: .createBot) { try await self.createBot($0) },
-            RestRoute(.get, path, .bearer, doc: .listBots) { try await self.listBots($0) },
+            RestRoute(.post, path, .bearer(.account), keying: .byCommand, doc: .createBot) {
+                try await self.createBot($0)
+            },
+            RestRoute(.get, path, .bearer(.account), doc: .listBots) { try await self.listBots($0) },
             // Each request makes another token: an answer that were kept for its repetitions would be a token that is kept.
-            RestRoute(.post, "\(path)/:id/token", .bearer, keying: .ignored, doc: .renewBotToken) { call in
+            RestRoute(.post, "\(path)/:id/token", .bearer(.account), keying: .ignored, doc: .renewBotToken) { call in
                 let bot = try await self.actions.renewToken(of: try call.pathID(), by: try call.actor)
                 return try await self.shown(bot, .ok)
             },
-            RestRoute(.delete, "\(path)/:id", .bearer, doc: .endBot) { call in
+            RestRoute(.delete, "\(path)/:id", .bearer(.account), doc: .endBot) { call in
                 try await self.performRepeatedly(ChangeBot(try call.pathID(), to: nil, by: try call.actor))
                 return .noContent
             },

@@ -27,18 +27,20 @@ extension RestService {
         }
         // A view can be larger than a response that is kept for an idempotency key.
         return messages + ephemeral + views + [
-            RestRoute(.post, "/v1/views/:id/submit", .bearer, keying: .ignored, doc: .submitView) { call in
+            RestRoute(.post, "/v1/views/:id/submit", .bearer(.write), keying: .ignored, doc: .submitView) { call in
                 let request = try ControlRequest(try await call.object())
                 return .json(.ok, try await self.openView(call, request).submit(request.values).bytes)
             },
-            RestRoute(.post, "/v1/views/:id/close", .bearer, keying: .ignored, doc: .closeView) { call in
+            RestRoute(.post, "/v1/views/:id/close", .bearer(.write), keying: .ignored, doc: .closeView) { call in
                 let object = try await RestBody.optionalObject(call.request)
                 let request = try ControlRequest(object)
                 return .json(.ok, try await self.openView(call, request).close(all: request.closesAll).bytes)
             },
-            RestRoute(.get, "/v1/apps", .bearer, doc: .listApps) { _ in self.listApps() },
-            RestRoute(.post, "/v1/bots/:id/shortcuts", .bearer, doc: .runShortcut) { try await self.runShortcut($0) },
-            RestRoute(.post, "/v1/bots/:id/home", .bearer, keying: .ignored, doc: .openHome) { call in
+            RestRoute(.get, "/v1/apps", .bearer(.read), doc: .listApps) { _ in self.listApps() },
+            RestRoute(.post, "/v1/bots/:id/shortcuts", .bearer(.account), doc: .runShortcut) {
+                try await self.runShortcut($0)
+            },
+            RestRoute(.post, "/v1/bots/:id/home", .bearer(.account), keying: .ignored, doc: .openHome) { call in
                 let view = try await self.interaction(call, with: try call.pathID(), clientID: nil).openHome()
                 return .json(.accepted, JSONObject(fields: ["view": view?.json ?? .null]).bytes)
             },
@@ -50,7 +52,7 @@ extension RestService {
 
     private func controlRoutes(_ path: String, _ docs: ControlDocs, _ find: @escaping HostFinder) -> [RestRoute] {
         [
-            RestRoute(.post, path + "/actions", .bearer, doc: docs.actions) { call in
+            RestRoute(.post, path + "/actions", .bearer(.write), doc: docs.actions) { call in
                 let request = try ControlRequest(try await call.object(), namesControl: true)
                 try await find(call, request.clientID, try self.environment(call))
                     .act(
@@ -58,7 +60,7 @@ extension RestService {
                         values: request.values)
                 return .json(.accepted, JSONObject().bytes)
             },
-            RestRoute(.post, path + "/options", .bearer, keying: .ignored, doc: docs.options) { call in
+            RestRoute(.post, path + "/options", .bearer(.write), keying: .ignored, doc: docs.options) { call in
                 let request = try ControlRequest(try await call.object(), namesControl: true)
                 let options = try await find(call, nil, try self.environment(call))
                     .suggest(

@@ -15,7 +15,8 @@ let mcpPath = "/mcp"
 /// MCP has its own schema and errors, so the route is not part of the OpenAPI document.
 func addMCP(_ rest: RestService, to router: Router<RestContext>) {
     let doc = RouteDoc("mcp", .bots, "Model Context Protocol.", answers: [])
-    let route = RestRoute(.post, mcpPath, .bearer, keying: .ignored, doc: doc) { try await rest.serveMCP($0) }
+    // Each tool checks its own scope.
+    let route = RestRoute(.post, mcpPath, .bearer([]), keying: .ignored, doc: doc) { try await rest.serveMCP($0) }
     router.on(RouterPath(mcpPath), method: .post) { request, context in
         let origins = OriginRule(allowed: rest.configuredBaseURL.map { [$0.origin] } ?? [])
         guard origins.admits(origins: request.headers[values: .origin], host: request.head.authority) else {

@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 import SlackApps
@@ -90,7 +91,10 @@ extension RouteDoc {
                 .optional("display_name", TextRule.displayName.schema), .optional("scopes", appScopes),
             ] + appChanges),
         answers: [.created(appWithSecrets)],
-        refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .aborted, .unsupportedVersion])
+        refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .aborted, .unsupportedVersion],
+        details: .init(
+            forbidden: "Guests and bots cannot create apps.",
+            quota: "You can have at most \(CountLimits.botsPerUser) bots. Delete one first."))
 
     static let readAppManifest = RouteDoc(
         "readAppManifest", .bots, "Translate a Slack app manifest into settings, without creating anything.",
@@ -103,28 +107,37 @@ extension RouteDoc {
                         .init("scopes", appScopes),
                     ] + appSettings + [.init("ignored", ignoredSettings)]))
         ],
-        refusals: [.forbidden])
+        refusals: [.forbidden],
+        details: .init(forbidden: "Guests and bots cannot create apps."))
 
     static let createBotApp = RouteDoc(
         "createBotApp", .bots, "Add a Slack app to a bot.", [appBot], body: .optional(appChanges),
         answers: [.created(appWithSecrets)],
-        refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .userDeactivated, .unsupportedVersion])
+        refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .userDeactivated, .unsupportedVersion],
+        details: .init(subject: "bot", quota: "A workspace can have at most \(BotApp.countMax) apps. Delete one first.")
+    )
 
     static let getBotApp = RouteDoc(
         "getBotApp", .bots, "Get the settings of a bot's app.", [appBot], answers: [.ok(.object(appFields))],
-        refusals: [.forbidden, .unsupportedVersion])
+        refusals: [.forbidden, .unsupportedVersion],
+        details: .init(subject: "bot"))
 
     static let updateBotApp = RouteDoc(
         "updateBotApp", .bots, "Change the settings of a bot's app.", [appBot], body: .json(appChanges),
         answers: [.ok(.object(appFields))],
-        refusals: [.forbidden, .quota, .nameTaken, .conflict, .userDeactivated, .unsupportedVersion])
+        refusals: [.forbidden, .quota, .nameTaken, .conflict, .userDeactivated, .unsupportedVersion],
+        details: .init(
+            subject: "bot",
+            quota: "All bots together can have at most \(BotCommand.allMax) commands. Remove some first."))
 
     static let deleteBotApp = RouteDoc(
         "deleteBotApp", .bots, "Delete a bot's app and revoke its secrets. The bot stays.", [appBot],
-        answers: [.noContent], refusals: [.forbidden, .unsupportedVersion])
+        answers: [.noContent], refusals: [.forbidden, .unsupportedVersion],
+        details: .init(subject: "bot"))
 
     static let rotateBotApp = RouteDoc(
         "rotateBotApp", .bots, "Issue new secrets for a bot's app and revoke the previous ones.", [appBot],
         answers: [.ok(appWithSecrets, "The app with its new secrets.")],
-        refusals: [.forbidden, .conflict, .userDeactivated, .unsupportedVersion])
+        refusals: [.forbidden, .conflict, .userDeactivated, .unsupportedVersion],
+        details: .init(subject: "bot"))
 }

@@ -18,7 +18,10 @@ extension RouteDoc {
                         .optional("about", .text(bytesMax: BotCommand.aboutBytesMax)),
                     ]), count: 0...BotCommand.countMax))
         ]),
-        answers: [.noContent], refusals: [.nameTaken, .quota, .unsupportedVersion])
+        answers: [.noContent], refusals: [.nameTaken, .quota, .unsupportedVersion],
+        details: .init(
+            subject: "bot",
+            quota: "All bots together can have at most \(BotCommand.allMax) commands. Remove some first."))
 
     static let listCommands = RouteDoc(
         "listCommands", .bots, "List the slash commands of all bots. Not paginated.", [.consistency],
@@ -56,7 +59,8 @@ extension RouteDoc {
                 ]),
                 "The invocation was sent to the bot's sockets, or its app has acknowledged it.")
         ],
-        refusals: [.notFound, .channelArchived, .conflict, .userDeactivated, .unsupportedVersion])
+        refusals: [.notFound, .channelArchived, .conflict, .userDeactivated, .unsupportedVersion],
+        details: .init(subject: "channel or command"))
 
     static let answerCommand = RouteDoc(
         "answerCommand", .bots, "Respond to a slash command. A bot can respond any number of times within 30 minutes.",
@@ -69,5 +73,6 @@ extension RouteDoc {
                     .bool,
                     "Post the response in the channel. By default, only the user who invoked the command sees it.")),
         ]),
-        answers: [.noContent], refusals: [.channelArchived, .quota, .userDeactivated, .unsupportedVersion])
+        answers: [.noContent], refusals: [.channelArchived, .quota, .userDeactivated, .unsupportedVersion],
+        details: .init(subject: "command invocation"))
 }

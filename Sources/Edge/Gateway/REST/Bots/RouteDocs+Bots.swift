@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 
@@ -21,7 +22,10 @@ extension RouteDoc {
                     "The scopes of the bot's tokens. Default: `read` and `write`.")),
         ]),
         answers: [.created(newBot)],
-        refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .aborted, .unsupportedVersion])
+        refusals: [.forbidden, .quota, .nameTaken, .alreadyExists, .aborted, .unsupportedVersion],
+        details: .init(
+            forbidden: "Guests and bots cannot create bots.",
+            quota: "You can have at most \(CountLimits.botsPerUser) bots. Delete one first."))
 
     static let listBots = RouteDoc(
         "listBots", .bots, "List your bots. Administrators see all bots.", Parameter.page,
@@ -37,9 +41,11 @@ extension RouteDoc {
     static let renewBotToken = RouteDoc(
         "renewBotToken", .bots, "Issue a new bot token and revoke the previous ones.", [bot],
         answers: [.ok(newBot, "The new token.")],
-        refusals: [.forbidden, .conflict, .userDeactivated, .unsupportedVersion])
+        refusals: [.forbidden, .conflict, .userDeactivated, .unsupportedVersion],
+        details: .init(subject: "bot"))
 
     static let endBot = RouteDoc(
         "endBot", .bots, "Deactivate a bot and revoke its tokens.", [bot], answers: [.noContent],
-        refusals: [.forbidden, .unsupportedVersion])
+        refusals: [.forbidden, .unsupportedVersion],
+        details: .init(subject: "bot"))
 }

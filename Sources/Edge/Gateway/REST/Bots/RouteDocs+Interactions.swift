@@ -7,25 +7,27 @@ struct ControlDocs {
     let actions: RouteDoc
     let options: RouteDoc
 
-    static let message = ControlDocs("Message", "a message", .message)
+    static let message = ControlDocs("Message", "a message", .message, details: .init(subject: "message"))
     static let ephemeral = ControlDocs(
-        "Ephemeral", "an ephemeral message", .path("id", .text, "The `ephemeral_id` of a `command.answered` frame."))
-    static let view = ControlDocs("View", "a modal or a home tab", RouteDoc.viewParameter)
+        "Ephemeral", "an ephemeral message", .path("id", .text, "The `ephemeral_id` of a `command.answered` frame."),
+        details: .init(subject: "ephemeral message"))
+    static let view = ControlDocs(
+        "View", "a modal or a home tab", RouteDoc.viewParameter, details: .init(subject: "view"))
 
-    private init(_ name: String, _ subject: String, _ parameter: RouteDoc.Parameter) {
+    private init(_ name: String, _ subject: String, _ parameter: RouteDoc.Parameter, details: ProblemDetails) {
         let control: [Schema.Field] = [
             .init("block_id", .text), .init("action_id", .text), RouteDoc.controlValues, RouteDoc.clientID,
         ]
         self.actions = RouteDoc(
             "send\(name)Action", .bots, "Use a button or a menu in \(subject).", [parameter],
             body: .json(control + [.optional("value", .described(.any, "The new value. A button needs none."))]),
-            answers: [RouteDoc.acknowledged], refusals: [.conflict, .channelArchived])
+            answers: [RouteDoc.acknowledged], refusals: [.conflict, .channelArchived], details: details)
         self.options = RouteDoc(
             "list\(name)Options", .bots, "Ask the app for the options of an external select in \(subject).",
             [parameter],
             body: .json(control + [.optional("query", .text(bytesMax: ControlRequest.queryBytesMax))]),
             answers: [.ok(.object([.sometimes("options", .array(.any)), .sometimes("option_groups", .array(.any))]))],
-            refusals: [.conflict, .channelArchived])
+            refusals: [.conflict, .channelArchived], details: details)
     }
 }
 
@@ -53,12 +55,14 @@ extension RouteDoc {
                     Self.visibleView,
                 ]))
         ],
-        refusals: [.conflict])
+        refusals: [.conflict],
+        details: .init(subject: "view"))
 
     static let closeView = RouteDoc(
         "closeView", .bots, "Close a modal's view without submitting it.", [Self.viewParameter],
         body: .optional([.optional("all", .described(.bool, "Also close the views below it."))]),
-        answers: [.ok(.object([Self.visibleView]))], refusals: [.conflict])
+        answers: [.ok(.object([Self.visibleView]))], refusals: [.conflict],
+        details: .init(subject: "view"))
 
     static let listApps = RouteDoc(
         "listApps", .bots, "List the shortcuts and home tabs of all apps. Not paginated.",
@@ -88,7 +92,8 @@ extension RouteDoc {
             .init("callback_id", .text), .optional("message_id", .described(.messageID, "For a message shortcut.")),
             Self.clientID,
         ]),
-        answers: [Self.acknowledged], refusals: [.conflict, .channelArchived])
+        answers: [Self.acknowledged], refusals: [.conflict, .channelArchived],
+        details: .init(subject: "bot"))
 
     static let openHome = RouteDoc(
         "openHome", .bots, "Open an app's home tab.", [Self.appParameter],
@@ -97,7 +102,8 @@ extension RouteDoc {
                 202, .object([.init("view", .nullable(.map(.any)))]),
                 "The last published view. The app is sent `app_home_opened`, and may publish a new one.")
         ],
-        refusals: [.conflict])
+        refusals: [.conflict],
+        details: .init(subject: "bot"))
 
     static let respondAsApp: RouteDoc = {
         let result = Schema.object([.init("ok", .bool), .sometimes("error", .text)])

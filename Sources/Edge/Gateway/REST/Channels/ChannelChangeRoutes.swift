@@ -11,13 +11,15 @@ import UseCases
 extension RestService {
     var channelChangeRoutes: [RestRoute] {
         [
-            RestRoute(.patch, "/v1/channels/:id", .bearer, doc: .changeChannel) { try await self.changeChannel($0) },
-            RestRoute(.post, "/v1/channels/:id/archive", .bearer, doc: .archiveChannel) { call in
+            RestRoute(
+                .patch, "/v1/channels/:id", .bearer(.manage), traits: .respondsWithStoredData, doc: .changeChannel
+            ) { try await self.changeChannel($0) },
+            RestRoute(.post, "/v1/channels/:id/archive", .bearer(.manage), doc: .archiveChannel) { call in
                 try await self.performRepeatedly(
                     ArchiveChannel(try call.pathID(), by: try call.actor, try self.commandKey(of: call)))
                 return .noContent
             },
-            RestRoute(.post, "/v1/channels/:id/unarchive", .bearer, doc: .unarchiveChannel) { call in
+            RestRoute(.post, "/v1/channels/:id/unarchive", .bearer(.manage), doc: .unarchiveChannel) { call in
                 try await self.performRepeatedly(
                     UnarchiveChannel(try call.pathID(), by: try call.actor, try self.commandKey(of: call)))
                 return .noContent

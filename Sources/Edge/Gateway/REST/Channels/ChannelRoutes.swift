@@ -13,16 +13,16 @@ import UseCases
 extension RestService {
     var channelRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/channels", .bearer, keying: .byCommand, doc: .createChannel) {
+            RestRoute(.post, "/v1/channels", .bearer(.manage), keying: .byCommand, doc: .createChannel) {
                 try await self.createChannel($0)
             },
-            RestRoute(.get, "/v1/channels", .bearer, doc: .listChannels) { try await self.listChannels($0) },
-            RestRoute(.get, "/v1/channels/:id", .bearer, doc: .getChannel) { call in
+            RestRoute(.get, "/v1/channels", .bearer(.read), doc: .listChannels) { try await self.listChannels($0) },
+            RestRoute(.get, "/v1/channels/:id", .bearer(.read), doc: .getChannel) { call in
                 let view = try await self.actions.channel(
                     try call.pathID(), viewer: try call.actor.browsing, call.consistency)
                 return .json { $0.channel(view) }
             },
-            RestRoute(.get, "/v1/channels/:id/permissions", .bearer, doc: .getChannelPermissions) {
+            RestRoute(.get, "/v1/channels/:id/permissions", .bearer(.read), doc: .getChannelPermissions) {
                 try await self.channelPermissions($0)
             },
         ]

@@ -10,7 +10,7 @@ import UseCases
 
 extension RestService {
     var directRoutes: [RestRoute] {
-        [RestRoute(.post, "/v1/dms", .bearer, doc: .openDirect) { try await self.openDirect($0) }]
+        [RestRoute(.post, "/v1/dms", .bearer(.write), doc: .openDirect) { try await self.openDirect($0) }]
     }
 
     private func openDirect(_ call: RestCall) async throws -> RestAnswer {

@@ -14,23 +14,28 @@ import UseCases
 extension RestService {
     var memberRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/channels/:id/join", .bearer, doc: .joinChannel) { call in
+            RestRoute(.post, "/v1/channels/:id/join", .bearer(.write), doc: .joinChannel) { call in
                 let channel: ChannelID = try call.pathID()
                 let actor = try call.actor
                 try await self.perform(JoinChannel(channel, by: actor))
                 return .noContent
             },
-            RestRoute(.post, "/v1/channels/:id/leave", .bearer, doc: .leaveChannel) { call in
+            RestRoute(.post, "/v1/channels/:id/leave", .bearer(.write), doc: .leaveChannel) { call in
                 try await self.leave(try call.pathID(), call)
             },
-            RestRoute(.get, "/v1/channels/:id/members", .bearer, doc: .listMembers) { try await self.listMembers($0) },
-            RestRoute(.get, "/v1/channels/:id/members/:user_id", .bearer, doc: .getMember) {
+            RestRoute(.get, "/v1/channels/:id/members", .bearer(.read), doc: .listMembers) {
+                try await self.listMembers($0)
+            },
+            RestRoute(.get, "/v1/channels/:id/members/:user_id", .bearer(.read), doc: .getMember) {
                 try await self.getMember($0)
             },
-            RestRoute(.put, "/v1/channels/:id/members/:user_id", .bearer, doc: .addMember) {
+            RestRoute(
+                .put, "/v1/channels/:id/members/:user_id", .bearer(.manage), traits: .respondsWithStoredData,
+                doc: .addMember
+            ) {
                 try await self.addMember($0)
             },
-            RestRoute(.delete, "/v1/channels/:id/members/:user_id", .bearer, doc: .removeMember) { call in
+            RestRoute(.delete, "/v1/channels/:id/members/:user_id", .bearer(.manage), doc: .removeMember) { call in
                 let channel: ChannelID = try call.pathID()
                 let user: UserID = try call.pathID("user_id")
                 guard user != (try call.actor.user) else { return try await self.leave(channel, call) }

@@ -11,7 +11,9 @@ import UseCases
 extension RestService {
     var readRoutes: [RestRoute] {
         [
-            RestRoute(.put, "/v1/channels/:id/read", .bearer, doc: .readChannel) { call in
+            RestRoute(
+                .put, "/v1/channels/:id/read", .bearer(.write), traits: .respondsWithStoredData, doc: .readChannel
+            ) { call in
                 let channel: ChannelID = try call.pathID()
                 let request = try ReadRequest(try await call.object())
                 let command = ReadChannel(channel, seq: request.seq, by: try call.actor)
@@ -19,13 +21,18 @@ extension RestService {
                 let state = try await self.performRepeatedly(command)
                 return .json { $0.readState(state) }
             },
-            RestRoute(.put, "/v1/channels/:id/unread", .bearer, doc: .markChannelUnread) { call in
+            RestRoute(
+                .put, "/v1/channels/:id/unread", .bearer(.write), traits: .respondsWithStoredData,
+                doc: .markChannelUnread
+            ) { call in
                 let channel: ChannelID = try call.pathID()
                 let seq = try Self.firstUnread(in: try await call.object())
                 let state = try await self.actions.markUnread(channel, from: seq, by: try call.actor)
                 return .json { $0.readState(state) }
             },
-            RestRoute(.put, "/v1/threads/:id/unread", .bearer, doc: .markThreadUnread) { call in
+            RestRoute(
+                .put, "/v1/threads/:id/unread", .bearer(.write), traits: .respondsWithStoredData, doc: .markThreadUnread
+            ) { call in
                 let message = try call.pathMessageID()
                 let seq = try Self.firstUnread(in: try await call.object())
                 let command = MarkThreadUnread(message, from: seq, by: try call.actor)

@@ -11,7 +11,8 @@ extension RouteDoc {
             .init("type", .namedChannelType),
             .optional("topic", TextRule.topic.schema),
         ]),
-        answers: [.created(.ref(.channel))], refusals: [.forbidden, .nameTaken, .alreadyExists, .aborted])
+        answers: [.created(.ref(.channel))], refusals: [.forbidden, .nameTaken, .alreadyExists, .aborted],
+        details: .init(forbidden: "Guests cannot create channels."))
 
     static let listChannels = RouteDoc(
         "listChannels", .channels, "List public channels, sorted by name.",
@@ -21,14 +22,16 @@ extension RouteDoc {
                 "Only channels whose name starts with this prefix."),
             .query("archived", .bool, "Include archived channels."),
         ] + Parameter.page,
-        answers: [.ok(.object(Component.partialListFields(.ref(.channel))))], refusals: [.forbidden])
+        answers: [.ok(.object(Component.partialListFields(.ref(.channel))))], refusals: [.forbidden],
+        details: .init(forbidden: "Guests cannot browse channels."))
 
     static let listOwnChannels = RouteDoc(
         "listOwnChannels", .channels, "List your channels with their unread counts.", Parameter.page,
         answers: [.ok(.object(Component.partialListFields(.ref(.sidebarChannel))))])
 
     static let getChannel = RouteDoc(
-        "getChannel", .channels, "Get a channel.", [.channel, .consistency], answers: [.ok(.ref(.channel))])
+        "getChannel", .channels, "Get a channel.", [.channel, .consistency], answers: [.ok(.ref(.channel))],
+        details: .init(subject: "channel"))
 
     static let getChannelPermissions = RouteDoc(
         "getChannelPermissions", .channels, "Find out what you may change in a channel.", [.channel, .consistency],
@@ -40,7 +43,8 @@ extension RouteDoc {
                         .described(.bool, "You may rename and archive it, and manage its settings and webhooks.")),
                     .init("can_set_topic", .bool),
                 ]))
-        ])
+        ],
+        details: .init(subject: "channel"))
 
     static let changeChannel = RouteDoc(
         "changeChannel", .channels,
@@ -53,15 +57,24 @@ extension RouteDoc {
             .optional("retention_days", .newRetentionDays),
         ]),
         answers: [.ok(.ref(.channel), "The updated channel.")],
-        refusals: [.forbidden, .quota, .nameTaken, .channelArchived, .conflict])
+        refusals: [.forbidden, .quota, .nameTaken, .channelArchived, .conflict],
+        details: .init(
+            subject: "channel",
+            forbidden: "Members other than guests can change the topic. Only the channel's owners and moderators can "
+                + "change anything else, and direct conversations have only a topic."))
 
     static let archiveChannel = RouteDoc(
         "archiveChannel", .channels, "Archive a channel, making it read-only.", [.channel], answers: [.noContent],
-        refusals: [.forbidden, .quota])
+        refusals: [.forbidden, .quota],
+        details: .init(
+            subject: "channel",
+            forbidden: "Only the channel's owners and moderators can archive it. Direct conversations cannot be "
+                + "archived."))
 
     static let unarchiveChannel = RouteDoc(
         "unarchiveChannel", .channels, "Unarchive a channel.", [.channel], answers: [.noContent],
-        refusals: [.forbidden, .quota])
+        refusals: [.forbidden, .quota],
+        details: .init(subject: "channel", forbidden: "Only the channel's owners and moderators can unarchive it."))
 
     static let openDirect = RouteDoc(
         "openDirect", .channels, "Get or create the direct or group conversation with exactly these users.",
@@ -73,18 +86,21 @@ extension RouteDoc {
                     "The other users. You may include yourself."))
         ]),
         answers: [.ok(.ref(.channel), "The conversation already existed."), .created(.ref(.channel))],
-        refusals: [.notFound, .forbidden, .userDeactivated, .alreadyExists, .aborted])
+        refusals: [.notFound, .forbidden, .userDeactivated, .alreadyExists, .aborted],
+        details: .init(subject: "user", forbidden: "Guests cannot start direct conversations."))
 
     static let readChannel = RouteDoc(
         "readChannel", .channels, "Advance your read marker in a channel. It never moves back.", [.channel],
         body: .json([.init("seq", .seq)]), answers: [.ok(.ref(.readState), "Your updated read state.")],
-        refusals: [.forbidden])
+        refusals: [.forbidden],
+        details: .init(subject: "channel", forbidden: "You must be a member of the channel to mark it as read."))
 
     static let markChannelUnread = RouteDoc(
         "markChannelUnread", .channels, "Mark the messages from `seq` on as unread.", [.channel],
         body: .json([.init("seq", .integer(1...Int64.max))]),
         answers: [.ok(.ref(.readState), "Your updated read state.")],
-        refusals: [.forbidden, .unsupportedVersion])
+        refusals: [.forbidden, .unsupportedVersion],
+        details: .init(subject: "channel", forbidden: "You must be a member of the channel to mark it as unread."))
 
     // MARK: Members
 
@@ -92,26 +108,38 @@ extension RouteDoc {
 
     static let joinChannel = RouteDoc(
         "joinChannel", .channels, "Join a public channel.", [.channel], answers: [.noContent],
-        refusals: [.forbidden, .quota, .channelArchived])
+        refusals: [.forbidden, .quota, .channelArchived],
+        details: .init(subject: "channel", forbidden: "The members of a direct conversation cannot be changed."))
 
     static let leaveChannel = RouteDoc(
         "leaveChannel", .channels, "Leave a channel.", [.channel], answers: [.noContent],
-        refusals: [.forbidden, .quota, .channelArchived, .lastOwner])
+        refusals: [.forbidden, .quota, .channelArchived, .lastOwner],
+        details: .init(subject: "channel", forbidden: "You cannot leave a direct conversation."))
 
     static let listMembers = RouteDoc(
         "listMembers", .channels, "List a channel's members.", [.channel] + Parameter.page,
-        answers: [.ok(.list(.member))])
+        answers: [.ok(.list(.member))],
+        details: .init(subject: "channel"))
 
     static let getMember = RouteDoc(
         "getMember", .channels, "Get a member of a channel, with their role.", [.channel, Self.member, .consistency],
-        answers: [.ok(.ref(.member))])
+        answers: [.ok(.ref(.member))],
+        details: .init(subject: "channel"))
 
     static let addMember = RouteDoc(
         "addMember", .channels, "Add a user to a channel, or change a member's role.",
         [.channel, Self.member], body: .optional([.optional("role", .channelRole)]), answers: [.ok(.ref(.member))],
-        refusals: [.forbidden, .userDeactivated, .quota, .channelArchived, .lastOwner])
+        refusals: [.forbidden, .userDeactivated, .quota, .channelArchived, .lastOwner],
+        details: .init(
+            subject: "channel or user",
+            forbidden: "Members other than guests can add users. Only the channel's owners and moderators can change "
+                + "roles. The members of a direct conversation cannot be changed."))
 
     static let removeMember = RouteDoc(
         "removeMember", .channels, "Remove a user from a channel.", [.channel, Self.member],
-        answers: [.noContent], refusals: [.forbidden, .quota, .channelArchived, .lastOwner])
+        answers: [.noContent], refusals: [.forbidden, .quota, .channelArchived, .lastOwner],
+        details: .init(
+            subject: "channel or member",
+            forbidden: "Only the channel's owners and moderators can remove other users. The members of a direct "
+                + "conversation cannot be changed."))
 }

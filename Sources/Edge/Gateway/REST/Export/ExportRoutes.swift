@@ -10,29 +10,39 @@ import Identity
 import UseCases
 
 // What `roost ctl export` reads. Pages may be short or empty before the last one, which has no cursor.
-
-extension RouteOperation {
-    /// An export needs two requests or more for each channel, so the administrator's rate limit does not apply.
-    var readsExport: Bool { self.path.hasPrefix("/v1/admin/export/") }
-}
+// An export needs two requests or more for each channel, so the administrator's rate limit does not apply.
 
 extension RestService {
     var exportRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/admin/export", .admin, keying: .ignored, doc: .startExport) {
+            RestRoute(.post, "/v1/admin/export", .admin(.account), keying: .ignored, doc: .startExport) {
                 try await self.startExport($0)
             },
-            RestRoute(.get, "/v1/admin/export/users", .admin, doc: .exportUsers) { try await self.exportUsers($0) },
-            RestRoute(.get, "/v1/admin/export/channels", .admin, doc: .exportChannels) {
+            RestRoute(
+                .get, "/v1/admin/export/users", .admin(.account), traits: .unlimitedForAdministrators, doc: .exportUsers
+            ) { try await self.exportUsers($0) },
+            RestRoute(
+                .get, "/v1/admin/export/channels", .admin(.account), traits: .unlimitedForAdministrators,
+                doc: .exportChannels
+            ) {
                 try await self.exportChannels($0)
             },
-            RestRoute(.get, "/v1/admin/export/channels/:id/members", .admin, doc: .exportMembers) {
+            RestRoute(
+                .get, "/v1/admin/export/channels/:id/members", .admin(.account), traits: .unlimitedForAdministrators,
+                doc: .exportMembers
+            ) {
                 try await self.exportMembers($0)
             },
-            RestRoute(.get, "/v1/admin/export/channels/:id/messages", .admin, doc: .exportMessages) {
+            RestRoute(
+                .get, "/v1/admin/export/channels/:id/messages", .admin(.account), traits: .unlimitedForAdministrators,
+                doc: .exportMessages
+            ) {
                 try await self.exportMessages($0)
             },
-            RestRoute(.get, "/v1/admin/export/files/:id", .admin, doc: .exportFile) { try await self.exportFile($0) },
+            RestRoute(
+                .get, "/v1/admin/export/files/:id", .admin(.account), traits: .unlimitedForAdministrators,
+                doc: .exportFile
+            ) { try await self.exportFile($0) },
         ]
     }
 

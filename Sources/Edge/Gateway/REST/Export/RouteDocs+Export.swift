@@ -28,7 +28,8 @@ extension RouteDoc {
 
     static let exportMembers = RouteDoc(
         "exportMembers", .administration, "List the members of an export's channel.", [.channel, Self.export, .cursor],
-        answers: [.ok(.list(.member))])
+        answers: [.ok(.list(.member))],
+        details: .init(subject: "channel"))
 
     static let exportMessages = RouteDoc(
         "exportMessages", .administration, "List the messages of an export's channel, oldest first.",
@@ -45,7 +46,8 @@ extension RouteDoc {
                             ]))),
                     .init("next_cursor", .nullable(.text)),
                 ]))
-        ])
+        ],
+        details: .init(subject: "channel"))
 
     static let exportFile = RouteDoc(
         "exportFile", .administration, "Download part of an export's file.",
@@ -57,5 +59,6 @@ extension RouteDoc {
             .init(
                 status: 200, summary: "At most \(RestService.exportFilePartBytes) bytes.", schema: .text,
                 contentType: "application/octet-stream")
-        ], refusals: [.scanning, .infected, .unscanned])
+        ], refusals: [.scanning, .infected, .unscanned],
+        details: .init(subject: "file"))
 }

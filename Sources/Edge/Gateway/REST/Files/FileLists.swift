@@ -13,7 +13,7 @@ import Identity
 extension RestService {
     var fileListRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/channels/:id/files", .bearer, doc: .listFiles) { call in
+            RestRoute(.get, "/v1/channels/:id/files", .bearer(.read), doc: .listFiles) { call in
                 let channel: ChannelID = try call.pathID()
                 let name = try Self.part(ofName: "query", call)
                 return try await self.files("files \(channel) \(name ?? "")", call) { before, limit in
@@ -24,7 +24,7 @@ extension RestService {
                     $0.file($1, received: $1.size)
                 }
             },
-            RestRoute(.get, "/v1/search/files", .bearer, doc: .searchFiles) { try await self.searchFiles($0) },
+            RestRoute(.get, "/v1/search/files", .bearer(.read), doc: .searchFiles) { try await self.searchFiles($0) },
         ]
     }
 

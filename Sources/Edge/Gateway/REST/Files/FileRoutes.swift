@@ -29,35 +29,37 @@ extension RestService {
 
     var fileRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/files", .bearer, doc: .createFile) { try await self.createFile($0) },
+            RestRoute(.post, "/v1/files", .bearer(.write), doc: .createFile) { try await self.createFile($0) },
             // Each request makes another address.
-            RestRoute(.post, "/v1/files/:id/upload", .bearer, keying: .ignored, doc: .resumeFile) { call in
+            RestRoute(.post, "/v1/files/:id/upload", .bearer(.write), keying: .ignored, doc: .resumeFile) { call in
                 let (file, pieces) = try await self.ownFile(call)
                 guard file.state == .pending else {
                     throw Problem(.conflict, detail: "The upload is already complete.")
                 }
                 return try self.answer(.ok, with: file, received: Self.received(file, pieces), call)
             },
-            RestRoute(.post, "/v1/files/:id/complete", .bearer, doc: .completeFile) { try await self.completeFile($0) },
-            RestRoute(.get, "/v1/files/:id", .bearer, doc: .getFile) { call in
+            RestRoute(.post, "/v1/files/:id/complete", .bearer(.write), doc: .completeFile) {
+                try await self.completeFile($0)
+            },
+            RestRoute(.get, "/v1/files/:id", .bearer(.read), doc: .getFile) { call in
                 let file = try await self.file(call)
                 guard file.state == .pending else { return .json { $0.file(file, received: file.size) } }
                 let (record, pieces) = try await self.answer(
                     GetFilePieces(file.id, for: try call.actor), call.consistency)
                 return .json { $0.file(record, received: Self.received(record, pieces)) }
             },
-            RestRoute(.delete, "/v1/files/:id", .bearer, doc: .deleteFile) { call in
+            RestRoute(.delete, "/v1/files/:id", .bearer(.write), doc: .deleteFile) { call in
                 try await self.removeFile(try self.fileID(call), by: try call.actor)
                 return .noContent
             },
-            RestRoute(.post, "/v1/admin/files/:id/scan", .admin, doc: .rescanFile) { call in
+            RestRoute(.post, "/v1/admin/files/:id/scan", .admin(.account), doc: .rescanFile) { call in
                 try await self.performRepeatedly(RescanFile(try self.fileID(call), by: try call.actor))
                 return .noContent
             },
-            RestRoute(.get, "/v1/files/:id/download", .bearer, doc: .downloadFile) {
+            RestRoute(.get, "/v1/files/:id/download", .bearer(.read), doc: .downloadFile) {
                 try await self.address(.read, $0)
             },
-            RestRoute(.get, "/v1/files/:id/thumbnail", .bearer, doc: .getThumbnail) {
+            RestRoute(.get, "/v1/files/:id/thumbnail", .bearer(.read), doc: .getThumbnail) {
                 try await self.address(.preview, $0)
             },
         ]

@@ -10,7 +10,7 @@ import UseCases
 extension RestService {
     var fileUsageRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/files/usage", .bearer, doc: .getFileUsage) { call in
+            RestRoute(.get, "/v1/files/usage", .bearer(.read), doc: .getFileUsage) { call in
                 let actor = try call.actor
                 let own = try await self.files.fileBytes(of: actor.user)
                 let all = actor.role == .admin ? try await self.files.fileBytes(of: nil) : nil

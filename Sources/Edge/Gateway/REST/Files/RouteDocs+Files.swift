@@ -35,26 +35,32 @@ extension RouteDoc {
         refusals: [
             .notFound, .forbidden, .quota, .channelArchived, .userDeactivated, .alreadyExists, .tooLarge,
             .unsupportedVersion,
-        ])
+        ],
+        details: .init(subject: "channel"))
 
     static let resumeFile = RouteDoc(
         "resumeFile", .files, "Get a new upload URL to resume an upload, on any node.", [Self.file],
-        answers: [.ok(Self.begun, "The file and the upload URL for the remaining bytes.")], refusals: [.conflict])
+        answers: [.ok(Self.begun, "The file and the upload URL for the remaining bytes.")], refusals: [.conflict],
+        details: .init(subject: "file", forbidden: "Only the user who started an upload can resume it."))
 
     static let completeFile = RouteDoc(
         "completeFile", .files, "Complete an upload. The file can then be attached to a message.",
-        [Self.file], answers: [.ok(.ref(.file), "The file. It is scanned next.")], refusals: [.invalid])
+        [Self.file], answers: [.ok(.ref(.file), "The file. It is scanned next.")], refusals: [.invalid],
+        details: .init(subject: "file", forbidden: "Only the user who started an upload can complete it."))
 
     static let getFile = RouteDoc(
-        "getFile", .files, "Get a file's metadata.", [Self.file, .consistency], answers: [.ok(.ref(.file))])
+        "getFile", .files, "Get a file's metadata.", [Self.file, .consistency], answers: [.ok(.ref(.file))],
+        details: .init(subject: "file"))
 
     static let deleteFile = RouteDoc(
         "deleteFile", .files, "Delete a file permanently. Allowed for its uploader and for moderators.", [Self.file],
-        answers: [.noContent])
+        answers: [.noContent],
+        details: .init(subject: "file", forbidden: "Only the uploader and moderators can delete a file."))
 
     static let rescanFile = RouteDoc(
         "rescanFile", .files, "Rescan a file that the virus scanner could not scan.", [Self.file],
-        answers: [.noContent])
+        answers: [.noContent],
+        details: .init(subject: "file"))
 
     private static let address = Schema.object([.init("url", .uri), .init("expires_at", .time)])
     private static let found = Answer(status: 302, summary: "A redirect to the content.", schema: nil, contentType: "")
@@ -70,12 +76,14 @@ extension RouteDoc {
     static let downloadFile = RouteDoc(
         "downloadFile", .files, "Download a file.", Self.addressed,
         answers: [.ok(Self.address, "The download URL, valid for at least an hour."), Self.found],
-        refusals: [.scanning, .infected, .unscanned, .conflict])
+        refusals: [.scanning, .infected, .unscanned, .conflict],
+        details: .init(subject: "file"))
 
     static let getThumbnail = RouteDoc(
         "getThumbnail", .files, "Download a file's thumbnail.", Self.addressed,
         answers: [.ok(Self.address, "The download URL, valid for at least an hour."), Self.found],
-        refusals: [.scanning, .infected, .unscanned, .conflict])
+        refusals: [.scanning, .infected, .unscanned, .conflict],
+        details: .init(subject: "file"))
 
     static let listFiles = RouteDoc(
         "listFiles", .files, "List the files posted in a channel, newest first.",
@@ -84,7 +92,8 @@ extension RouteDoc {
             .query("query", .text(bytesMax: FileRecord.nameBytesMax), "Only files whose name contains these words."),
         ]
             + Parameter.page,
-        answers: [.ok(.list(.file))])
+        answers: [.ok(.list(.file))],
+        details: .init(subject: "channel"))
 
     private static let usage: [Schema.Field] = [
         .init("used", .described(.count, "Bytes used, including incomplete uploads.")),
@@ -126,5 +135,6 @@ extension RouteDoc {
         "getMedia", .files, "Get an avatar or custom emoji image. The content never changes.", [Self.file],
         answers: [
             .init(status: 200, summary: "The image.", schema: .text, contentType: "image/*")
-        ], refusals: [.scanning, .overloaded, .unavailable, .notReady])
+        ], refusals: [.scanning, .overloaded, .unavailable, .notReady],
+        details: .init(subject: "image"))
 }

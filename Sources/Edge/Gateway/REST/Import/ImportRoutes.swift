@@ -8,11 +8,7 @@ import Synchronization
 import UseCases
 
 // What `roost ctl import` sends. A request may be repeated at any time, so none takes an idempotency key.
-
-extension RouteOperation {
-    /// The number of requests in progress limits these routes, instead of the administrator's rate limit.
-    var isImport: Bool { self.path.hasPrefix("/v1/admin/import/") }
-}
+// The number of requests in progress limits them, instead of the administrator's rate limit.
 
 /// Bounds the memory and the share of the logs that imports take on one node.
 private final class ImportGate: Sendable {
@@ -35,7 +31,8 @@ extension RestService {
     var importRoutes: [RestRoute] {
         let gate = ImportGate()
         func batch(_ path: String, _ doc: RouteDoc, _ handler: @escaping BatchHandler) -> RestRoute {
-            RestRoute(.post, path, .admin, keying: .ignored, doc: doc) { call in
+            RestRoute(.post, path, .admin(.account), keying: .ignored, traits: .unlimitedForAdministrators, doc: doc) {
+                call in
                 try await gate.pass {
                     let importer = try ImportActions(self.actions, by: try call.actor)
                     // Reading a large batch must not hold up the sockets of this event loop.
@@ -52,11 +49,15 @@ extension RestService {
             batch("/v1/admin/import/channels/:id/members", .importMembers, self.importMembers),
             batch("/v1/admin/import/channels/:id/finish", .finishImport, self.finishImport),
             batch("/v1/admin/import/links", .createImportLinks, self.createLinks),
-            RestRoute(.post, "/v1/admin/import/files", .admin, keying: .ignored, doc: .importFile) {
+            RestRoute(
+                .post, "/v1/admin/import/files", .admin(.account), keying: .ignored,
+                traits: .unlimitedForAdministrators, doc: .importFile
+            ) {
                 try await self.importFile($0)
             },
             RestRoute(
-                .post, "/v1/admin/import/files/:id/complete", .admin, keying: .ignored, doc: .completeImportedFile
+                .post, "/v1/admin/import/files/:id/complete", .admin(.account), keying: .ignored,
+                traits: .unlimitedForAdministrators, doc: .completeImportedFile
             ) {
                 try await self.completeFile($0)
             },

@@ -117,7 +117,8 @@ extension RouteDoc {
                 .array(.object(Self.importPosition + Self.messageToImport), count: 0...ImportLimits.messagesMax))
         ]),
         answers: [.ok(.object(Self.messageImportCounts + Self.importProgress))],
-        refusals: [.unsupportedVersion, .quota])
+        refusals: [.unsupportedVersion, .quota],
+        details: .init(subject: "channel"))
 
     private static let memberToImport = Schema.object([
         .init("user_id", Self.importedUser), .optional("owner", .bool), .optional("read_until", Self.importTime),
@@ -139,12 +140,14 @@ extension RouteDoc {
                         "refused",
                         .described(.count, "Not added or removed, because the channel is direct or has been used.")),
                 ]))
-        ], refusals: [.unsupportedVersion, .quota])
+        ], refusals: [.unsupportedVersion, .quota],
+        details: .init(subject: "channel"))
 
     static let finishImport = RouteDoc(
         "finishImport", .administration, "Open an imported channel for use.", [.channel],
         body: .json([.optional("archived", .bool), .optional("archived_at", Self.importTime)]),
-        answers: [.ok(.object(Self.importProgress))], refusals: [.unsupportedVersion, .quota])
+        answers: [.ok(.object(Self.importProgress))], refusals: [.unsupportedVersion, .quota],
+        details: .init(subject: "channel"))
 
     private static let firstPasswordLink = Schema.object([
         .init("user_id", Self.importedUser), .init("username", .text), .init("email", .nullable(.text)),
@@ -165,10 +168,12 @@ extension RouteDoc {
         body: .json(
             Self.fileFields + [.init("channel_id", .id(ChannelID.self)), .optional("created_at", Self.importTime)]),
         answers: [.created(Self.begun, "The file and its upload URL.")],
-        refusals: [.notFound, .quota, .channelArchived, .tooLarge, .unsupportedVersion])
+        refusals: [.notFound, .quota, .channelArchived, .tooLarge, .unsupportedVersion],
+        details: .init(subject: "channel"))
 
     static let completeImportedFile = RouteDoc(
         "completeImportedFile", .administration, "Complete the upload of a file for an imported message.",
         [.path("id", .id(FileID.self), "The file.")], answers: Self.completeFile.answers,
-        refusals: Self.completeFile.refusals)
+        refusals: Self.completeFile.refusals,
+        details: .init(subject: "file"))
 }

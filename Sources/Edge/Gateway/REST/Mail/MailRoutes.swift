@@ -23,7 +23,7 @@ extension RestService {
     var mailRoutes: [RestRoute] {
         [
             // A stored answer would be found by a hash of the body, which holds the password.
-            RestRoute(.post, "/v1/users/me/email/verify", .bearer, keying: .ignored, doc: .verifyEmail) {
+            RestRoute(.post, "/v1/users/me/email/verify", .bearer(.write), keying: .ignored, doc: .verifyEmail) {
                 try await self.requestVerification($0)
             },
             RestRoute(.post, "/auth/email/confirm", .open, doc: .confirmEmail) { try await self.confirmAddress($0) },
@@ -36,8 +36,8 @@ extension RestService {
             RestRoute(.get, "/auth/unsubscribe/:token", .open, doc: .openUnsubscribePage) {
                 try self.unsubscribePage($0)
             },
-            RestRoute(.get, "/v1/admin/mail", .admin, doc: .getMail) { _ in self.mailState() },
-            RestRoute(.post, "/v1/admin/mail/test", .admin, keying: .ignored, doc: .testMail) {
+            RestRoute(.get, "/v1/admin/mail", .admin(.account), doc: .getMail) { _ in self.mailState() },
+            RestRoute(.post, "/v1/admin/mail/test", .admin(.account), keying: .ignored, doc: .testMail) {
                 try await self.sendTestMail($0)
             },
         ]

@@ -10,7 +10,7 @@ import UseCases
 extension RestService {
     var flaggingRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/messages/:id/flag", .bearer, doc: .flagMessage) { call in
+            RestRoute(.post, "/v1/messages/:id/flag", .bearer(.write), doc: .flagMessage) { call in
                 let message = try call.pathMessageID()
                 var fields = FieldReader(try await call.object())
                 let reason = fields.reason()

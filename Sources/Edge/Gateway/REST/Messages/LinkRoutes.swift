@@ -14,8 +14,10 @@ extension RestService {
 
     var linkRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/links/preview", .bearer, doc: .previewLink) { try await self.previewLink($0) },
-            RestRoute(.get, "/v1/links/image", .bearer, doc: .getLinkImage) { try await self.describePicture($0) },
+            RestRoute(.get, "/v1/links/preview", .bearer(.read), doc: .previewLink) { try await self.previewLink($0) },
+            RestRoute(.get, "/v1/links/image", .bearer(.read), doc: .getLinkImage) {
+                try await self.describePicture($0)
+            },
             RestRoute(.get, Self.picturePath, .open, doc: .downloadLinkImage) { try await self.downloadPicture($0) },
         ]
     }

@@ -9,7 +9,7 @@ import UseCases
 extension RestService {
     var markdownRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/markdown", .bearer, keying: .ignored, doc: .parseMarkdown) {
+            RestRoute(.post, "/v1/markdown", .bearer(.write), keying: .ignored, doc: .parseMarkdown) {
                 try await self.parseMarkdown($0)
             }
         ]
@@ -42,5 +42,6 @@ extension RouteDoc {
     static let parseMarkdown = RouteDoc(
         "parseMarkdown", .messages, "Parse a message's text without posting it, for a preview.",
         body: .json([.init("channel_id", .id(ChannelID.self)), .init("text", TextRule.postedText.schema)]),
-        answers: [.ok(.object([.init("text", .text), .init("parsed", .ref(.parsedText))]))], refusals: [.notFound])
+        answers: [.ok(.object([.init("text", .text), .init("parsed", .ref(.parsedText))]))], refusals: [.notFound],
+        details: .init(subject: "channel"))
 }

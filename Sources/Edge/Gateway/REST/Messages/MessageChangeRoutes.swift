@@ -13,7 +13,7 @@ import UseCases
 extension RestService {
     var messageChangeRoutes: [RestRoute] {
         [
-            RestRoute(.patch, "/v1/messages/:id", .bearer, doc: .editMessage) { call in
+            RestRoute(.patch, "/v1/messages/:id", .bearer(.write), doc: .editMessage) { call in
                 let message = try call.pathMessageID()
                 var fields = FieldReader(try await call.object())
                 let text = fields.editedCaption()
@@ -26,17 +26,19 @@ extension RestService {
                     $0.message(view, showsClientID: view.author == actor.user, absent: absent, isBot: self.chat.isBot)
                 }
             },
-            RestRoute(.delete, "/v1/messages/:id", .bearer, doc: .deleteMessage) { call in
+            RestRoute(.delete, "/v1/messages/:id", .bearer(.write), doc: .deleteMessage) { call in
                 let message = try call.pathMessageID()
                 try await self.perform(DeleteMessage(message, asModerator: false, by: try call.actor, nil))
                 return .noContent
             },
-            RestRoute(.delete, "/v1/admin/messages/:id", .moderator, doc: .deleteMessageAsModerator) { call in
+            RestRoute(.delete, "/v1/admin/messages/:id", .moderator(.account), doc: .deleteMessageAsModerator) { call in
                 let message = try call.pathMessageID()
                 try await self.perform(DeleteMessage(message, asModerator: true, by: try call.actor, nil))
                 return .noContent
             },
-            RestRoute(.get, "/v1/messages/:id/history", .bearer, doc: .listEdits) { try await self.messageHistory($0) },
+            RestRoute(.get, "/v1/messages/:id/history", .bearer(.read), doc: .listEdits) {
+                try await self.messageHistory($0)
+            },
         ]
     }
 

@@ -12,11 +12,11 @@ import UseCases
 extension RestService {
     var messageRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/messages", .bearer, keying: .byCommand, doc: .postMessage) {
+            RestRoute(.post, "/v1/messages", .bearer(.write), keying: .byCommand, doc: .postMessage) {
                 try await self.postMessage($0)
             },
-            RestRoute(.get, "/v1/messages", .bearer, doc: .listMessages) { try await self.listMessages($0) },
-            RestRoute(.get, "/v1/messages/:id", .bearer, doc: .getMessage) { call in
+            RestRoute(.get, "/v1/messages", .bearer(.read), doc: .listMessages) { try await self.listMessages($0) },
+            RestRoute(.get, "/v1/messages/:id", .bearer(.read), doc: .getMessage) { call in
                 let query = GetMessage(try call.pathMessageID(), viewer: try call.actor)
                 guard let view = try await self.answer(query, call.consistency) else { throw Problem(.notFound) }
                 let viewer = try call.actor.user

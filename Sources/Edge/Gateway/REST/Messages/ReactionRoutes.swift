@@ -12,7 +12,10 @@ import Identity
 extension RestService {
     var reactionRoutes: [RestRoute] {
         [
-            RestRoute(.put, "/v1/messages/:id/reactions/:emoji", .bearer, doc: .addReaction) { call in
+            RestRoute(
+                .put, "/v1/messages/:id/reactions/:emoji", .bearer(.write), traits: .respondsWithStoredData,
+                doc: .addReaction
+            ) { call in
                 let message = try call.pathMessageID()
                 let emoji = try Self.emoji(call)
                 guard EmojiRule.isAddable(emoji) else { throw Problem(.notFound) }
@@ -26,13 +29,13 @@ extension RestService {
                     writer.endObject()
                 }
             },
-            RestRoute(.delete, "/v1/messages/:id/reactions/:emoji", .bearer, doc: .removeReaction) { call in
+            RestRoute(.delete, "/v1/messages/:id/reactions/:emoji", .bearer(.write), doc: .removeReaction) { call in
                 let message = try call.pathMessageID()
                 let emoji = try Self.emoji(call)
                 try await self.perform(Unreact(message, emoji: emoji, by: try call.actor, nil))
                 return .noContent
             },
-            RestRoute(.get, "/v1/messages/:id/reactions", .bearer, doc: .listReactions) {
+            RestRoute(.get, "/v1/messages/:id/reactions", .bearer(.read), doc: .listReactions) {
                 try await self.listReactions($0)
             },
         ]

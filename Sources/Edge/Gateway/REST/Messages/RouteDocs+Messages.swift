@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 
@@ -35,7 +36,8 @@ extension RouteDoc {
             Self.messageFields + [
                 .optional("thread_id", .described(.messageID, "The top-level message in this channel to reply to."))
             ]),
-        answers: [.accepted(.ref(.message))], refusals: Self.postRefusals)
+        answers: [.accepted(.ref(.message))], refusals: Self.postRefusals,
+        details: .init(subject: "channel or thread", forbidden: "You must be a member of the channel to post in it."))
 
     private static let postRefusals: [ProblemCode] = [
         .notFound, .forbidden, .quota, .channelArchived, .unsupportedVersion,
@@ -73,10 +75,12 @@ extension RouteDoc {
                                 .described(
                                     .seq, "The sequence number of the last channel event that this page reflects."))
                         ]))
-        ], refusals: [.notFound, .unsupportedVersion])
+        ], refusals: [.notFound, .unsupportedVersion],
+        details: .init(subject: "channel"))
 
     static let getMessage = RouteDoc(
-        "getMessage", .messages, "Get a message.", [.message, .consistency], answers: [.ok(.ref(.message))])
+        "getMessage", .messages, "Get a message.", [.message, .consistency], answers: [.ok(.ref(.message))],
+        details: .init(subject: "message"))
 
     static let editMessage = RouteDoc(
         "editMessage", .messages, "Edit your own message.", [.message],
@@ -86,24 +90,29 @@ extension RouteDoc {
                 .described(.text(bytesMax: MessageContent.textBytesMax), "May be empty if the message has a file."))
         ]),
         answers: [.ok(.ref(.message), "The updated message.")],
-        refusals: [.forbidden, .quota, .editWindowOver, .channelArchived, .conflict, .invalid, .unsupportedVersion])
+        refusals: [.forbidden, .quota, .editWindowOver, .channelArchived, .conflict, .invalid, .unsupportedVersion],
+        details: .editMessage)
 
     static let deleteMessage = RouteDoc(
         "deleteMessage", .messages, "Delete a message, leaving a tombstone.", [.message], answers: [.noContent],
-        refusals: [.forbidden, .quota, .channelArchived])
+        refusals: [.forbidden, .quota, .channelArchived],
+        details: .deleteMessage)
 
     static let deleteMessageAsModerator = RouteDoc(
         "deleteMessageAsModerator", .administration, "Delete a message in any channel.", [.message],
-        answers: [.noContent], refusals: [.quota, .channelArchived])
+        answers: [.noContent], refusals: [.quota, .channelArchived],
+        details: .init(subject: "message"))
 
     static let listEdits = RouteDoc(
         "listEdits", .messages, "List a message's edit history, oldest first.", [.message] + Parameter.page,
-        answers: [.ok(.list(.edit))])
+        answers: [.ok(.list(.edit))],
+        details: .init(subject: "message"))
 
     static let flagMessage = RouteDoc(
         "flagMessage", .messages, "Report a message to the moderators.", [.message],
         body: .json([.init("reason", .text(1...FormLimits.reasonBytesMax))]),
-        answers: [.created(.object([.init("id", .id(FlagID.self))]), "The report.")])
+        answers: [.created(.object([.init("id", .id(FlagID.self))]), "The report.")],
+        details: .init(subject: "message"))
 
     // MARK: Reactions and pins
 
@@ -113,30 +122,42 @@ extension RouteDoc {
     static let addReaction = RouteDoc(
         "addReaction", .messages, "Add a reaction to a message.", [.message, Self.emoji],
         answers: [.ok(.object([.init("items", .array(.ref(.reaction)))]), "All reactions to the message.")],
-        refusals: [.forbidden, .quota, .channelArchived])
+        refusals: [.forbidden, .quota, .channelArchived],
+        details: .addReaction)
 
     static let removeReaction = RouteDoc(
         "removeReaction", .messages, "Remove your reaction from a message.", [.message, Self.emoji],
-        answers: [.noContent], refusals: [.forbidden, .quota, .channelArchived])
+        answers: [.noContent], refusals: [.forbidden, .quota, .channelArchived],
+        details: .removeReaction)
 
     static let listReactions = RouteDoc(
         "listReactions", .messages, "List a message's reactions and the users who reacted.",
         [.message] + Parameter.page,
-        answers: [.ok(.list(.reaction))])
+        answers: [.ok(.list(.reaction))],
+        details: .init(subject: "message"))
 
     static let pinMessage = RouteDoc(
         "pinMessage", .messages, "Pin a message.", [.message],
         answers: [.ok(.ref(.message), "The updated message.")],
-        refusals: [.forbidden, .quota, .channelArchived, .conflict])
+        refusals: [.forbidden, .quota, .channelArchived, .conflict],
+        details: .init(
+            subject: "message",
+            forbidden: "You must be a member of the channel to pin or unpin messages, and guests cannot do so.",
+            quota: "A channel can have at most \(CountLimits.pinsPerChannel) pinned messages. Unpin one first. A "
+                + "message can be pinned or unpinned at most \(CountLimits.pinChangesPerMessage) times."))
 
     static let unpinMessage = RouteDoc(
         "unpinMessage", .messages, "Unpin a message.", [.message], answers: [.noContent],
-        refusals: [.forbidden, .quota, .channelArchived, .conflict])
+        refusals: [.forbidden, .quota, .channelArchived, .conflict],
+        details: .init(
+            subject: "message",
+            forbidden: "You must be a member of the channel to pin or unpin messages, and guests cannot do so."))
 
     static let listPins = RouteDoc(
         "listPins", .messages, "List a channel's pinned messages, most recently pinned first.",
         [.channel] + Parameter.page,
-        answers: [.ok(.list(.message))])
+        answers: [.ok(.list(.message))],
+        details: .init(subject: "channel"))
 
     // MARK: Threads
 
@@ -144,7 +165,8 @@ extension RouteDoc {
 
     static let postReply = RouteDoc(
         "postReply", .threads, "Reply to a top-level message.", [Self.root],
-        body: .json(Self.replyFields), answers: [.accepted(.ref(.message))], refusals: Self.postRefusals)
+        body: .json(Self.replyFields), answers: [.accepted(.ref(.message))], refusals: Self.postRefusals,
+        details: .init(subject: "thread", forbidden: "You must be a member of the channel to post in it."))
 
     static let getThread = RouteDoc(
         "getThread", .threads, "Get a message and its replies, oldest first.",
@@ -157,7 +179,8 @@ extension RouteDoc {
                 "after", .seq,
                 "The first replies after this sequence number. Cannot be combined with `before` or `cursor`."),
         ] + Parameter.page,
-        answers: [.ok(.ref(.thread))], refusals: [.unsupportedVersion])
+        answers: [.ok(.ref(.thread))], refusals: [.unsupportedVersion],
+        details: .init(subject: "thread"))
 
     static let listThreads = RouteDoc(
         "listThreads", .threads, "List the threads that you follow, most recently active first.",
@@ -176,20 +199,27 @@ extension RouteDoc {
     static let followThread = RouteDoc(
         "followThread", .threads, "Follow a thread to be notified of replies.", [Self.root],
         answers: [.ok(.ref(.threadState))],
-        refusals: [.forbidden])
+        refusals: [.forbidden],
+        details: .init(
+            subject: "thread", forbidden: "You must be a member of the channel to follow its threads.",
+            quota: "A thread can have at most \(CountLimits.followersPerThread) followers."))
 
     static let unfollowThread = RouteDoc(
         "unfollowThread", .threads, "Unfollow a thread.", [Self.root], answers: [.noContent],
-        refusals: [.forbidden])
+        refusals: [.forbidden],
+        details: .init(subject: "thread", forbidden: "You must be a member of the channel to unfollow its threads."))
 
     static let markThreadUnread = RouteDoc(
         "markThreadUnread", .threads, "Mark the replies from `seq` on as unread, and follow the thread.", [Self.root],
         body: .json([.init("seq", .integer(1...Int64.max))]), answers: [.ok(.ref(.threadState))],
-        refusals: [.forbidden, .quota, .unsupportedVersion])
+        refusals: [.forbidden, .quota, .unsupportedVersion],
+        details: .init(subject: "thread"))
 
     static let readThread = RouteDoc(
         "readThread", .threads, "Advance your read marker in a thread. It never moves back.", [Self.root],
-        body: .json([.init("seq", .seq)]), answers: [.ok(.ref(.threadState))], refusals: [.forbidden])
+        body: .json([.init("seq", .seq)]), answers: [.ok(.ref(.threadState))], refusals: [.forbidden],
+        details: .init(subject: "thread", forbidden: "You must be a member of the channel to mark its threads as read.")
+    )
 
     // MARK: Searching
 

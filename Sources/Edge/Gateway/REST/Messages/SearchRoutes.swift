@@ -13,8 +13,10 @@ import UseCases
 extension RestService {
     var searchRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/search/messages", .bearer, doc: .searchMessages) { try await self.searchMessages($0) },
-            RestRoute(.post, "/v1/admin/search/rebuild", .admin, doc: .rebuildSearch) {
+            RestRoute(.get, "/v1/search/messages", .bearer(.read), doc: .searchMessages) {
+                try await self.searchMessages($0)
+            },
+            RestRoute(.post, "/v1/admin/search/rebuild", .admin(.account), doc: .rebuildSearch) {
                 try await self.rebuildSearch($0)
             },
         ]

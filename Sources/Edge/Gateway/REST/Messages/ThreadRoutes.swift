@@ -12,21 +12,24 @@ import Identity
 extension RestService {
     var threadRoutes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/threads/:id/replies", .bearer, keying: .byCommand, doc: .postReply) {
+            RestRoute(.post, "/v1/threads/:id/replies", .bearer(.write), keying: .byCommand, doc: .postReply) {
                 try await self.reply($0)
             },
-            RestRoute(.get, "/v1/threads/:id", .bearer, doc: .getThread) { try await self.thread($0) },
-            RestRoute(.put, "/v1/threads/:id/follow", .bearer, doc: .followThread) { call in
+            RestRoute(.get, "/v1/threads/:id", .bearer(.read), doc: .getThread) { try await self.thread($0) },
+            RestRoute(
+                .put, "/v1/threads/:id/follow", .bearer(.write), traits: .respondsWithStoredData, doc: .followThread
+            ) { call in
                 let message = try call.pathMessageID()
                 let follow = FollowThread(message, isFollowing: true, by: try call.actor)
                 return Self.answer(try await self.perform(follow).state)
             },
-            RestRoute(.delete, "/v1/threads/:id/follow", .bearer, doc: .unfollowThread) { call in
+            RestRoute(.delete, "/v1/threads/:id/follow", .bearer(.write), doc: .unfollowThread) { call in
                 let message = try call.pathMessageID()
                 try await self.perform(FollowThread(message, isFollowing: false, by: try call.actor))
                 return .noContent
             },
-            RestRoute(.put, "/v1/threads/:id/read", .bearer, doc: .readThread) { call in
+            RestRoute(.put, "/v1/threads/:id/read", .bearer(.write), traits: .respondsWithStoredData, doc: .readThread)
+            { call in
                 let message = try call.pathMessageID()
                 var fields = FieldReader(try await call.object())
                 let seq = fields.requiredInteger("seq", in: 0...Int64.max)

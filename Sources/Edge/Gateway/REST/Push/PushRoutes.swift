@@ -24,20 +24,20 @@ struct PushRoutes: Sendable {
 
     var routes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/push/key", .bearer, doc: .getPushKey) { _ in
+            RestRoute(.get, "/v1/push/key", .bearer(.account), doc: .getPushKey) { _ in
                 let key = try self.push().vapidPublicKey()
                 return .json(.ok, JSONWriter.object { $0.field("vapid_public_key", Base64.encode(key, .url)) })
             },
-            RestRoute(.get, "/v1/push/devices", .bearer, doc: .listDevices) { try await self.list($0) },
-            RestRoute(.post, "/v1/push/devices", .bearer, keying: .ignored, doc: .registerDevice) {
+            RestRoute(.get, "/v1/push/devices", .bearer(.account), doc: .listDevices) { try await self.list($0) },
+            RestRoute(.post, "/v1/push/devices", .bearer(.account), keying: .ignored, doc: .registerDevice) {
                 try await self.register($0)
             },
-            RestRoute(.delete, "/v1/push/devices/:id", .bearer, doc: .removeDevice) { call in
+            RestRoute(.delete, "/v1/push/devices/:id", .bearer(.account), doc: .removeDevice) { call in
                 let device = try await self.device(in: call)
                 try await self.actions.performRepeatedly(RemoveDevice(try call.actor.user, device.id))
                 return .noContent
             },
-            RestRoute(.post, "/v1/push/devices/:id/test", .bearer, keying: .ignored, doc: .testDevice) {
+            RestRoute(.post, "/v1/push/devices/:id/test", .bearer(.account), keying: .ignored, doc: .testDevice) {
                 try await self.test($0)
             },
         ]

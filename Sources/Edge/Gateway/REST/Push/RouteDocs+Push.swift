@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 
@@ -27,10 +28,12 @@ extension RouteDoc {
                     .init("token", .text(pattern: "^[A-Za-z0-9_:.+/=-]{1,\(PushAddress.targetBytesMax)}$")),
                 ]),
             ])),
-        answers: [.created(.ref(.device))], refusals: [.quota, .unsupportedVersion])
+        answers: [.created(.ref(.device))], refusals: [.quota, .unsupportedVersion],
+        details: .init(quota: "You can have at most \(CountLimits.devicesPerUser) push devices. Remove one first."))
 
     static let removeDevice = RouteDoc(
-        "removeDevice", .own, "Remove a push device.", [Self.device], answers: [.noContent])
+        "removeDevice", .own, "Remove a push device.", [Self.device], answers: [.noContent],
+        details: .init(subject: "device"))
 
     static let testDevice = RouteDoc(
         "testDevice", .own, "Send a test notification to a push device.", [Self.device],
@@ -40,7 +43,8 @@ extension RouteDoc {
                     .init("ok", .described(.bool, "Whether the push service accepted the notification.")),
                     .init("error", .nullable(.text)),
                 ]))
-        ])
+        ],
+        details: .init(subject: "device"))
 
     private static let device = Parameter.path("id", .id(DeviceID.self), "The device.")
 

@@ -12,7 +12,7 @@ import UseCases
 extension RestService {
     var draftRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/users/me/drafts", .bearer, doc: .listDrafts) { call in
+            RestRoute(.get, "/v1/users/me/drafts", .bearer(.read), doc: .listDrafts) { call in
                 let drafts = try await self.visibleDrafts(of: try call.actor, call.consistency)
                 return await .json(texts: drafts.reduce(0) { $0 + $1.text.utf8.count }) { writer in
                     writer.beginObject()
@@ -25,8 +25,10 @@ extension RestService {
                     writer.endObject()
                 }
             },
-            RestRoute(.put, "/v1/users/me/drafts/:channel_id", .bearer, doc: .putDraft) { try await self.putDraft($0) },
-            RestRoute(.delete, "/v1/users/me/drafts/:channel_id", .bearer, doc: .deleteDraft) { call in
+            RestRoute(.put, "/v1/users/me/drafts/:channel_id", .bearer(.write), doc: .putDraft) {
+                try await self.putDraft($0)
+            },
+            RestRoute(.delete, "/v1/users/me/drafts/:channel_id", .bearer(.write), doc: .deleteDraft) { call in
                 let (channel, thread) = try call.draftPlace()
                 try await self.performRepeatedly(RemoveDraft(try call.actor.user, channel, thread: thread))
                 return .noContent

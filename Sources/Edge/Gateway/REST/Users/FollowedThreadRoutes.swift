@@ -12,7 +12,7 @@ import UseCases
 extension RestService {
     var followedThreadRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/threads", .bearer, doc: .listThreads) { try await self.followedThreads($0) }
+            RestRoute(.get, "/v1/threads", .bearer(.read), doc: .listThreads) { try await self.followedThreads($0) }
         ]
     }
 

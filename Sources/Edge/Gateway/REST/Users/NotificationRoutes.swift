@@ -13,10 +13,13 @@ import UseCases
 extension RestService {
     var notificationRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/notifications", .bearer, doc: .listNotifications) {
+            RestRoute(.get, "/v1/notifications", .bearer(.read), doc: .listNotifications) {
                 try await self.listNotifications($0)
             },
-            RestRoute(.put, "/v1/notifications/read", .bearer, doc: .readNotifications) { call in
+            RestRoute(
+                .put, "/v1/notifications/read", .bearer(.write), traits: .respondsWithStoredData,
+                doc: .readNotifications
+            ) { call in
                 let request = try ReadNotificationsRequest(try await call.object())
                 let actor = try call.actor
                 let command = ReadNotifications(actor.user, request.numbers, through: request.through)

@@ -11,18 +11,20 @@ import UseCases
 extension RestService {
     var ownSettingsRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/users/me/settings", .bearer, doc: .getSettings) { call in
+            RestRoute(.get, "/v1/users/me/settings", .bearer(.read), doc: .getSettings) { call in
                 let query = GetSettings(try call.actor.user)
                 let settings = try await self.answer(query, call.consistency)
                 return .json { $0.settings(settings) }
             },
-            RestRoute(.put, "/v1/users/me/settings", .bearer, doc: .putSettings) { call in
+            RestRoute(.put, "/v1/users/me/settings", .bearer(.write), doc: .putSettings) { call in
                 let user = try call.actor.user
                 let settings = try UserSettings(try await call.object(), now: self.now())
                 let now = try await self.actions.put(settings, of: user)
                 return .json { $0.settings(now) }
             },
-            RestRoute(.patch, "/v1/users/me/settings", .bearer, doc: .changeSettings) { call in
+            RestRoute(
+                .patch, "/v1/users/me/settings", .bearer(.write), traits: .respondsWithStoredData, doc: .changeSettings
+            ) { call in
                 let now = try await self.actions.changeSettings(of: try call.actor.user, by: try await call.object())
                 return .json { $0.settings(now) }
             },

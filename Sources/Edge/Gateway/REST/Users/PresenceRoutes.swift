@@ -14,8 +14,10 @@ extension RestService {
 
     var presenceRoutes: [RestRoute] {
         [
-            RestRoute(.put, "/v1/presence", .bearer, doc: .choosePresence) { try await self.choosePresence($0) },
-            RestRoute(.get, "/v1/presence", .bearer, doc: .listPresence) { try await self.listPresence($0) },
+            RestRoute(.put, "/v1/presence", .bearer(.write), doc: .choosePresence) {
+                try await self.choosePresence($0)
+            },
+            RestRoute(.get, "/v1/presence", .bearer(.read), doc: .listPresence) { try await self.listPresence($0) },
         ]
     }
 

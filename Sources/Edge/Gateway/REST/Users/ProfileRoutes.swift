@@ -12,7 +12,7 @@ import UseCases
 extension RestService {
     var profileRoutes: [RestRoute] {
         [
-            RestRoute(.patch, "/v1/users/me", .bearer, doc: .changeOwnUser) { call in
+            RestRoute(.patch, "/v1/users/me", .bearer(.write), doc: .changeOwnUser) { call in
                 let actor = try call.actor
                 let object = try await call.object()
                 let patch = try ProfilePatch(object, now: self.now())

@@ -10,7 +10,7 @@ import Hummingbird
 extension RestService {
     var reminderRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/reminders", .bearer, doc: .listReminders) { call in
+            RestRoute(.get, "/v1/reminders", .bearer(.read), doc: .listReminders) { call in
                 let query = ListReminders(try call.actor.user)
                 let reminders = try await self.answer(query, call.consistency)
                 return .json { writer in
@@ -24,8 +24,8 @@ extension RestService {
                     writer.endObject()
                 }
             },
-            RestRoute(.post, "/v1/reminders", .bearer, doc: .setReminder) { try await self.setReminder($0) },
-            RestRoute(.delete, "/v1/reminders/:id", .bearer, doc: .cancelReminder) { call in
+            RestRoute(.post, "/v1/reminders", .bearer(.write), doc: .setReminder) { try await self.setReminder($0) },
+            RestRoute(.delete, "/v1/reminders/:id", .bearer(.write), doc: .cancelReminder) { call in
                 try await self.perform(CancelReminder(try call.actor.user, try call.pathID()))
                 return .noContent
             },

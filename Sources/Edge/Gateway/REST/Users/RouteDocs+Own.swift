@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 
@@ -107,10 +108,14 @@ extension RouteDoc {
         Self.draftPlace,
         body: .json([.init("text", .text(bytesMax: MessageContent.textBytesMax))]),
         answers: [.ok(.ref(.draft), "The saved draft.")],
-        refusals: [.quota, .userDeactivated])
+        refusals: [.quota, .userDeactivated],
+        details: .init(
+            subject: "channel",
+            quota: "You can have at most \(CountLimits.draftsPerUser) drafts. Send or delete one first."))
 
     static let deleteDraft = RouteDoc(
-        "deleteDraft", .own, "Delete a draft, if it exists.", Self.draftPlace, answers: [.noContent])
+        "deleteDraft", .own, "Delete a draft, if it exists.", Self.draftPlace, answers: [.noContent],
+        details: .init(subject: "channel"))
 
     // MARK: Scheduled messages
 
@@ -126,7 +131,10 @@ extension RouteDoc {
                 .init("send_at", .described(.time, "Must be in the future.")),
             ]),
         answers: [.created(.ref(.scheduledMessage))],
-        refusals: [.notFound, .forbidden, .quota, .userDeactivated, .alreadyExists, .unsupportedVersion])
+        refusals: [.notFound, .forbidden, .quota, .userDeactivated, .alreadyExists, .unsupportedVersion],
+        details: .init(
+            subject: "channel or thread", forbidden: "You must be a member of the channel to schedule a message in it.",
+            quota: "You can have at most \(CountLimits.scheduledPerUser) scheduled messages. Cancel one first."))
 
     static let changeScheduled = RouteDoc(
         "changeScheduled", .own, "Update a scheduled message's text or time. Omitted fields are unchanged.",
@@ -135,11 +143,13 @@ extension RouteDoc {
             .optional("text", TextRule.messageText.schema),
             .optional("send_at", .described(.time, "Must be in the future.")),
         ]),
-        answers: [.ok(.ref(.scheduledMessage), "The updated scheduled message.")])
+        answers: [.ok(.ref(.scheduledMessage), "The updated scheduled message.")],
+        details: .init(subject: "scheduled message"))
 
     static let cancelScheduled = RouteDoc(
         "cancelScheduled", .own, "Cancel a scheduled message.",
-        [.path("id", .id(ScheduledID.self), "The scheduled message.")], answers: [.noContent])
+        [.path("id", .id(ScheduledID.self), "The scheduled message.")], answers: [.noContent],
+        details: .init(subject: "scheduled message"))
 
     // MARK: Reminders
 
@@ -161,11 +171,15 @@ extension RouteDoc {
                     .init("at", .described(.time, "Must be in the future.")),
                 ]),
             ])),
-        answers: [.created(.ref(.reminder))], refusals: [.notFound, .quota, .userDeactivated, .alreadyExists])
+        answers: [.created(.ref(.reminder))], refusals: [.notFound, .quota, .userDeactivated, .alreadyExists],
+        details: .init(
+            subject: "message",
+            quota: "You can have at most \(CountLimits.remindersPerUser) reminders. Cancel one first."))
 
     private static let reminderText = Schema.text(bytesMax: FormLimits.reasonBytesMax)
 
     static let cancelReminder = RouteDoc(
         "cancelReminder", .own, "Cancel a reminder.", [.path("id", .id(ReminderID.self), "The reminder.")],
-        answers: [.noContent])
+        answers: [.noContent],
+        details: .init(subject: "reminder"))
 }

@@ -8,7 +8,8 @@ extension RouteDoc {
         "getOwnUser", .people, "Get your own user record.", [.consistency], answers: [.ok(.ref(.user))])
 
     static let getUser = RouteDoc(
-        "getUser", .people, "Get a user.", [.user, .consistency], answers: [.ok(.ref(.user))])
+        "getUser", .people, "Get a user.", [.user, .consistency], answers: [.ok(.ref(.user))],
+        details: .init(subject: "user"))
 
     static let changeOwnUser = RouteDoc(
         "changeOwnUser", .people, "Update your profile. Omitted fields are unchanged; null clears an optional field.",
@@ -49,13 +50,15 @@ extension RouteDoc {
                 """),
         ]
             + Parameter.page,
-        answers: [.ok(.list(.user))], refusals: [.forbidden])
+        answers: [.ok(.list(.user))], refusals: [.forbidden],
+        details: .init(forbidden: "Only administrators can list deactivated users."))
 
     static let searchUsers = RouteDoc(
         "searchUsers", .search, "Search users by name, sorted by username.",
         [.query("q", Self.prefix, "Prefixes of words in the user's names, in any order."), Self.deactivated]
             + Parameter.page,
-        answers: [.ok(.list(.user))], refusals: [.forbidden])
+        answers: [.ok(.list(.user))], refusals: [.forbidden],
+        details: .init(forbidden: "Only administrators can list deactivated users."))
 
     static let choosePresence = RouteDoc(
         "choosePresence", .people, "Set your presence status.",

@@ -21,9 +21,12 @@ extension RouteDoc {
 
     static let saveMessage = RouteDoc(
         "saveMessage", .own, "Save a message for later.", [.message], answers: [.noContent],
-        refusals: [.quota, .userDeactivated, .unsupportedVersion])
+        refusals: [.quota, .userDeactivated, .unsupportedVersion],
+        details: .init(
+            subject: "message", quota: "You can save at most \(CountLimits.savedPerUser) messages. Remove one first."))
 
     static let unsaveMessage = RouteDoc(
         "unsaveMessage", .own, "Remove a message from your saved messages, if it is there.", [.message],
-        answers: [.noContent], refusals: [.unsupportedVersion])
+        answers: [.noContent], refusals: [.unsupportedVersion],
+        details: .init(subject: "message"))
 }

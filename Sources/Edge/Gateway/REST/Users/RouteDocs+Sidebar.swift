@@ -27,7 +27,10 @@ extension RouteDoc {
                     keys: Schema.pattern(ChannelID.self), countMax: SidebarPatch.entriesMax)),
         ]),
         answers: [.ok(.ref(.sidebar), "The updated sidebar.")],
-        refusals: [.quota, .userDeactivated, .unsupportedVersion])
+        refusals: [.quota, .userDeactivated, .unsupportedVersion],
+        details: .init(
+            quota: "You can have at most \(SidebarLayout.sectionsMax) sections, and at most "
+                + "\(SidebarLayout.entriesMax) channels that are in a section or closed."))
 }
 
 extension Component {

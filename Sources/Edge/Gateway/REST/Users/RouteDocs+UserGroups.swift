@@ -12,7 +12,8 @@ extension RouteDoc {
         answers: [.ok(.list(.userGroup))])
 
     static let getGroup = RouteDoc(
-        "getGroup", .people, "Get a user group.", [Self.group, .consistency], answers: [.ok(.ref(.userGroup))])
+        "getGroup", .people, "Get a user group.", [Self.group, .consistency], answers: [.ok(.ref(.userGroup))],
+        details: .init(subject: "user group"))
 
     static let createGroup = RouteDoc(
         "createGroup", .people, "Create a user group. Guests and deactivated users cannot be members.",
@@ -21,7 +22,10 @@ extension RouteDoc {
             .optional("name", .described(TextRule.displayName.schema, "Default: the handle.")),
             .optional("user_ids", Self.groupMembers),
         ]),
-        answers: [.created(.ref(.userGroup))], refusals: [.nameTaken, .quota, .notFound, .unsupportedVersion])
+        answers: [.created(.ref(.userGroup))], refusals: [.nameTaken, .quota, .notFound, .unsupportedVersion],
+        details: .init(
+            subject: "user group",
+            quota: "A workspace can have at most \(UserGroup.countMax) user groups. Delete one first."))
 
     static let changeGroup = RouteDoc(
         "changeGroup", .people, "Rename a user group, or add and remove members. Omitted fields are unchanged.",
@@ -32,15 +36,20 @@ extension RouteDoc {
             .optional("add_user_ids", Self.groupMembers),
             .optional("remove_user_ids", Self.groupMembers),
         ]),
-        answers: [.ok(.ref(.userGroup), "The updated group.")], refusals: [.nameTaken, .quota, .unsupportedVersion])
+        answers: [.ok(.ref(.userGroup), "The updated group.")], refusals: [.nameTaken, .quota, .unsupportedVersion],
+        details: .init(
+            subject: "user group",
+            quota: "A user group can have at most \(UserGroup.membersMax) members. Remove some first."))
 
     static let deleteGroup = RouteDoc(
         "deleteGroup", .people, "Delete a user group, if it exists.", [Self.group], answers: [.noContent],
-        refusals: [.unsupportedVersion])
+        refusals: [.unsupportedVersion],
+        details: .init(subject: "user group"))
 
     static let listGroupMembers = RouteDoc(
         "listGroupMembers", .people, "List a user group's members, sorted by id.", [Self.group] + Parameter.page,
-        answers: [.ok(.object(Component.listFields(.object([.init("user_id", .id(UserID.self))]))))])
+        answers: [.ok(.object(Component.listFields(.object([.init("user_id", .id(UserID.self))]))))],
+        details: .init(subject: "user group"))
 }
 
 extension Component {

@@ -13,8 +13,8 @@ import UseCases
 extension RestService {
     var savedRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/saved", .bearer, doc: .listSaved) { try await self.listSaved($0) },
-            RestRoute(.get, "/v1/saved-ids", .bearer, doc: .listSavedIDs) { call in
+            RestRoute(.get, "/v1/saved", .bearer(.read), doc: .listSaved) { try await self.listSaved($0) },
+            RestRoute(.get, "/v1/saved-ids", .bearer(.read), doc: .listSavedIDs) { call in
                 let saved = try await self.saved(call)
                 return .json { writer in
                     writer.beginObject()
@@ -25,7 +25,7 @@ extension RestService {
                     writer.endObject()
                 }
             },
-            RestRoute(.put, "/v1/saved/:id", .bearer, doc: .saveMessage) { call in
+            RestRoute(.put, "/v1/saved/:id", .bearer(.write), doc: .saveMessage) { call in
                 let (message, actor) = (try call.pathMessageID(), try call.actor)
                 guard let view = try await self.answer(GetMessage(message, viewer: actor)), view.deletedAt == nil else {
                     throw Problem(.notFound)
@@ -33,7 +33,7 @@ extension RestService {
                 try await self.performRepeatedly(SetSaved(actor.user, message, isSaved: true))
                 return .noContent
             },
-            RestRoute(.delete, "/v1/saved/:id", .bearer, doc: .unsaveMessage) { call in
+            RestRoute(.delete, "/v1/saved/:id", .bearer(.write), doc: .unsaveMessage) { call in
                 let command = SetSaved(try call.actor.user, try call.pathMessageID(), isSaved: false)
                 try await self.performRepeatedly(command)
                 return .noContent

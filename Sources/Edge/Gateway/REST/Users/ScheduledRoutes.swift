@@ -12,7 +12,7 @@ import UseCases
 extension RestService {
     var scheduledRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/scheduled", .bearer, doc: .listScheduled) { call in
+            RestRoute(.get, "/v1/scheduled", .bearer(.read), doc: .listScheduled) { call in
                 let query = ListScheduled(try call.actor.user)
                 let messages = try await self.answer(query, call.consistency)
                 return .json { writer in
@@ -26,11 +26,13 @@ extension RestService {
                     writer.endObject()
                 }
             },
-            RestRoute(.post, "/v1/scheduled", .bearer, doc: .schedule) { try await self.schedule($0) },
-            RestRoute(.patch, "/v1/scheduled/:id", .bearer, doc: .changeScheduled) {
+            RestRoute(.post, "/v1/scheduled", .bearer(.write), doc: .schedule) { try await self.schedule($0) },
+            RestRoute(
+                .patch, "/v1/scheduled/:id", .bearer(.write), traits: .respondsWithStoredData, doc: .changeScheduled
+            ) {
                 try await self.changeScheduled($0)
             },
-            RestRoute(.delete, "/v1/scheduled/:id", .bearer, doc: .cancelScheduled) { call in
+            RestRoute(.delete, "/v1/scheduled/:id", .bearer(.write), doc: .cancelScheduled) { call in
                 try await self.perform(CancelScheduled(try call.actor.user, try call.pathID()))
                 return .noContent
             },

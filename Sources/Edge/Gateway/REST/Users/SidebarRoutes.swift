@@ -11,8 +11,12 @@ import Hummingbird
 extension RestService {
     var sidebarRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/users/me/sidebar", .bearer, doc: .getSidebar) { try await self.sidebarLayout($0) },
-            RestRoute(.patch, "/v1/users/me/sidebar", .bearer, doc: .changeSidebar) { call in
+            RestRoute(.get, "/v1/users/me/sidebar", .bearer(.read), doc: .getSidebar) {
+                try await self.sidebarLayout($0)
+            },
+            RestRoute(
+                .patch, "/v1/users/me/sidebar", .bearer(.write), traits: .respondsWithStoredData, doc: .changeSidebar
+            ) { call in
                 let patch = try SidebarPatch(try await call.object())
                 try await self.performRepeatedly(ChangeSidebarLayout(try call.actor.user, patch))
                 return try await self.sidebarLayout(call)

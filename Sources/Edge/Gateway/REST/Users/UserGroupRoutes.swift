@@ -12,13 +12,13 @@ import Identity
 extension RestService {
     var userGroupRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/groups", .bearer, doc: .listGroups) { try await self.listGroups($0) },
-            RestRoute(.post, "/v1/groups", .moderator, doc: .createGroup) { try await self.createGroup($0) },
-            RestRoute(.get, "/v1/groups/:id", .bearer, doc: .getGroup) { call in
+            RestRoute(.get, "/v1/groups", .bearer(.read), doc: .listGroups) { try await self.listGroups($0) },
+            RestRoute(.post, "/v1/groups", .moderator(.account), doc: .createGroup) { try await self.createGroup($0) },
+            RestRoute(.get, "/v1/groups/:id", .bearer(.read), doc: .getGroup) { call in
                 let group = try await self.userGroup(try call.pathID(), call)
                 return .json { $0.userGroup(group) }
             },
-            RestRoute(.patch, "/v1/groups/:id", .moderator, doc: .changeGroup) { call in
+            RestRoute(.patch, "/v1/groups/:id", .moderator(.account), doc: .changeGroup) { call in
                 let id: UserGroupID = try call.pathID()
                 let patch = try UserGroupPatch(changing: try await call.object())
                 try await self.performRepeatedly(
@@ -26,11 +26,11 @@ extension RestService {
                 let group = try await self.userGroup(id, call)
                 return .json { $0.userGroup(group) }
             },
-            RestRoute(.delete, "/v1/groups/:id", .moderator, doc: .deleteGroup) { call in
+            RestRoute(.delete, "/v1/groups/:id", .moderator(.account), doc: .deleteGroup) { call in
                 try await self.performRepeatedly(DeleteUserGroup(try call.pathID(), by: try call.actor))
                 return .noContent
             },
-            RestRoute(.get, "/v1/groups/:id/members", .bearer, doc: .listGroupMembers) {
+            RestRoute(.get, "/v1/groups/:id/members", .bearer(.read), doc: .listGroupMembers) {
                 try await self.listGroupMembers($0)
             },
         ]

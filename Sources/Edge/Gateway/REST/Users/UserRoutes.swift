@@ -13,11 +13,14 @@ import UseCases
 extension RestService {
     var userRoutes: [RestRoute] {
         [
-            RestRoute(.get, "/v1/users/me", .bearer, doc: .getOwnUser) { call in
+            RestRoute(.get, "/v1/users/me", .bearer(.read), traits: .worksWithoutSecondFactor, doc: .getOwnUser) {
+                call in
                 try await self.profile(try call.actor.user, call)
             },
-            RestRoute(.get, "/v1/users/me/channels", .bearer, doc: .listOwnChannels) { try await self.ownChannels($0) },
-            RestRoute(.get, "/v1/users/:id", .bearer, doc: .getUser) { call in
+            RestRoute(.get, "/v1/users/me/channels", .bearer(.read), doc: .listOwnChannels) {
+                try await self.ownChannels($0)
+            },
+            RestRoute(.get, "/v1/users/:id", .bearer(.read), doc: .getUser) { call in
                 try await self.profile(try call.pathID(), call)
             },
         ]

@@ -14,12 +14,15 @@ extension RestService {
     var deliveryRoutes: [RestRoute] {
         let path = "/v1/webhooks/outgoing/:id"
         return [
-            RestRoute(.get, "\(path)/deliveries", .bearer, doc: .listDeliveries) { try await self.listDeliveries($0) },
-            RestRoute(.get, "\(path)/deliveries/:delivery", .bearer, doc: .getDelivery) { call in
+            RestRoute(.get, "\(path)/deliveries", .bearer([.read, .manage]), doc: .listDeliveries) {
+                try await self.listDeliveries($0)
+            },
+            RestRoute(.get, "\(path)/deliveries/:delivery", .bearer([.read, .manage]), doc: .getDelivery) { call in
                 try await self.getDelivery(call)
             },
             RestRoute(
-                .post, "\(path)/deliveries/:delivery/redeliver", .bearer, keying: .ignored, doc: .redeliver
+                .post, "\(path)/deliveries/:delivery/redeliver", .bearer([.read, .manage]), keying: .ignored,
+                doc: .redeliver
             ) { call in
                 let event = try call.pathEvent(after: self.restoration)
                 let hook = try await self.redeliveringHook(call, in: event.channel)
@@ -33,7 +36,8 @@ extension RestService {
                         after: self.restoration)
                 }
             },
-            RestRoute(.post, "\(path)/redeliver", .bearer, keying: .ignored, doc: .redeliverFailed) { call in
+            RestRoute(.post, "\(path)/redeliver", .bearer([.read, .manage]), keying: .ignored, doc: .redeliverFailed) {
+                call in
                 try await self.redeliverFailed(call)
             },
         ]

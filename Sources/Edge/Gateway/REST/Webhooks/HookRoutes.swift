@@ -14,12 +14,15 @@ extension RestService {
     var hookRoutes: [RestRoute] {
         let path = "/v1/webhooks/incoming"
         return [
-            RestRoute(.post, path, .bearer, keying: .byCommand, doc: .createHook) { try await self.createHook($0) },
-            RestRoute(.get, path, .bearer, doc: .listHooks) { try await self.listHooks($0) },
-            RestRoute(.post, "\(path)/:id/rotate", .bearer, keying: .byCommand, doc: .rotateHook) { call in
+            RestRoute(.post, path, .bearer(HookRecord.scopes), keying: .byCommand, doc: .createHook) {
+                try await self.createHook($0)
+            },
+            RestRoute(.get, path, .bearer([.read, .manage]), doc: .listHooks) { try await self.listHooks($0) },
+            RestRoute(.post, "\(path)/:id/rotate", .bearer(HookRecord.scopes), keying: .byCommand, doc: .rotateHook) {
+                call in
                 try await self.rotateHook(call)
             },
-            RestRoute(.delete, "\(path)/:id", .bearer, doc: .endHook) { call in
+            RestRoute(.delete, "\(path)/:id", .bearer(.manage), doc: .endHook) { call in
                 let place = try call.pathHook()
                 try await self.perform(RemoveHook(place.channel, place.hook, by: try call.actor))
                 return .noContent

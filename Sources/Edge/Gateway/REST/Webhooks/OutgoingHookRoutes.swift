@@ -14,23 +14,30 @@ extension RestService {
     var outgoingHookRoutes: [RestRoute] {
         let path = "/v1/webhooks/outgoing"
         return [
-            RestRoute(.post, path, .bearer, doc: .createOutgoingHook) { try await self.createOutgoingHook($0) },
-            RestRoute(.get, path, .bearer, doc: .listOutgoingHooks) { try await self.listOutgoingHooks($0) },
-            RestRoute(.get, "\(path)/:id", .bearer, doc: .getOutgoingHook) { call in
+            RestRoute(.post, path, .bearer([.read, .manage]), doc: .createOutgoingHook) {
+                try await self.createOutgoingHook($0)
+            },
+            RestRoute(.get, path, .bearer([.read, .manage]), doc: .listOutgoingHooks) {
+                try await self.listOutgoingHooks($0)
+            },
+            RestRoute(.get, "\(path)/:id", .bearer([.read, .manage]), doc: .getOutgoingHook) { call in
                 let view = try await self.outgoingHookView(call)
                 let queue = await self.queues(of: [view])[view.hook.id]
                 return .json { $0.outgoingHook(view, queue: queue) }
             },
-            RestRoute(.patch, "\(path)/:id", .bearer, doc: .updateOutgoingHook) { call in
+            RestRoute(.patch, "\(path)/:id", .bearer([.read, .manage]), doc: .updateOutgoingHook) { call in
                 try await self.updateOutgoingHook(call)
             },
-            RestRoute(.delete, "\(path)/:id", .bearer, doc: .removeOutgoingHook) { call in
+            RestRoute(.delete, "\(path)/:id", .bearer(.manage), doc: .removeOutgoingHook) { call in
                 try await self.removeOutgoingHook(call)
             },
-            RestRoute(.post, "\(path)/:id/rotate", .bearer, keying: .byCommand, doc: .rotateOutgoingHook) { call in
+            RestRoute(
+                .post, "\(path)/:id/rotate", .bearer([.read, .manage]), keying: .byCommand, doc: .rotateOutgoingHook
+            ) { call in
                 try await self.rotateOutgoingHook(call)
             },
-            RestRoute(.post, "\(path)/:id/ping", .bearer, keying: .ignored, doc: .pingOutgoingHook) { call in
+            RestRoute(.post, "\(path)/:id/ping", .bearer([.read, .manage]), keying: .ignored, doc: .pingOutgoingHook) {
+                call in
                 try await self.pingOutgoingHook(call)
             },
         ]

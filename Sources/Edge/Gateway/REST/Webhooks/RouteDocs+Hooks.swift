@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 import HookPayloads
@@ -18,7 +19,13 @@ extension RouteDoc {
     static let createHook = RouteDoc(
         "createHook", .webhooks, "Create an incoming webhook for a channel.",
         body: .json([.init("channel_id", .id(ChannelID.self)), .init("name", TextRule.displayName.schema)]),
-        answers: [.created(newHook)], refusals: [.notFound, .forbidden, .quota, .channelArchived, .alreadyExists])
+        answers: [.created(newHook)], refusals: [.notFound, .forbidden, .quota, .channelArchived, .alreadyExists],
+        details: .init(
+            subject: "channel",
+            forbidden: "Only the channel's owners and moderators can manage its incoming webhooks. Direct "
+                + "conversations cannot have any.",
+            quota: "A channel can have at most \(CountLimits.incomingHooksPerChannel) incoming webhooks. Delete "
+                + "one first."))
 
     static let listHooks = RouteDoc(
         "listHooks", .webhooks, "List a channel's incoming webhooks. Allowed for the channel's owners.",
@@ -40,14 +47,20 @@ extension RouteDoc {
                     .init("next_cursor", .nullable(.text)),
                 ]))
         ],
-        refusals: [.notFound, .forbidden])
+        refusals: [.notFound, .forbidden],
+        details: .init(
+            subject: "channel",
+            forbidden: "Only the channel's owners and moderators can manage its incoming webhooks. Direct "
+                + "conversations cannot have any."))
 
     static let rotateHook = RouteDoc(
         "rotateHook", .webhooks, "Issue a new token for an incoming webhook and revoke the old one.", [hook],
-        answers: [.ok(newHook, "The webhook with its new URL.")], refusals: [.forbidden, .unsupportedVersion])
+        answers: [.ok(newHook, "The webhook with its new URL.")], refusals: [.forbidden, .unsupportedVersion],
+        details: .init(subject: "webhook"))
 
     static let endHook = RouteDoc(
-        "endHook", .webhooks, "Delete an incoming webhook.", [hook], answers: [.noContent], refusals: [.forbidden])
+        "endHook", .webhooks, "Delete an incoming webhook.", [hook], answers: [.noContent], refusals: [.forbidden],
+        details: .init(subject: "webhook"))
 
     static func postByHook(_ format: HookFormat) -> RouteDoc {
         let (name, summary) =

@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
@@ -60,31 +61,40 @@ extension RouteDoc {
     static let createOutgoingHook = RouteDoc(
         "createOutgoingHook", .webhooks, "Create an outgoing webhook that sends channel events to a URL.",
         body: .json([.init("url", .text)] + changes), answers: [.created(newHook)],
-        refusals: [.notFound, .forbidden, .quota, .conflict, .unsupportedVersion])
+        refusals: [.notFound, .forbidden, .quota, .conflict, .unsupportedVersion],
+        details: .init(
+            subject: "channel",
+            quota: "You can have at most \(CountLimits.outgoingHooksPerUser) outgoing webhooks, and a workspace "
+                + "\(CountLimits.outgoingHooks). Delete one first."))
 
     static let listOutgoingHooks = RouteDoc(
         "listOutgoingHooks", .webhooks, "List the outgoing webhooks that you created or whose channels you manage.",
         [.query("channel_id", .id(ChannelID.self), "Only webhooks that receive this channel's events."), .consistency],
         answers: [
             .ok(.object([.init("items", .array(liveHook)), .init("next_cursor", .nullable(.text))]))
-        ], refusals: [.notFound])
+        ], refusals: [.notFound],
+        details: .init(subject: "channel"))
 
     static let getOutgoingHook = RouteDoc(
-        "getOutgoingHook", .webhooks, "Get an outgoing webhook.", [hook], answers: [.ok(liveHook)])
+        "getOutgoingHook", .webhooks, "Get an outgoing webhook.", [hook], answers: [.ok(liveHook)],
+        details: .init(subject: "webhook"))
 
     static let updateOutgoingHook = RouteDoc(
         "updateOutgoingHook", .webhooks, "Update, pause or resume an outgoing webhook.", [hook],
         body: .json([.optional("url", .text)] + changes + [.optional("enabled", .bool)]),
-        answers: [.ok(.object(hookFields))], refusals: [.forbidden, .conflict])
+        answers: [.ok(.object(hookFields))], refusals: [.forbidden, .conflict],
+        details: .init(subject: "webhook or channel"))
 
     static let removeOutgoingHook = RouteDoc(
         "removeOutgoingHook", .webhooks, "Delete an outgoing webhook and its delivery log.", [hook],
-        answers: [.noContent], refusals: [.forbidden])
+        answers: [.noContent], refusals: [.forbidden],
+        details: .init(subject: "webhook"))
 
     static let rotateOutgoingHook = RouteDoc(
         "rotateOutgoingHook", .webhooks,
         "Rotate the signing secret. For 24 hours, deliveries are signed with both secrets.", [hook],
-        answers: [.ok(newHook)], refusals: [.forbidden, .conflict])
+        answers: [.ok(newHook)], refusals: [.forbidden, .conflict],
+        details: .init(subject: "webhook"))
 
     static let pingOutgoingHook = RouteDoc(
         "pingOutgoingHook", .webhooks, "Send a `ping` event and return the receiver's response.", [hook],
@@ -94,7 +104,8 @@ extension RouteDoc {
                     .init("status", .nullable(.count)), .init("error", .nullable(.text)), .init("duration_ms", .count),
                     .init("response", .text),
                 ]))
-        ])
+        ],
+        details: .init(subject: "webhook"))
 
     static let listDeliveries = RouteDoc(
         "listDeliveries", .webhooks, "List deliveries, newest first. The last 1,000 per shard are kept.",
@@ -105,20 +116,30 @@ extension RouteDoc {
         ],
         answers: [
             .ok(.object([.init("items", .array(.object(deliveryFields))), .init("next_cursor", .nullable(.text))]))
-        ])
+        ],
+        details: .init(subject: "webhook"))
 
     static let getDelivery = RouteDoc(
         "getDelivery", .webhooks, "Get a delivery and its payload.", [hook, delivery],
-        answers: [.ok(.object(deliveryFields + [.init("payload", .any)]))])
+        answers: [.ok(.object(deliveryFields + [.init("payload", .any)]))],
+        details: .init(subject: "webhook or delivery"))
 
     static let redeliver = RouteDoc(
         "redeliver", .webhooks, "Redeliver an event with its original id.", [hook, delivery],
         answers: [.json(202, .object(deliveryFields), "The delivery is queued for immediate sending.")],
-        refusals: [.conflict, .quota])
+        refusals: [.conflict, .quota],
+        details: .init(
+            subject: "webhook or delivery",
+            quota: "A webhook can have at most \(HookQueue.repeatsMax) redeliveries pending per shard. Try again "
+                + "later."))
 
     static let redeliverFailed = RouteDoc(
         "redeliverFailed", .webhooks, "Redeliver up to 1,000 events that failed in a time range.", [hook],
         body: .json([.init("since", .time), .optional("until", .time)]),
         answers: [.json(202, .object([.init("count", .count)]), "The deliveries are queued for immediate sending.")],
-        refusals: [.conflict, .quota])
+        refusals: [.conflict, .quota],
+        details: .init(
+            subject: "webhook",
+            quota: "A webhook can have at most \(HookQueue.repeatsMax) redeliveries pending per shard. Try again "
+                + "later."))
 }

@@ -1,0 +1,91 @@
+import ChatModel
+import HTTPTypes
+
+/// One route of the REST API: what it states about itself, and its handler.
+struct RestRoute: Sendable {
+    /// Who may call a route, and the scopes that their token needs. A person's token has all scopes, and a bot's never
+    /// has `account`.
+    enum Access: Sendable, Hashable {
+        /// Needs no token.
+        case open
+        /// Any valid token.
+        case bearer(Scopes)
+        /// Moderators and administrators.
+        case moderator(Scopes)
+        case admin(Scopes)
+
+        var scopes: Scopes {
+            switch self {
+            case .open: []
+            case .bearer(let scopes), .moderator(let scopes), .admin(let scopes): scopes
+            }
+        }
+
+        /// - Parameter role: nil without a token.
+        func allows(_ role: Role?) -> Bool {
+            switch self {
+            case .open: true
+            case .bearer: role != nil
+            case .moderator: role.map { $0 >= .moderator } ?? false
+            case .admin: role == .admin
+            }
+        }
+    }
+
+    /// What recognizes a retry by its `Idempotency-Key`.
+    enum Keying: Sendable, Hashable {
+        /// The header is ignored. Use this for a response that holds a secret, which must not be stored.
+        case ignored
+        /// The command that the request becomes.
+        case byCommand
+        /// The gateway, which stores the first response.
+        case byGateway
+    }
+
+    /// Exceptions to the rules that apply to every route.
+    struct Traits: OptionSet, Sendable, Hashable {
+        let rawValue: UInt8
+        init(rawValue: UInt8) { self.rawValue = rawValue }
+
+        /// A session may call it without the second factor that the workspace requires: to enrol, or to sign out.
+        static let worksWithoutSecondFactor = Traits(rawValue: 1)
+        /// The node's own copy of the caller's role counts while the directory is unavailable. Only for routes that
+        /// change nothing, and that an operator needs during an outage.
+        static let worksWithoutDirectory = Traits(rawValue: 2)
+        /// It does not count against an administrator's rate limit.
+        static let unlimitedForAdministrators = Traits(rawValue: 4)
+        /// A write whose response shows what was stored before. A token without `read` gets 204 instead.
+        static let respondsWithStoredData = Traits(rawValue: 8)
+    }
+
+    typealias Handler = @Sendable (RestCall) async throws -> RestAnswer
+
+    let operation: RouteOperation
+    let handler: Handler
+
+    var method: HTTPRequest.Method { self.operation.method }
+    var path: String { self.operation.path }
+    var access: Access { self.operation.access }
+    var keying: Keying { self.operation.keying }
+    var traits: Traits { self.operation.traits }
+
+    /// - Parameters:
+    ///   - path: as clients see it, with `:name` for a part that varies.
+    ///   - keying: by default, the gateway stores the response to a POST with a token.
+    init(
+        _ method: HTTPRequest.Method, _ path: String, _ access: Access, keying: Keying? = nil, traits: Traits = [],
+        doc: RouteDoc, _ handler: @escaping Handler
+    ) {
+        self.init(
+            RouteOperation(
+                method: method, path: path, access: access,
+                keying: keying ?? (method == .post && access != .open ? .byGateway : .ignored), traits: traits, doc: doc
+            ),
+            handler)
+    }
+
+    init(_ operation: RouteOperation, _ handler: @escaping Handler) {
+        self.operation = operation
+        self.handler = handler
+    }
+}
