@@ -64,6 +64,12 @@ let system = Target.Dependency.product(name: "SystemPackage", package: "swift-sy
 let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 let lifecycle = Target.Dependency.product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
 
+/// What every module with routes needs.
+let routeBasics: [Target.Dependency] = [
+    "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases", "Telemetry",
+    nioCore, httpTypes, hummingbird, crypto, log,
+]
+
 let package = Package(
     name: "roost",
     products: [
@@ -298,19 +304,19 @@ let package = Package(
 
         // Edge: HTTP and WebSocket.
         .target(name: "CPage", path: "Sources/Edge/CPage", linkerSettings: [.linkedLibrary("z")]),
+        module("Edge", "RouteKit", routeBasics + [nioPosix]),
+        module("Edge", "ChatAPI", routeBasics + ["RouteKit"]),
+        module("Edge", "AuthAPI", routeBasics + ["RouteKit", "SignOn"]),
+        module("Edge", "FilesAPI", routeBasics + ["RouteKit", "FileInspection", "ObjectProtocol", nioHTTP1]),
+        module(
+            "Edge", "AppsAPI",
+            routeBasics + ["RouteKit", "FilesAPI", "HookPayloads", "MCP", "SlackAPI", "SlackApps"]),
+        module("Edge", "AdminAPI", routeBasics + ["RouteKit", "AuthAPI", "FilesAPI", "SignOn"]),
         module(
             "Edge", "Gateway",
-            [
-                "ClusterModel", "ClusterActors", "ChatModel", "ChatMachine", "Telemetry", "ClientProtocol",
-                "ChatService",
-                "UseCases", "Identity", "Fanout", "HookPayloads", "ObjectProtocol", "FileInspection", "CPage", "SignOn",
-                "MCP", "SlackAPI", "SlackApps",
-                nioCore,
-                nioPosix,
-                nioHTTP1, nioTLS, nioSSL,
-                nioHTTPTypes,
-                nioHTTPTypesHTTP1, httpTypes,
-                hummingbird, hummingbirdHTTP2, crypto, log, lifecycle, deque,
+            routeBasics + [
+                "RouteKit", "ClusterActors", "Fanout", "CPage", "SlackApps", nioPosix, nioHTTP1, nioTLS, nioSSL,
+                nioHTTPTypes, nioHTTPTypesHTTP1, hummingbirdHTTP2, lifecycle, deque,
             ]),
 
         // Executables.
@@ -329,6 +335,7 @@ let package = Package(
                 "BackupArchive", "BackupRestore", "BackupWriter",
                 "Archives", "Import", "Export",
                 "Failpoints", "Descriptors",
+                "RouteKit", "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI", "FilesAPI",
                 "Telemetry", hummingbird,
                 arguments, system, signals, log, httpClient, nioCore, nioPosix, nioWebSocket, nioHTTP1,
                 nioSSL,
@@ -421,7 +428,7 @@ let package = Package(
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "MemoryProjection", "ClientProtocol", "ChatService",
                 "UseCases", "Identity", "Fanout", "Telemetry", "Placement", nioCore, nioPosix, nioEmbedded,
-                nioTestUtils,
+                "RouteKit", "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI", "FilesAPI", "SignOn", nioTestUtils,
                 hummingbird, httpTypes, log,
             ]),
         tests("Testing", "HistoryChecker", ["ChaosReport"]),

@@ -308,3 +308,14 @@ package struct Problem: Error, Sendable, Hashable {
         }
     }
 }
+
+extension FieldError {
+    package static func outsideOfTime(_ field: String, daysMax: Int64) -> FieldError {
+        FieldError(field: field, detail: "must be in the future, by at most \(daysMax) days")
+    }
+}
+
+extension Problem {
+    package static let unscannedFile = Problem(
+        .unscanned, detail: "Upload it again, or ask an administrator to rescan it.")
+}

@@ -18,6 +18,11 @@ package struct ChatActions: Sendable {
         self.now = now
     }
 
+    package func secrets() throws(Problem) -> ClusterSecrets {
+        guard let secrets = self.chat.directory.secrets else { throw Problem(.notReady) }
+        return secrets
+    }
+
     // MARK: Asking the cluster
 
     /// The answer, or the refusal as the problem that it is.
@@ -60,6 +65,17 @@ package struct ChatActions: Sendable {
         } catch is ServiceError where isUncertain {
             // That this attempt was not applied says nothing of the one before.
             throw ServiceError.outcomeUnknown
+        }
+    }
+
+    /// For commands whose one rule for values is about `field`: the log judges by its own clock.
+    package func performRepeatedly<Asked: Command>(_ command: Asked, onInvalid field: FieldError) async throws
+        -> Asked.Answer
+    {
+        do {
+            return try await self.performRepeatedly(command)
+        } catch let problem as Problem where problem.code == .invalid {
+            throw Problem([field])
         }
     }
 

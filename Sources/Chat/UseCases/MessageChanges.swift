@@ -315,3 +315,7 @@ extension MessageDraft {
                 isAlsoInChannel: self.content.isAlsoInChannel))
     }
 }
+
+extension ChatActions {
+    package var messageChanges: MessageChanges { MessageChanges(self.chat) }
+}

@@ -1,29 +1,34 @@
+import AuthAPI
 import ChatMachine
 import ChatModel
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import SignOn
 import UseCases
 
-// What an account is known by: its username, its address and its identities at providers.
+/// What an account is known by: its username, its address and its identities at providers.
+struct AccountAccessRoutes: Sendable {
+    let actions: ChatActions
+    let signOn: SignOnActions
 
-extension RestService {
-    var accountAccessRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.put, "/v1/admin/users/:id/username", .admin(.account), doc: .changeUsername) { call in
                 let username = FoldedName.username(try await call.text("username", .username))
                 try await self.actions.changeUsername(of: try call.pathID(), to: username, by: try call.actor)
-                return try await self.fullUser(try await self.account(try call.pathID()))
+                return try await self.actions.fullUser(try await self.actions.account(try call.pathID()))
             },
             RestRoute(.put, "/v1/admin/users/:id/email", .admin(.account), doc: .vouchForEmail) { call in
                 let address = try await call.text("email", .emailAddress)
                 try await self.actions.vouch(for: address, of: try call.pathID(), by: try call.actor)
-                return try await self.fullUser(try await self.account(try call.pathID()))
+                return try await self.actions.fullUser(try await self.actions.account(try call.pathID()))
             },
             RestRoute(.get, "/v1/admin/users/:id/identities", .admin(.account), doc: .listUserIdentities) { call in
-                try await self.identityList(of: try await self.account(try call.pathID()).id, showsSubjects: true)
+                try await IdentityList(self.actions, self.signOn).response(
+                    of: try await self.actions.account(try call.pathID()).id, showsSubjects: true)
             },
             RestRoute(.put, "/v1/admin/users/:id/identities/:provider", .admin(.account), doc: .linkUserIdentity) {
                 call in

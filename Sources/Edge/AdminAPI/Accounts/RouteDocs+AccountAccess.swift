@@ -1,5 +1,7 @@
+import AuthAPI
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 extension RouteDoc {
     static let changeUsername = RouteDoc(

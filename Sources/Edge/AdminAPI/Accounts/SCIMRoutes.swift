@@ -6,34 +6,12 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RouteKit
 import UseCases
 
 // The SCIM token, and the way from `/scim/v2` to the `SCIM` module.
 
 private let scimPath = "/scim/v2"
-
-/// These routes describe themselves at `/scim/v2/Schemas`, so they are not in the OpenAPI document.
-func addSCIM(_ rest: RestService, to router: Router<RestContext>) {
-    guard let scim = rest.settings.scim else { return }
-    for method in [HTTPRequest.Method.get, .post, .put, .patch, .delete] {
-        router.on(RouterPath(scimPath + "/**"), method: method) { request, context in
-            let base = rest.configuredBaseURL ?? rest.baseURL(request, context)
-            let response = await scim.respond(
-                to: SCIMRequest(
-                    method: method.rawValue, path: request.uri.path.split(separator: "/").dropFirst(2).map(String.init),
-                    query: QueryParameters(parsing: request.uri.query ?? "")?.items.map { ($0.name, $0.value) },
-                    authorization: request.headers[.authorization], contentType: request.headers[.contentType],
-                    baseURL: base.description + scimPath, body: { try await RestBody.bytes(ofSCIM: request) }))
-            var answer = RestAnswer(
-                status: HTTPResponse.Status(code: response.status),
-                contentType: response.body.isEmpty ? nil : "application/scim+json", body: response.body)
-            for (name, value) in response.headers {
-                if let name = HTTPField.Name(name) { answer.headers[name] = value }
-            }
-            return answer.response
-        }
-    }
-}
 
 extension RestBody {
     fileprivate static func bytes(ofSCIM request: Request) async throws -> [UInt8] {
@@ -45,8 +23,35 @@ extension RestBody {
     }
 }
 
-extension RestService {
-    var scimTokenRoutes: [RestRoute] {
+struct SCIMRoutes: Sendable {
+    let actions: ChatActions
+    let scim: (any SCIMService)?
+
+    /// These describe themselves at `/scim/v2/Schemas`.
+    var protocolRoutes: [ProtocolRoute] {
+        guard let scim else { return [] }
+        return [.get, .post, .put, .patch, .delete].map { (method: HTTPRequest.Method) in
+            ProtocolRoute(method, scimPath + "/**") { request, context in
+                let base = self.actions.configuredBaseURL ?? self.actions.baseURL(request, context)
+                let response = await scim.respond(
+                    to: SCIMRequest(
+                        method: method.rawValue,
+                        path: request.uri.path.split(separator: "/").dropFirst(2).map(String.init),
+                        query: QueryParameters(parsing: request.uri.query ?? "")?.items.map { ($0.name, $0.value) },
+                        authorization: request.headers[.authorization], contentType: request.headers[.contentType],
+                        baseURL: base.description + scimPath, body: { try await RestBody.bytes(ofSCIM: request) }))
+                var answer = RestAnswer(
+                    status: HTTPResponse.Status(code: response.status),
+                    contentType: response.body.isEmpty ? nil : "application/scim+json", body: response.body)
+                for (name, value) in response.headers {
+                    if let name = HTTPField.Name(name) { answer.headers[name] = value }
+                }
+                return answer.response
+            }
+        }
+    }
+
+    var routes: [RestRoute] {
         let path = "/v1/admin/scim/token"
         return [
             RestRoute(.get, path, .admin(.account), doc: .getSCIMToken) { try await self.getSCIMToken($0) },
@@ -56,7 +61,7 @@ extension RestService {
             },
             RestRoute(.delete, path, .admin(.account), doc: .revokeSCIMToken) { call in
                 if self.actions.hasFourthVersion {
-                    try await self.performRepeatedly(SetSCIMToken(nil, provider: nil, by: try call.actor))
+                    try await self.actions.performRepeatedly(SetSCIMToken(nil, provider: nil, by: try call.actor))
                 }
                 return .noContent
             },
@@ -64,14 +69,14 @@ extension RestService {
     }
 
     private func getSCIMToken(_ call: RestCall) async throws -> RestAnswer {
-        let token = self.actions.hasFourthVersion ? try await self.answer(GetSCIMToken()) : nil
+        let token = self.actions.hasFourthVersion ? try await self.actions.answer(GetSCIMToken()) : nil
         let activity = self.actions.chat.directory.accounts.scimActivity
         let isStopped = activity.stop(at: self.actions.now()) != nil
         return .json { writer in
             writer.beginObject()
             writer.field("enabled", token != nil)
             writer.field("stopped", isStopped)
-            writer.field("url", self.publicURL(call) + scimPath)
+            writer.field("url", self.actions.publicURL(call) + scimPath)
             writer.field("provider", token.map(\.provider) ?? activity.lostProvider)
             writer.field("created_by", token?.createdBy.description)
             writer.field("created_at", token?.createdAt)
@@ -86,7 +91,7 @@ extension RestService {
         let provider =
             body["provider"] == nil
             ? self.actions.chat.directory.accounts.scimActivity.lostProvider : fields.optionalString("provider")
-        guard let scim = self.settings.scim else { throw Problem(.conflict, detail: "This node does not serve SCIM.") }
+        guard let scim = self.scim else { throw Problem(.conflict, detail: "This node does not serve SCIM.") }
         if let provider, !scim.hasProvider(named: provider) {
             fields.refuse("provider", "must be the name of a provider in --providers")
         }
@@ -95,11 +100,11 @@ extension RestService {
             throw Problem(.unsupportedVersion, detail: "SCIM is available after 'roost ctl upgrade finalize'.")
         }
         let token = scim.makeToken()
-        try await self.performRepeatedly(SetSCIMToken(token.digest, provider: provider, by: try call.actor))
+        try await self.actions.performRepeatedly(SetSCIMToken(token.digest, provider: provider, by: try call.actor))
         return .json(.created) { writer in
             writer.beginObject()
             writer.field("token", token.text)
-            writer.field("url", self.publicURL(call) + scimPath)
+            writer.field("url", self.actions.publicURL(call) + scimPath)
             writer.endObject()
         }
     }

@@ -1,7 +1,9 @@
+import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import RouteKit
 
 /// The state of the backup, and a restore point on request.
 struct BackupRoutes: Sendable {

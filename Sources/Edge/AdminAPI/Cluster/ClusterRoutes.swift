@@ -5,15 +5,17 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// What an admin sees of the machine.
+/// What an admin sees of the machine.
+struct ClusterRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var clusterRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/cluster", .admin(.account), traits: .worksWithoutDirectory, doc: .getCluster) { _ in
-                let status = await self.chat.clusterStatus()
+                let status = await self.actions.chat.clusterStatus()
                 return .json { $0.cluster(status) }
             },
             RestRoute(.post, "/v1/cluster/nodes/:id/drain", .admin(.account), doc: .drainNode) { call in
@@ -40,7 +42,7 @@ extension RestService {
     }
 
     private func requestScrub() async throws -> RestAnswer {
-        let chat = self.chat
+        let chat = self.actions.chat
         try await withThrowingDiscardingTaskGroup { tasks in
             for shard in [.directory] + chat.channelShards {
                 tasks.addTask {
@@ -66,7 +68,7 @@ extension RestService {
     private func operate(
         _ command: some Command, on id: NodeID, _ action: String, until goals: [NodeState], _ call: RestCall
     ) async throws -> RestAnswer {
-        let registry = self.chat.directory.registry
+        let registry = self.actions.chat.directory.registry
         guard let node = registry[id] else { throw Problem(.notFound) }
         let isDone = goals.contains(node.state)
         // A node whose drain was asked for by the first of these requests may be gone by now.
@@ -83,7 +85,7 @@ extension RestService {
 
     private func operate(_ command: some Command, refusedAs conflict: Problem) async throws -> RestAnswer {
         do {
-            try await self.performRepeatedly(command)
+            try await self.actions.performRepeatedly(command)
         } catch let problem as Problem where problem.code == .conflict {
             throw conflict
         }
@@ -98,14 +100,14 @@ extension RestService {
             details: details.map {
                 AuditDetail(name: $0.0, value: $0.1.prefix(bytes: FormLimits.auditValueBytesMax))
             },
-            at: self.now())
-        try await self.perform(RecordAudit(note))
+            at: self.actions.now())
+        try await self.actions.perform(RecordAudit(note))
     }
 
     /// For nodes that are gone. A node that answers is drained instead: nothing of it is lost then.
     private func removeNode(_ call: RestCall) async throws -> RestAnswer {
         let id = try self.node(call)
-        let status = await self.chat.clusterStatus()
+        let status = await self.actions.chat.clusterStatus()
         guard let node = status.nodes.first(where: { $0.record.id == id }) else { throw Problem(.notFound) }
         guard node.record.state == .removed || !["alive", "suspect"].contains(node.gossip) else {
             throw Problem(.conflict, detail: "The node is \(node.gossip). Stop it first, or drain it instead.")
@@ -124,7 +126,7 @@ extension RestService {
 
     private func undrainNode(_ call: RestCall) async throws -> RestAnswer {
         let id: NodeID = try self.node(call)
-        let registry: NodeRegistry = self.chat.directory.registry
+        let registry: NodeRegistry = self.actions.chat.directory.registry
         guard let node = registry[id] else { throw Problem(.notFound) }
         guard registry.activeVersion >= UndrainNode.introducedIn else {
             throw Problem(.unsupportedVersion, detail: "Cancelling a drain requires 'roost ctl upgrade finalize'.")
@@ -141,7 +143,7 @@ extension RestService {
     }
 
     private func canStop(_ call: RestCall) async throws -> RestAnswer {
-        let registry: NodeRegistry = self.chat.directory.registry
+        let registry: NodeRegistry = self.actions.chat.directory.registry
         let named: [NodeID?] = (call.request.uri.queryParameters.get("node_ids") ?? "")
             .split(separator: ",", omittingEmptySubsequences: false).map {
                 NodeID(String($0)).flatMap { registry[$0]?.id }
@@ -149,7 +151,8 @@ extension RestService {
         guard !named.contains(nil) else {
             throw Problem([FieldError(field: "node_ids", detail: "must be the ids of nodes, separated by commas")])
         }
-        let stopped: [ShardID] = await self.chat.clusterStatus().shards(stoppedWithout: Set(named.compactMap { $0 }))
+        let stopped: [ShardID] = await self.actions.chat.clusterStatus().shards(
+            stoppedWithout: Set(named.compactMap { $0 }))
         return .json { json in
             json.beginObject()
             json.field("can_stop", stopped.isEmpty)
@@ -162,7 +165,7 @@ extension RestService {
     }
 
     private func finalizeUpgrade(_ call: RestCall) async throws -> RestAnswer {
-        let registry = self.chat.directory.registry
+        let registry = self.actions.chat.directory.registry
         guard let version = registry.supportedVersion else {
             throw Problem(.unsupportedVersion, detail: "A node has not yet reported which data versions it supports.")
         }

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import RouteKit
 
 extension JSONWriter {
     /// The body of `GET /v1/cluster`.

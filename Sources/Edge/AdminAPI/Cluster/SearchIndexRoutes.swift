@@ -4,18 +4,30 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import RouteKit
+import UseCases
 
-// What an operator does about the index of texts.
+/// What an operator does about the index of texts.
+struct SearchIndexRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
+    var routes: [RestRoute] {
+        [
+            RestRoute(.post, "/v1/admin/search/rebuild", .admin(.account), doc: .rebuildSearch) {
+                try await self.rebuildSearch($0)
+            }
+        ]
+    }
+
     /// All nodes make their index anew, beside everything else that they do.
-    func rebuildSearch(_ call: RestCall) async throws -> RestAnswer {
+    private func rebuildSearch(_ call: RestCall) async throws -> RestAnswer {
         // Written down first: what is done to the cluster must not go unseen.
-        try await self.perform(
+        try await self.actions.perform(
             RecordAudit(
                 AuditNote(
-                    actor: try call.actor.user, action: "search.rebuild", target: "", details: [], at: self.now())))
-        let rebuild = await self.chat.rebuildSearch()
+                    actor: try call.actor.user, action: "search.rebuild", target: "", details: [],
+                    at: self.actions.now())))
+        let rebuild = await self.actions.chat.rebuildSearch()
         return .json(.accepted) { writer in
             writer.beginObject()
             writer.nodes("nodes", rebuild.told)

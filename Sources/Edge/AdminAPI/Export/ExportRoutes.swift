@@ -3,17 +3,21 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import FilesAPI
 import HTTPTypes
 import HookPayloads
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// What `roost ctl export` reads. Pages may be short or empty before the last one, which has no cursor.
-// An export needs two requests or more for each channel, so the administrator's rate limit does not apply.
+/// What `roost ctl export` reads. Pages may be short or empty before the last one, which has no cursor.
+/// An export needs two requests or more for each channel, so the administrator's rate limit does not apply.
+struct ExportRoutes: Sendable {
+    let actions: ChatActions
+    let storage: FileStorage
 
-extension RestService {
-    var exportRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/admin/export", .admin(.account), keying: .ignored, doc: .startExport) {
                 try await self.startExport($0)
@@ -57,10 +61,10 @@ extension RestService {
         var fields = FieldReader(try await RestBody.optionalObject(call.request))
         let includesPrivate = fields.optionalFlag("private") ?? false
         let username = fields.optionalString("username")
-        let account = username.flatMap { self.chat.directory.accounts.account(named: $0.lowercased()) }
+        let account = username.flatMap { self.actions.chat.directory.accounts.account(named: $0.lowercased()) }
         if username != nil, account == nil { fields.refuse("username", "is not the name of an account") }
         if let problem = fields.problem { throw problem }
-        guard self.chat.directory.registry.activeVersion >= .fourth else {
+        guard self.actions.chat.directory.registry.activeVersion >= .fourth else {
             throw Problem(ProblemCode.unsupportedVersion)
         }
         let action =
@@ -72,32 +76,35 @@ extension RestService {
             }
         let note = AuditNote(
             actor: actor.user, action: action,
-            target: account?.id.description ?? "", details: [], at: self.now())
-        try await self.performRepeatedly(RecordAudit(note))
+            target: account?.id.description ?? "", details: [], at: self.actions.now())
+        try await self.actions.performRepeatedly(RecordAudit(note))
         let scope = ExportScope(
             includesPrivate: includesPrivate, user: account?.id,
-            expiresAt: self.now().advanced(byMilliseconds: ExportScope.lifetimeMilliseconds))
-        let token = scope.token(for: actor.user, SignedCursors(try self.secrets()))
+            expiresAt: self.actions.now().advanced(byMilliseconds: ExportScope.lifetimeMilliseconds))
+        let token = scope.token(for: actor.user, SignedCursors(try self.actions.secrets()))
         return .json { writer in
             writer.beginObject()
             writer.field("token", token)
             writer.field("expires_at", scope.expiresAt)
-            writer.field("cluster_id", self.chat.clusterID.description)
+            writer.field("cluster_id", self.actions.chat.clusterID.description)
             writer.field("user_id", account?.id.description)
             writer.endObject()
         }
     }
 
     private func exportScope(_ call: RestCall) throws -> ExportScope {
-        try ExportScope(call, SignedCursors(try self.secrets()), now: self.now())
+        try ExportScope(call, SignedCursors(try self.actions.secrets()), now: self.actions.now())
     }
 
     private func exportPage(_ name: String, _ call: RestCall) throws -> ListPage {
-        ListPage(name: "export \(name)", reader: try call.actor.user, cursors: SignedCursors(try self.secrets()))
+        ListPage(
+            name: "export \(name)", reader: try call.actor.user, cursors: SignedCursors(try self.actions.secrets()))
     }
 
     private func read<Answer>(_ part: GetExportPart, as expected: AnswerCase<Answer>) async throws -> Answer {
-        guard let answer = expected.unwrap(try await self.answer(part)) else { throw ServiceError.foreignAnswer }
+        guard let answer = expected.unwrap(try await self.actions.answer(part)) else {
+            throw ServiceError.foreignAnswer
+        }
         return answer
     }
 
@@ -110,7 +117,7 @@ extension RestService {
     /// Those of `channels` that the person of a one-person export cannot see now. A deactivated person sees none.
     private func hidden(_ channels: [ChannelID], in scope: ExportScope) async throws -> Set<ChannelID> {
         guard let user = scope.user else { return [] }
-        let account = try await self.account(user)
+        let account = try await self.actions.account(user)
         guard account.deactivatedAt == nil else { return Set(channels) }
         let seen = try await self.actions.channels(channels, viewer: Principal(user, as: account.role), .linearizable)
         return Set(channels).subtracting(seen.map(\.channel.id))
@@ -120,13 +127,13 @@ extension RestService {
         _ = try self.exportScope(call)
         let page = try self.exportPage("users", call)
         let after = try page.position(call.query["cursor"]) { $0 }
-        let accounts = try await self.answer(
+        let accounts = try await self.actions.answer(
             FindAccounts(prefix: "", after: after ?? "", limit: Self.exportPageUsers, includesDeactivated: true))
         let profiles = try await withThrowingTaskGroup(of: GetProfile.Answer?.self) { tasks in
             for account in accounts {
                 tasks.addTask {
                     do {
-                        return try await self.profile(of: account.id)
+                        return try await self.actions.profile(of: account.id)
                     } catch let problem as Problem where problem.code == .notFound {
                         // The account is still being created.
                         return nil
@@ -138,7 +145,7 @@ extension RestService {
         let next = accounts.count == Int(Self.exportPageUsers) ? accounts.last?.username : nil
         return .json { writer in
             page.write(profiles.sorted { $0.0.username < $1.0.username }, next: next, to: &writer) {
-                $0.user($1.0, $1.1, bot: self.bot($1.0.id), view: .full)
+                $0.user($1.0, $1.1, bot: self.actions.bot($1.0.id), view: .full)
             }
         }
     }
@@ -147,7 +154,9 @@ extension RestService {
         let scope = try self.exportScope(call)
         let page = try self.exportPage("channels", call)
         var last = try page.position(call.query["cursor"]) { ChannelID($0) }
-        let shards = self.chat.channelShards.drop { shard in last.map { self.chat.shard(of: $0) != shard } ?? false }
+        let shards = self.actions.chat.channelShards.drop { shard in
+            last.map { self.actions.chat.shard(of: $0) != shard } ?? false
+        }
         var (views, next): ([ChannelView], ChannelID?) = ([], nil)
         for shard in shards where next == nil {
             let limit = Self.exportPageItems - UInt32(views.count)
@@ -214,7 +223,7 @@ extension RestService {
     private func exportFile(_ call: RestCall) async throws -> RestAnswer {
         let scope = try self.exportScope(call)
         let offset = try call.number("offset") ?? 0
-        let (file, pieces) = try await self.answer(GetFilePieces(try self.fileID(call), for: nil))
+        let (file, pieces) = try await self.actions.answer(GetFilePieces(try self.storage.fileID(call), for: nil))
         guard case .channel(let channel) = file.home, file.message != nil, scope.includes(author: file.uploader) else {
             throw Problem(.notFound)
         }
@@ -224,16 +233,18 @@ extension RestService {
         case .pending: throw Problem(.notFound)
         case .scanning: throw Problem(.scanning)
         case .infected: throw Problem(.infected)
-        case .unscanned: throw Problem(.unscanned, detail: Self.unscannedAdvice)
+        case .unscanned: throw Problem.unscannedFile
         }
         let chunks = pieces.flatMap(\.chunks)
         let size = chunks.reduce(0) { $0 + UInt64($1.size) }
         let range = (offset..<offset + Self.exportFilePartBytes).clamped(to: 0..<size)
-        guard let place = try await self.transfers.wait(for: try call.actor.user) else { throw Problem(.overloaded) }
-        let output = try await FileOutput(chunks, range, of: file.id.shard, from: try self.files.chunks())
+        guard let place = try await self.storage.transfers.wait(for: try call.actor.user) else {
+            throw Problem(.overloaded)
+        }
+        let output = try await FileOutput(chunks, range, of: file.id.shard, from: try self.storage.files.chunks())
         var answer = RestAnswer(status: .ok, contentType: "application/octet-stream", body: [])
         answer.stream = output.body(
-            place, TransferWatch(call.context.channel, patience: self.settings.transferPatience))
+            place, TransferWatch(call.context.channel, patience: self.storage.settings.transferTimeout))
         return answer
     }
 }

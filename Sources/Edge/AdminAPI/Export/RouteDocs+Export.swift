@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 extension RouteDoc {
     private static let export = Parameter.required("export", .text, "The `token` of an export that you started.")
@@ -57,7 +58,7 @@ extension RouteDoc {
         ],
         answers: [
             .init(
-                status: 200, summary: "At most \(RestService.exportFilePartBytes) bytes.", schema: .text,
+                status: 200, summary: "At most \(ExportRoutes.exportFilePartBytes) bytes.", schema: .text,
                 contentType: "application/octet-stream")
         ], refusals: [.scanning, .infected, .unscanned],
         details: .init(subject: "file"))

@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import RouteKit
 import UseCases
 
 // The bodies of the import routes, except for messages.

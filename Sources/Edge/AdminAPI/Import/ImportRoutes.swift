@@ -3,7 +3,9 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import FilesAPI
 import HTTPTypes
+import RouteKit
 import Synchronization
 import UseCases
 
@@ -25,10 +27,13 @@ private final class ImportGate: Sendable {
     }
 }
 
-extension RestService {
+struct ImportRoutes: Sendable {
+    let actions: ChatActions
+    let storage: FileStorage
+
     private typealias BatchHandler = @Sendable (ImportActions, JSONObject, RestCall) async throws -> RestAnswer
 
-    var importRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let gate = ImportGate()
         func batch(_ path: String, _ doc: RouteDoc, _ handler: @escaping BatchHandler) -> RestRoute {
             RestRoute(.post, path, .admin(.account), keying: .ignored, traits: .unlimitedForAdministrators, doc: doc) {
@@ -59,7 +64,7 @@ extension RestService {
                 .post, "/v1/admin/import/files/:id/complete", .admin(.account), keying: .ignored,
                 traits: .unlimitedForAdministrators, doc: .completeImportedFile
             ) {
-                try await self.completeFile($0)
+                try await self.storage.completeFile($0)
             },
         ]
     }
@@ -105,7 +110,7 @@ extension RestService {
         var fields = FieldReader(body)
         let users = fields.importedUserIDs(count: 0...ImportLimits.usersMax)
         if let problem = fields.problem { throw problem }
-        let base = self.publicURL(call)
+        let base = self.actions.publicURL(call)
         return Self.list(of: try await importer.links(for: users)) { link, writer in
             writer.field("user_id", link.user.id)
             writer.field("username", link.user.username)
@@ -173,7 +178,7 @@ extension RestService {
         -> RestAnswer
     {
         let channel: ChannelID = try call.pathID()
-        var batch = try MessageBatch(body, now: self.now())
+        var batch = try MessageBatch(body, now: self.actions.now())
         batch.remove(try await importer.strangers(among: batch.users))
         let progress: ImportProgress
         do {
@@ -235,15 +240,15 @@ extension RestService {
         _ = try ImportActions(self.actions, by: try call.actor)
         let body = try await call.object()
         var fields = FieldReader(body)
-        let time = min(fields.optionalMilliseconds("created_at") ?? self.now(), self.now())
+        let time = min(fields.optionalMilliseconds("created_at") ?? self.actions.now(), self.actions.now())
         if fields.has("purpose") { fields.refuse("purpose", "must be omitted") }
         if let problem = fields.problem { throw problem }
-        let file = try await self.files(userQuota: nil).begin(try NewFile(body), by: try call.actor) { shard in
+        let file = try await self.storage.files(userQuota: nil).begin(try NewFile(body), by: try call.actor) { shard in
             // Lists of files are in the order of their ids, which begin with the time.
             var generator = SystemRandomNumberGenerator()
             return FileID(now: time, in: shard, using: &generator)
         }
-        return try self.answer(.created, with: file, received: 0, call)
+        return try self.storage.uploadResponse(.created, with: file, received: 0, call)
     }
 }
 

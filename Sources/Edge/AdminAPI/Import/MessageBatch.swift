@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import RouteKit
 import UseCases
 
 /// The body of `POST /v1/admin/import/channels/{id}/messages`. A bad message is rejected alone.

@@ -1,5 +1,7 @@
 import ChatModel
 import ClientProtocol
+import FilesAPI
+import RouteKit
 import UseCases
 
 extension RouteDoc {

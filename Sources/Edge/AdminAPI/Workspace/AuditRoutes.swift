@@ -6,11 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
+import UseCases
 
-// What people with power did, the newest first.
+/// What people with power did, the newest first.
+struct AuditRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var auditRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [RestRoute(.get, "/v1/admin/audit", .admin(.account), doc: .listAudit) { try await self.listAudit($0) }]
     }
 
@@ -22,10 +25,10 @@ extension RestService {
         let names = ["actor_id", "action", "target", "since", "until"]
         let question = names.map { call.query[$0] ?? "" }.joined(separator: "\n")
         let page = ListPage(
-            name: "audit \(question)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+            name: "audit \(question)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let before = try page.position(call.query["cursor"]) { UInt64($0) }
         let query = ListAudit(filter, before: before, limit: limit, by: actor)
-        let (entries, next) = try await self.answer(query, call.consistency)
+        let (entries, next) = try await self.actions.answer(query, call.consistency)
         return .json { writer in
             page.write(entries, next: next.map { "\($0)" }, to: &writer) { $0.audit($1) }
         }

@@ -6,12 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// What was reported to the moderators.
+/// What was reported to the moderators.
+struct FlagQueueRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var flagQueueRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/admin/flags", .moderator(.account), doc: .listFlags) { try await self.listFlags($0) },
             RestRoute(.post, "/v1/admin/flags/:id/resolve", .moderator(.account), doc: .resolveFlag) {
@@ -27,10 +29,11 @@ extension RestService {
         guard state == "open" || state == "resolved" else {
             throw Problem([FieldError(field: "state", detail: "must be 'open' or 'resolved'")])
         }
-        let page = ListPage(name: "flags \(state)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(
+            name: "flags \(state)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let after = try page.position(call.query["cursor"]) { FlagID($0) }
         let query = ListFlags(isOpen: state == "open", after: after, limit: limit, by: actor)
-        let flags = try await self.answer(query, call.consistency)
+        let flags = try await self.actions.answer(query, call.consistency)
         let next = flags.count == Int(limit) ? flags.last?.id.description : nil
         return .json { writer in page.write(flags, next: next, to: &writer) { $0.flag($1) } }
     }
@@ -46,10 +49,10 @@ extension RestService {
             return .noContent
         }
         if request.action == .deleted {
-            try await self.performRepeatedly(DeleteMessage(flag.message, asModerator: true, by: actor, nil))
+            try await self.actions.performRepeatedly(DeleteMessage(flag.message, asModerator: true, by: actor, nil))
         }
         do {
-            try await self.performRepeatedly(ResolveFlag(id, request.action, note: request.note, by: actor))
+            try await self.actions.performRepeatedly(ResolveFlag(id, request.action, note: request.note, by: actor))
         } catch let problem as Problem where problem.code == .notFound {
             // Somebody else was first.
         }
@@ -58,7 +61,7 @@ extension RestService {
 
     private func flag(_ id: FlagID, isOpen: Bool, _ actor: Principal) async throws -> FlagRecord? {
         let query = ListFlags(isOpen: isOpen, after: id.predecessor, limit: 1, by: actor)
-        let flags = try await self.answer(query)
+        let flags = try await self.actions.answer(query)
         return flags.first { $0.id == id }
     }
 }

@@ -1,11 +1,13 @@
+import AuthAPI
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import RouteKit
 import UseCases
 
 // The part of the invite routes that concerns invites for an address.
 
-extension RestService {
+extension InviteRoutes {
     /// The fields `email` and `unless_taken` of a new invite.
     func invitedAddress(in body: JSONObject, usesMax: UInt32) async throws -> MailAddress? {
         var fields = FieldReader(body)
@@ -14,7 +16,7 @@ extension RestService {
         if address != nil, usesMax != 1 { fields.refuse("max_uses", "must be 1 for an invite with an email address") }
         if let problem = fields.problem { throw problem }
         guard let address else { return nil }
-        try self.requireMail()
+        try self.mailAccess.requireMail()
         if refusesTaken, try await self.actions.user(withVerifiedAddress: address.description) != nil {
             throw Problem(.emailTaken)
         }
@@ -23,21 +25,15 @@ extension RestService {
 
     func mail(_ invite: InviteID, to address: MailAddress?, _ call: RestCall) async throws -> InviteMail? {
         guard let address else { return nil }
-        let language = try await self.mailLanguage(call)
-        try await self.performRepeatedly(
+        let language = try await self.mailAccess.mailLanguage(call)
+        try await self.actions.performRepeatedly(
             MailInvite(invite, to: address.description, language: language, by: try call.actor))
         return InviteMail(invite: invite, address: address.description, language: language)
     }
 
     func mails(of invites: [InviteRecord], _ call: RestCall) async throws -> [InviteID: InviteMail] {
         guard !invites.isEmpty, self.actions.hasFourthVersion else { return [:] }
-        let mails = try await self.answer(GetInviteMails(invites.map(\.id)), call.consistency)
+        let mails = try await self.actions.answer(GetInviteMails(invites.map(\.id)), call.consistency)
         return Dictionary(mails.map { ($0.invite, $0) }) { first, _ in first }
-    }
-
-    /// For a mail to someone without an account: the language of the administrator who sends it.
-    func mailLanguage(_ call: RestCall) async throws -> String {
-        let settings = try await self.answer(GetSettings(try call.actor.user))
-        return (MailLanguage(preferred: settings.language) ?? call.language ?? .english).rawValue
     }
 }

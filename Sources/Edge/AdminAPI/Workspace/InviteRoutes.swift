@@ -1,3 +1,4 @@
+import AuthAPI
 import ChatMachine
 import ChatModel
 import ChatService
@@ -6,12 +7,16 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Invites to sign up. An invite's id is its secret: only administrators see it.
+/// Invites to sign up. An invite's id is its secret: only administrators see it.
+struct InviteRoutes: Sendable {
+    let actions: ChatActions
+    let limits: RateLimits
+    let mailAccess: MailAccess
 
-extension RestService {
-    var inviteRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/admin/invites", .admin(.account), doc: .createInvite) {
                 try await self.createInvite($0)
@@ -20,7 +25,7 @@ extension RestService {
                 try await self.listInvites($0)
             },
             RestRoute(.delete, "/v1/admin/invites/:id", .admin(.account), doc: .revokeInvite) { call in
-                try await self.performRepeatedly(RevokeInvite(try call.pathID(), by: try call.actor))
+                try await self.actions.performRepeatedly(RevokeInvite(try call.pathID(), by: try call.actor))
                 return .noContent
             },
             // A POST, so that the secret stays out of the logs of proxies.
@@ -34,12 +39,12 @@ extension RestService {
         let request = try InviteRequest(body)
         let address = try await self.invitedAddress(in: body, usesMax: request.usesMax)
         let role = try await self.actions.invitedRole(request.role)
-        let now = self.now()
+        let now = self.actions.now()
         let invite = InviteRecord(
-            id: try self.newID(for: call), role: role, usesMax: request.usesMax, uses: 0,
+            id: try self.actions.newID(for: call), role: role, usesMax: request.usesMax, uses: 0,
             expiresAt: now.advanced(byMilliseconds: request.expiresInSeconds * 1_000), createdBy: actor.user,
             createdAt: now)
-        let created = try await self.performRepeatedly(
+        let created = try await self.actions.performRepeatedly(
             CreateInvite(invite, by: actor), onInvalid: .outsideOfTime("expires_in", daysMax: 366))
         let url = self.invitationURL(of: created.id, call)
         let mail = try await self.mail(created.id, to: address, call)
@@ -48,13 +53,7 @@ extension RestService {
 
     private func checkInvite(_ call: RestCall) async throws -> RestAnswer {
         // A guess costs as much of the address's allowance as a sign-up with it would.
-        if self.settings.rateLimits {
-            let allowance = self.registrations.take(call.client.address.limitKey, at: self.now())
-            call.context.allowance.set(allowance)
-            guard allowance.isAllowed else {
-                throw Problem(.rateLimited, retryAfterSeconds: Int(allowance.retryAfterSeconds))
-            }
-        }
+        try self.limits.registrations.spend(call.client.address.limitKey, call.context)
         let invite = try await self.actions.checkInvite(try InviteCheckRequest(try await call.object()).invite)
         return .json { writer in
             writer.beginObject()
@@ -68,9 +67,9 @@ extension RestService {
     private func listInvites(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let limit = Int(try call.limit())
-        let page = ListPage(name: "invites", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(name: "invites", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let after: InvitePlace? = try page.position(call.query["cursor"]) { InvitePlace($0) }
-        let all = try await self.answer(ListInvites(by: actor), call.consistency)
+        let all = try await self.actions.answer(ListInvites(by: actor), call.consistency)
         let rest = all.drop { invite in after.map { !InvitePlace(invite).isBehind($0) } ?? false }
         let items = Array(rest.prefix(limit))
         let next = rest.count > limit ? items.last.map { InvitePlace($0).description } : nil
@@ -83,7 +82,7 @@ extension RestService {
     }
 
     private func invitationURL(of invite: InviteID, _ call: RestCall) -> String {
-        "\(self.publicURL(call))/#/join/\(invite)"
+        "\(self.actions.publicURL(call))/#/join/\(invite)"
     }
 }
 

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 // What the contract says of the routes of administrators and moderators.
 
@@ -60,12 +61,6 @@ extension RouteDoc {
     static let reactivateUser = RouteDoc(
         "reactivateUser", .administration, "Reactivate a user.", [.user], answers: [.noContent],
         refusals: [.conflict],
-        details: .init(subject: "user"))
-
-    static let resetPassword = RouteDoc(
-        "resetPassword", .administration,
-        "Reset another user's password and end all their sessions.", [.user],
-        body: .json([.init("new_password", TextRule.password.schema)]), answers: [.noContent],
         details: .init(subject: "user"))
 
     static let getWorkspaceSettings = RouteDoc(
@@ -150,15 +145,4 @@ extension RouteDoc {
         "deleteEmoji", .administration, "Delete a custom emoji. Allowed for its creator and for moderators.",
         [.path("name", .emojiName, "The emoji name.")], answers: [.noContent], refusals: [.forbidden],
         details: .init(subject: "custom emoji"))
-}
-
-extension Schema {
-    private static let authority = "[A-Za-z0-9.:\\[\\]-]+"
-
-    /// As `WebAddress.isOrigin` has it.
-    static let origin = Schema.string(
-        TextForm(pattern: "^https?://\(Self.authority)$", lengthMax: FormLimits.originBytesMax))
-    /// As `WebAddress.isBase` has it.
-    static let webAddress = Schema.string(
-        TextForm(pattern: "^https?://\(Self.authority)(/[A-Za-z0-9.:\\[\\]_/-]*)?$", lengthMax: FormLimits.urlBytesMax))
 }

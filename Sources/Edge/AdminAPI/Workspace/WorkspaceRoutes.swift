@@ -5,15 +5,17 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// What administrators set for all.
+/// What administrators set for all.
+struct WorkspaceRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var workspaceRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/admin/settings", .admin(.account), doc: .getWorkspaceSettings) { call in
-                let settings = try await self.answer(GetWorkspace(), call.consistency)
+                let settings = try await self.actions.answer(GetWorkspace(), call.consistency)
                 return .json { $0.workspace(settings) }
             },
             RestRoute(.put, "/v1/admin/settings", .admin(.account), doc: .changeWorkspaceSettings) { call in
@@ -29,7 +31,7 @@ extension RestService {
     /// next request must meet the new ones. A later change can overtake them, so the wait is bounded.
     private func awaitLocalCopy(of settings: WorkspaceSettings) async throws {
         for _ in 0..<125 {
-            if self.chat.directory.workspace == settings { return }
+            if self.actions.chat.directory.workspace == settings { return }
             try await Task.sleep(for: .milliseconds(2))
         }
     }

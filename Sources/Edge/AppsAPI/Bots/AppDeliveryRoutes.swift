@@ -6,13 +6,15 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import SlackApps
 import UseCases
 
-// An app's delivery log. It has no payloads or responses: its readers need not be in the app's channels.
+/// An app's delivery log. It has no payloads or responses: its readers need not be in the app's channels.
+struct AppDeliveryRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var appDeliveryRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/bots/:id/app/deliveries", .bearer(.account), doc: .listAppDeliveries) {
                 try await self.listAppDeliveries($0)
@@ -25,7 +27,7 @@ extension RestService {
         let bot = try await self.actions.existingApp(of: try call.pathID(), for: actor).bot
         let page = ListPage(
             name: "app deliveries \(bot) \(call.query["state"] ?? "")", reader: actor.user,
-            cursors: SignedCursors(try self.secrets()))
+            cursors: SignedCursors(try self.actions.secrets()))
         let before = try page.position(call.query["cursor"]) { Int64($0).map { Timestamp(milliseconds: $0) } }
         let (rows, next) = try await self.actions.deliveries(
             of: bot, before: before, state: try call.deliveryState(), limit: try call.limit())

@@ -6,13 +6,17 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import SlackApps
 import UseCases
 
-// Slack apps as their owners see them. Responses with secrets are never stored, so these routes ignore idempotency keys.
+/// Slack apps as their owners see them. Responses with secrets are never stored, so these routes ignore idempotency keys.
+struct AppRoutes: Sendable {
+    let actions: ChatActions
+    let posts: (any OutgoingPosts)?
+    let apps: (any AppTransport)?
 
-extension RestService {
-    var appSettingsRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let path = "/v1/bots/:id/app"
         return [
             RestRoute(.post, "/v1/apps", .bearer(.account), keying: .ignored, doc: .createApp) {
@@ -30,12 +34,12 @@ extension RestService {
             RestRoute(.patch, path, .bearer(.account), doc: .updateBotApp) { try await self.updateApp($0) },
             RestRoute(.delete, path, .bearer(.account), doc: .deleteBotApp) { call in
                 let app = try await self.actions.existingApp(of: try call.pathID(), for: try call.actor)
-                try await self.performRepeatedly(RemoveBotApp(app.bot, by: try call.actor))
+                try await self.actions.performRepeatedly(RemoveBotApp(app.bot, by: try call.actor))
                 return .noContent
             },
             RestRoute(.post, "\(path)/rotate", .bearer(.account), keying: .ignored, doc: .rotateBotApp) { call in
                 let bot: UserID = try call.pathID()
-                let secrets = IssuedAppSecrets(for: bot, at: self.now())
+                let secrets = IssuedAppSecrets(for: bot, at: self.actions.now())
                 try await self.actions.changeApp(of: bot, secrets: secrets, by: try call.actor)
                 return try await self.shownApp(bot, to: call, secrets: secrets)
             },
@@ -46,7 +50,7 @@ extension RestService {
         let actor = try call.actor
         guard actor.role != .guest else { throw Problem(.forbidden) }
         let object = try await call.object()
-        let request = try AppRequest(object, botScopes: nil, by: actor, posts: self.settings.posts)
+        let request = try AppRequest(object, botScopes: nil, by: actor, posts: self.posts)
         let (bot, secrets) = try await self.actions.createApp(
             request, with: try request.bot(object), by: actor, call.context.logger)
         return try await self.shownApp(bot, to: call, .created, secrets: secrets, manifest: request.manifest)
@@ -68,7 +72,7 @@ extension RestService {
         let bot = try await self.actions.bot(try call.pathID(), of: actor)
         let request = try AppRequest(
             try await RestBody.optionalObject(call.request), botScopes: bot.scopes, by: actor,
-            posts: self.settings.posts)
+            posts: self.posts)
         let secrets = try await self.actions.createApp(request, of: bot.id, by: actor)
         return try await self.shownApp(bot.id, to: call, .created, secrets: secrets, manifest: request.manifest)
     }
@@ -80,7 +84,7 @@ extension RestService {
         var manifest: AppManifest?
         try await self.actions.changeApp(of: bot.id, by: actor) { old in
             let request = try AppRequest(
-                object, changing: old, botScopes: bot.scopes, by: actor, posts: self.settings.posts)
+                object, changing: old, botScopes: bot.scopes, by: actor, posts: self.posts)
             manifest = request.manifest
             return (request.settings, request.commands)
         }
@@ -94,8 +98,8 @@ extension RestService {
         let actor = try call.actor
         let app = try await self.actions.existingApp(of: id, for: actor)
         let bot = try await self.actions.bot(id, of: actor)
-        let (user, profile) = try await self.profile(of: id)
-        let isConnected = app.settings.requestURL == nil ? await self.settings.apps?.isReachable(id) : nil
+        let (user, profile) = try await self.actions.profile(of: id)
+        let isConnected = app.settings.requestURL == nil ? await self.apps?.isReachable(id) : nil
         return .json(status) { writer in
             writer.beginObject()
             writer.field("bot_id", id)

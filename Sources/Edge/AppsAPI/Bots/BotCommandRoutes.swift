@@ -6,19 +6,22 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import SlackAPI
 import SlackApps
 import UseCases
 
-// Commands with a slash: who types one asks a bot, whose sockets hear of it. Nothing is kept on the way.
+/// Commands with a slash: who types one asks a bot, whose sockets hear of it. Nothing is kept on the way.
+struct BotCommandRoutes: Sendable {
+    let actions: ChatActions
+    let interactions: InteractionRoutes
 
-extension RestService {
-    var botCommandRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.put, "/v1/bots/:id/commands", .bearer(.write), doc: .putBotCommands) { call in
                 let bot: UserID = try call.pathID()
                 let request = try BotCommandsRequest(try await call.object())
-                try await self.performRepeatedly(PutBotCommands(bot, request.commands, by: try call.actor))
+                try await self.actions.performRepeatedly(PutBotCommands(bot, request.commands, by: try call.actor))
                 return .noContent
             },
             RestRoute(.get, "/v1/commands", .bearer(.read), doc: .listCommands) { try await self.listCommands($0) },
@@ -65,19 +68,21 @@ extension RestService {
         guard bot.scopes.contains(.write) else {
             throw Problem(conflict: .readOnly, "The bot '\(name)' lacks the scope write, so it cannot respond.")
         }
-        if self.chat.directory.accounts.app(bot.id) != nil {
-            let run = try await self.interaction(call, with: bot.id, clientID: try ControlRequest.clientID(in: object))
-                .run(request, in: view.channel, thread: try await self.thread(of: request, for: actor))
+        if self.actions.chat.directory.accounts.app(bot.id) != nil {
+            let run = try await self.interactions.interaction(
+                call, with: bot.id, clientID: try ControlRequest.clientID(in: object)
+            )
+            .run(request, in: view.channel, thread: try await self.thread(of: request, for: actor))
             return Self.invoked(run.id, bot.id, seesChannel: run.botSeesChannel)
         }
         try await self.checkAnswering(bot, named: name, in: request.channel)
         let thread = try await self.thread(of: request, for: actor)
-        let id = InvocationTokens(try self.secrets()).token(
+        let id = InvocationTokens(try self.actions.secrets()).token(
             for: InvocationClaim(
-                bot: bot.id, user: actor.user, channel: request.channel, thread: thread, at: self.now()))
+                bot: bot.id, user: actor.user, channel: request.channel, thread: thread, at: self.actions.now()))
         let invocation = CommandInvocation(
             id: id, command: request.command, text: request.text, channel: request.channel, user: actor.user)
-        try await self.perform(TellUser(bot.id, .commandInvoked(invocation)))
+        try await self.actions.perform(TellUser(bot.id, .commandInvoked(invocation)))
         return Self.invoked(id, bot.id)
     }
 
@@ -94,7 +99,7 @@ extension RestService {
     private func thread(of request: InvokeRequest, for actor: Principal) async throws -> MessageID? {
         guard let named = request.thread else { return nil }
         // Older nodes would reject the bot's response.
-        guard self.chat.directory.registry.activeVersion >= .fourth else { throw Problem(.unsupportedVersion) }
+        guard self.actions.chat.directory.registry.activeVersion >= .fourth else { throw Problem(.unsupportedVersion) }
         guard let root = try await self.actions.threadRoot(of: named, for: actor) else {
             throw Problem([FieldError(field: "thread_id", detail: "must be a message in this channel")])
         }
@@ -110,7 +115,7 @@ extension RestService {
             throw Problem(
                 conflict: .notInChannel, "The bot '\(name)' is not in this channel. Add it as a member first.")
         }
-        guard await self.chat.presence.states(of: [bot.id]).contains(where: { $0.status != .offline }) else {
+        guard await self.actions.chat.presence.states(of: [bot.id]).contains(where: { $0.status != .offline }) else {
             throw Problem(conflict: .notConnected, "The bot '\(name)' is not connected. Try again later.")
         }
     }
@@ -119,22 +124,23 @@ extension RestService {
     private func answer(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         guard let id = call.context.parameters.get("id"),
-            let claim = InvocationTokens(try self.secrets()).claim(of: id, at: self.now()), claim.bot == actor.user
+            let claim = InvocationTokens(try self.actions.secrets()).claim(of: id, at: self.actions.now()),
+            claim.bot == actor.user
         else { throw Problem(.notFound) }
         let request = try AnswerRequest(try await call.object())
         if request.isForAll {
             let content = MessageContent(text: request.text, clientID: nil, thread: claim.thread)
             let draft = MessageDraft(channel: claim.channel, content: content)
-            let addressed = try await self.messageChanges.addressed(draft, by: actor)
+            let addressed = try await self.actions.messageChanges.addressed(draft, by: actor)
             try await self.actions.postJoining(addressed.command(by: actor, key: try call.idempotencyKey()))
         } else {
             // Both must still see the channel: the response may quote it.
-            let asker = try await self.account(claim.user)
+            let asker = try await self.actions.account(claim.user)
             for viewer in [actor, Principal(asker.id, as: asker.role)] {
                 _ = try await self.actions.channel(claim.channel, viewer: viewer)
             }
             let answer = CommandAnswer(id: id, text: request.text, channel: claim.channel, bot: actor.user)
-            try await self.perform(TellUser(claim.user, .commandAnswered(answer)))
+            try await self.actions.perform(TellUser(claim.user, .commandAnswered(answer)))
         }
         return .noContent
     }

@@ -6,12 +6,15 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Bots as their owners see them. A token is shown when it is made, and never again.
+/// Bots as their owners see them. A token is shown when it is made, and never again.
+struct BotRoutes: Sendable {
+    let actions: ChatActions
+    let authenticator: Authenticator
 
-extension RestService {
-    var botRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let path = "/v1/bots"
         return [
             RestRoute(.post, path, .bearer(.account), keying: .byCommand, doc: .createBot) {
@@ -24,14 +27,11 @@ extension RestService {
                 return try await self.shown(bot, .ok)
             },
             RestRoute(.delete, "\(path)/:id", .bearer(.account), doc: .endBot) { call in
-                try await self.performRepeatedly(ChangeBot(try call.pathID(), to: nil, by: try call.actor))
+                try await self.actions.performRepeatedly(ChangeBot(try call.pathID(), to: nil, by: try call.actor))
                 return .noContent
             },
         ]
     }
-
-    /// What this node's copy of the directory says of an account beside its standing; nil for people.
-    func bot(_ user: UserID) -> BotRecord? { self.chat.directory.accounts.bot(user) }
 
     private func createBot(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
@@ -39,14 +39,14 @@ extension RestService {
         guard actor.role != .guest else { throw Problem(.forbidden) }
         let request = try BotRequest(try await call.object())
         let bot = try await self.actions.createBot(
-            try self.newID(for: call), request, by: actor, call.context.logger)
+            try self.actions.newID(for: call), request, by: actor, call.context.logger)
         return try await self.shown(bot, .created)
     }
 
     private func shown(_ bot: BotRecord, _ status: HTTPResponse.Status) async throws -> RestAnswer {
         let token: String
         do throws(AuthFailure) { token = try self.authenticator.token(of: bot) } catch { throw error.problem }
-        let (user, profile) = try await self.profile(of: bot.id)
+        let (user, profile) = try await self.actions.profile(of: bot.id)
         return .json(status) { writer in
             writer.beginObject()
             writer.botFields(bot, user, profile)
@@ -59,15 +59,15 @@ extension RestService {
     private func listBots(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let limit = try call.limit()
-        let page = ListPage(name: "bots", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(name: "bots", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let after = try page.position(call.query["cursor"]) { UserID($0) }
         let bots = try await self.actions.bots(
             ListBots(viewer: actor, after: after, limit: limit), call.consistency)
         let people = try await withThrowingTaskGroup(of: GetProfile.Answer.self) { tasks in
-            for bot in bots { tasks.addTask { try await self.profile(of: bot.id, call.consistency) } }
+            for bot in bots { tasks.addTask { try await self.actions.profile(of: bot.id, call.consistency) } }
             return try await tasks.reduce(into: [UserID: GetProfile.Answer]()) { $0[$1.user.id] = $1 }
         }
-        let accounts = self.chat.directory.accounts
+        let accounts = self.actions.chat.directory.accounts
         let next = bots.count == Int(limit) ? bots.last?.id.description : nil
         return .json { writer in
             page.write(bots, next: next, to: &writer) { writer, bot in

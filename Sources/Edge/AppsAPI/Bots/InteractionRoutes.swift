@@ -5,17 +5,21 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RouteKit
 import SlackAPI
 import SlackApps
 import UseCases
 
-// What a person does with an app's controls, and the `response_url` at which the app responds.
+/// What a person does with an app's controls, and the `response_url` at which the app responds.
+struct InteractionRoutes: Sendable {
+    let actions: ChatActions
+    let limits: RateLimits
+    let apps: (any AppTransport)?
 
-extension RestService {
     private typealias HostFinder =
         @Sendable (_ call: RestCall, _ clientID: String?, Interaction.Environment) async throws -> ControlHost
 
-    var interactionRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let messages = self.controlRoutes("/v1/messages/:id", .message) {
             try await ControlHost(message: try $0.pathMessageID(), of: try $0.actor, clientID: $1, $2)
         }
@@ -80,7 +84,7 @@ extension RestService {
     }
 
     private func environment(_ call: RestCall) throws(Problem) -> Interaction.Environment {
-        guard let transport = self.settings.apps else { throw Problem(.notFound) }
+        guard let transport = self.apps else { throw Problem(.notFound) }
         // The first request is in progress or was cut off. An app cannot recognize a repeated command or click.
         guard !call.isRepetition else {
             throw Problem(
@@ -92,8 +96,8 @@ extension RestService {
     /// Never from the request's `Host`: a person could make the app send its `response_url` to them, and then post as the
     /// app.
     private func baseURLForApps(_ call: RestCall) -> String {
-        if let configured = self.configuredBaseURL { return configured.description }
-        let node = self.chat.directory.registry.members.first { $0.id == self.chat.nodeID }
+        if let configured = self.actions.configuredBaseURL { return configured.description }
+        let node = self.actions.chat.directory.registry.members.first { $0.id == self.actions.chat.nodeID }
         if let origin = node?.publicOrigin { return origin }
         let local = call.context.channel.localAddress
         let host = local?.ipAddress.map { $0.contains(":") ? "[\($0)]" : $0 } ?? "localhost"
@@ -103,7 +107,7 @@ extension RestService {
     // MARK: Apps
 
     private func listApps() -> RestAnswer {
-        let accounts = self.chat.directory.accounts
+        let accounts = self.actions.chat.directory.accounts
         let items = accounts.apps.compactMap { accounts.runningApp($0.bot) }.sorted { $0.bot < $1.bot }.map { app in
             let shortcuts = app.settings.shortcuts.map {
                 JSONObject(fields: [
@@ -136,7 +140,7 @@ extension RestService {
             let responder = try AppResponder(
                 token: call.context.parameters.get("token") ?? "", self.actions, baseURL: self.baseURLForApps(call))
             call.context.caller?.identify(as: responder.bot)
-            try self.spend(responder.bot, call.context)
+            try self.limits.requests.spend(responder.bot, call.context)
             let arguments = try await call.slackArguments()
             try await responder.respond(with: try arguments.json("payload")?.asObject ?? arguments.object)
             return .slack(JSONObject())

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import RouteKit
 import SlackApps
 
 // The OpenAPI description of the routes that manage Slack apps.

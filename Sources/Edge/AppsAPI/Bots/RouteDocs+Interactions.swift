@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import RouteKit
 import SlackApps
 
 /// The two routes of whatever has controls.

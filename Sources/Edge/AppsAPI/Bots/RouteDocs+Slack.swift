@@ -1,5 +1,7 @@
 // What the contract says of Slack's Web API. The arguments are Slack's: those that are not told here are ignored.
 
+import RouteKit
+
 extension RouteDoc {
     /// The methods whose arguments are described here.
     static let slackMethods: [(name: String, doc: RouteDoc)] = [

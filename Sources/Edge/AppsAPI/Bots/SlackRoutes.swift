@@ -1,26 +1,32 @@
 import ChatModel
 import ChatService
 import ClientProtocol
+import FilesAPI
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import SlackAPI
 import SlackApps
 import UseCases
 
-// Slack's Web API over HTTP. The methods are in `SlackAPI`. An error is a 200 too, with Slack's word for it.
+/// Slack's Web API over HTTP. The methods are in `SlackAPI`. An error is a 200 too, with Slack's word for it.
+struct SlackRoutes: Sendable {
+    let actions: ChatActions
+    let authenticator: Authenticator
+    let limits: RateLimits
+    let storage: FileStorage
 
-extension RestService {
     private var slackMethods: [SlackMethod] {
         [
             SlackMethod.standard,
             InteractionMethods.all,
-            UploadMethods(self.files, self.actions) { try await self.transfers.wait(for: $0) }.all,
+            UploadMethods(self.storage.files, self.actions) { try await self.storage.transfers.wait(for: $0) }.all,
         ].flatMap(\.self)
     }
 
     /// One route serves all methods. Some also have their own, which describes their arguments in the contract.
-    var slackRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let methods = Dictionary(uniqueKeysWithValues: self.slackMethods.map { ($0.name, $0) })
         let described = RouteDoc.slackMethods.map { name, doc in
             RestRoute(.post, "/api/\(name)", .open, doc: doc) { try await self.call(name, among: methods, $0) }
@@ -45,7 +51,7 @@ extension RestService {
             let arguments = try await call.slackArguments()
             let authenticated = try await self.authenticate(arguments, call)
             let actor = authenticated.actor
-            let readsEmail = actor.isApp && self.chat.directory.accounts.app(actor.user)?.readsEmail == true
+            let readsEmail = actor.isApp && self.actions.chat.directory.accounts.app(actor.user)?.readsEmail == true
             let given = authenticated.scopes.slackNames(readsEmail: readsEmail)
             scopes = given
             if let problem = Problem(of: authenticated.scopes, without: method.scope) {
@@ -58,9 +64,9 @@ extension RestService {
                 throw refusal
             }
             let slack = SlackActions(
-                self.actions, as: actor, baseURL: self.publicURL(call), ids: actor.isApp ? .slack : .native)
+                self.actions, as: actor, baseURL: self.actions.publicURL(call), ids: actor.isApp ? .slack : .native)
             let request = SlackCall(arguments, slack, readsEmail: readsEmail, logger: call.context.logger) {
-                try self.addresses(call).post(upload: $0, for: actor).url
+                try self.storage.addresses(call).post(upload: $0, for: actor).url
             }
             var fields = try await method.handler(request)
             if !authenticated.scopes.contains(.read) { fields = method.withholdingStoredData(fields, asked: arguments) }
@@ -93,8 +99,8 @@ extension RestService {
         case .failure(.missing), .failure(.invalid): throw SlackRefusal("invalid_auth", "The token is not valid.")
         case .success(let authenticated):
             call.context.caller?.identify(as: authenticated.actor.user)
-            try self.spend(authenticated.actor.user, call.context)
-            guard try await !self.chat.lacksSecondFactor(authenticated.actor) else {
+            try self.limits.requests.spend(authenticated.actor.user, call.context)
+            guard try await !self.actions.chat.lacksSecondFactor(authenticated.actor) else {
                 throw SlackRefusal("two_factor_setup_required", ProblemCode.secondFactorRequired.title)
             }
             return authenticated

@@ -4,13 +4,19 @@ import ClientProtocol
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import SlackAPI
 import SlackApps
+import UseCases
 
-// The one method of Slack's Web API that takes the app token.
+/// The one method of Slack's Web API that takes the app token.
+struct SocketModeRoutes: Sendable {
+    let actions: ChatActions
+    let authenticator: Authenticator
+    let limits: RateLimits
+    let socketMode: SocketMode?
 
-extension RestService {
-    var socketModeRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let open = RestRoute(.post, "/api/apps.connections.open", .open, doc: .openAppConnection) { call in
             do {
                 return .slack(JSONObject(fields: ["url": try await self.socketModeURL(call)]))
@@ -27,11 +33,11 @@ extension RestService {
     /// The path is that of all sockets, so a proxy needs no further rule.
     private func socketModeURL(_ call: RestCall) async throws -> String {
         let actor = try await self.appTokenHolder(call)
-        guard let socketMode = self.settings.socketMode else { throw Problem(.unavailable) }
-        guard self.chat.directory.accounts.app(actor.user)?.settings.requestURL == nil else {
+        guard let socketMode = self.socketMode else { throw Problem(.unavailable) }
+        guard self.actions.chat.directory.accounts.app(actor.user)?.settings.requestURL == nil else {
             throw SlackRefusal("link_disabled", "The app has a request URL. Remove it to use Socket Mode.")
         }
-        let base = self.baseURL(call.request, call.context)
+        let base = self.actions.baseURL(call.request, call.context)
         let scheme = base.scheme == "https" ? "wss" : "ws"
         return "\(scheme)://\(base.authority)\(base.path)/ws?ticket=\(socketMode.ticket(for: actor))"
     }
@@ -48,7 +54,7 @@ extension RestService {
         switch await self.authenticator.authenticate(appToken: token) {
         case .success(let authenticated):
             call.context.caller?.identify(as: authenticated.actor.user)
-            try self.spend(authenticated.actor.user, call.context)
+            try self.limits.requests.spend(authenticated.actor.user, call.context)
             return authenticated.actor
         case .failure(.notReady): throw Problem(.notReady)
         case .failure(.revoked): throw SlackRefusal("token_revoked", "The token was revoked.")

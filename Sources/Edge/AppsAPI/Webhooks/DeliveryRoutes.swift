@@ -6,12 +6,16 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// The delivery log of an outgoing webhook. Each shard has that of its own channels.
+/// The delivery log of an outgoing webhook. Each shard has that of its own channels.
+struct DeliveryRoutes: Sendable {
+    let actions: ChatActions
+    let webhooks: (any WebhookOperations)?
+    let hooks: OutgoingHookRoutes
 
-extension RestService {
-    var deliveryRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let path = "/v1/webhooks/outgoing/:id"
         return [
             RestRoute(.get, "\(path)/deliveries", .bearer([.read, .manage]), doc: .listDeliveries) {
@@ -27,12 +31,12 @@ extension RestService {
                 let event = try call.pathEvent(after: self.restoration)
                 let hook = try await self.redeliveringHook(call, in: event.channel)
                 let known = try await self.event(event, for: hook)
-                try await self.performRepeatedly(
+                try await self.actions.performRepeatedly(
                     RedeliverEvent(event, known.body.kind, to: hook.id, by: try call.actor))
-                await self.settings.webhooks?.redeliver(event, to: hook.id)
+                await self.webhooks?.redeliver(event, to: hook.id)
                 return .json(.accepted) { writer in
                     writer.delivery(
-                        HookDelivery(event: event, kind: known.body.kind, attempts: [], next: self.now()),
+                        HookDelivery(event: event, kind: known.body.kind, attempts: [], next: self.actions.now()),
                         after: self.restoration)
                 }
             },
@@ -43,7 +47,7 @@ extension RestService {
         ]
     }
 
-    private var restoration: Restoration? { self.chat.directory.restoration }
+    private var restoration: Restoration? { self.actions.chat.directory.restoration }
 
     /// What one request sends again at most.
     private static let redeliveriesMax = 1_000
@@ -51,7 +55,7 @@ extension RestService {
     /// - Parameter channel: of the event that is to be sent again; nil for a request that names none.
     /// - Throws: 404 unless the webhook covers the channel and the caller manages it; 409 if nothing would be sent.
     private func redeliveringHook(_ call: RestCall, in channel: ChannelID?) async throws -> OutgoingHook {
-        let view = try await self.editableHookView(call)
+        let view = try await self.hooks.editableHookView(call)
         if let channel {
             let isCovered =
                 view.hook.channels == nil
@@ -66,13 +70,14 @@ extension RestService {
 
     private func listDeliveries(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let hook = try await self.outgoingHook(call)
+        let hook = try await self.hooks.outgoingHook(call)
         let limit = try call.limit()
         let state = try call.deliveryState()
         let day = try call.day()
         let names = ["day", "state"].map { call.query[$0] ?? "" }.joined(separator: " ")
         let page = ListPage(
-            name: "deliveries \(hook.id) \(names)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+            name: "deliveries \(hook.id) \(names)", reader: actor.user,
+            cursors: SignedCursors(try self.actions.secrets()))
         let before = try page.position(call.query["cursor"]) { Int64($0).map { Timestamp(milliseconds: $0) } }
         let found = try await self.deliveries(
             of: hook, before: before ?? day?.upperBound, since: day?.lowerBound, state, limit: limit, actor)
@@ -90,11 +95,13 @@ extension RestService {
         of hook: OutgoingHook, before: Timestamp?, since: Timestamp?, _ state: HookDelivery.State?, limit: UInt32,
         _ actor: Principal
     ) async throws -> [HookDelivery] {
-        let shards = hook.channels.map { Set($0.map { self.chat.shard(of: $0) }) } ?? Set(self.chat.channelShards)
+        let shards =
+            hook.channels.map { Set($0.map { self.actions.chat.shard(of: $0) }) }
+            ?? Set(self.actions.chat.channelShards)
         return try await withThrowingTaskGroup(of: [HookDelivery].self) { tasks in
             for shard in shards {
                 tasks.addTask {
-                    try await self.answer(
+                    try await self.actions.answer(
                         ListDeliveries(
                             shard, hook.id, before: before, since: since, state, limit: limit + 32, viewer: actor))
                 }
@@ -112,28 +119,29 @@ extension RestService {
     }
 
     private func getDelivery(_ call: RestCall) async throws -> RestAnswer {
-        let hook = try await self.outgoingHook(call)
+        let hook = try await self.hooks.outgoingHook(call)
         let id = try call.pathEvent(after: self.restoration)
-        let log = try await self.answer(
+        let log = try await self.actions.answer(
             ListDeliveries(
-                self.chat.shard(of: id.channel), hook.id, before: nil, since: nil, nil, limit: 1_000,
+                self.actions.chat.shard(of: id.channel), hook.id, before: nil, since: nil, nil, limit: 1_000,
                 viewer: try call.actor))
         guard let delivery = log.first(where: { $0.event == id }) else { throw Problem(.notFound) }
         // Who has left a private channel reads no more of it here either.
-        let channel = try await self.answer(GetChannel(id.channel, viewer: try call.actor)).channel.name
+        let channel = try await self.actions.answer(GetChannel(id.channel, viewer: try call.actor)).channel.name
         let event = try await self.event(id, for: hook)
-        let account = self.chat.directory.accounts[event.actor]
+        let account = self.actions.chat.directory.accounts[event.actor]
         return .json { writer in
             writer.delivery(
                 delivery, after: self.restoration,
-                payload: HookPayload.body(of: event, channelName: channel, actor: account, isBot: self.chat.isBot))
+                payload: HookPayload.body(
+                    of: event, channelName: channel, actor: account, isBot: self.actions.chat.isBot))
         }
     }
 
     /// What the webhook was told, if it is there still.
     private func event(_ id: MessageID, for hook: OutgoingHook) async throws -> DurableEvent {
         let query = GetHookEvents(hook.id, id.channel, after: id.seq - 1, limit: 1)
-        guard let event = try await self.answer(query).events.first, event.seq == id.seq else {
+        guard let event = try await self.actions.answer(query).events.first, event.seq == id.seq else {
             throw Problem(.notFound)
         }
         return event
@@ -153,7 +161,8 @@ extension RestService {
         var seen: Set<MessageID> = []
         // The oldest first, as they happened.
         for delivery in allowed.prefix(Self.redeliveriesMax).reversed() where seen.insert(delivery.event).inserted {
-            try await self.performRepeatedly(RedeliverEvent(delivery.event, delivery.kind, to: hook.id, by: actor))
+            try await self.actions.performRepeatedly(
+                RedeliverEvent(delivery.event, delivery.kind, to: hook.id, by: actor))
         }
         let count = seen.count
         return .json(.accepted) { writer in

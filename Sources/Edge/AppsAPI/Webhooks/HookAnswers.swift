@@ -3,6 +3,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HookPayloads
+import RouteKit
 import SlackAPI
 
 /// The answers of outgoing webhooks' receivers, as Slack's and Mattermost's take them.

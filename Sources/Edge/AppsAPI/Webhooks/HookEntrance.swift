@@ -7,6 +7,7 @@ import HTTPTypes
 import HookPayloads
 import Hummingbird
 import NIOCore
+import RouteKit
 import SlackAPI
 import UseCases
 
@@ -22,8 +23,11 @@ enum HookEntrance {
     fileprivate static let bytesOnLoopMax = 16 << 10
 }
 
-extension RestService {
-    var hookEntrance: [RestRoute] {
+struct HookEntranceRoutes: Sendable {
+    let actions: ChatActions
+    let budget: RequestBudget<Digest>
+
+    var routes: [RestRoute] {
         let path = "\(HookEntrance.mattermostPath)/:token"
         let mattermost = RestRoute(.post, path, .open, doc: .postByMattermostHook) { call in
             try await self.postByHook(call, .slack, .markdown)
@@ -44,17 +48,16 @@ extension RestService {
             return .hook(.notFound, "no_service", "No incoming webhook has this URL.")
         }
         let secret = token.digest
-        if self.settings.rateLimits {
-            let allowance = self.hookPosts.take(secret, at: self.now())
-            guard allowance.isAllowed else {
-                var answer = RestAnswer.hook(
-                    .tooManyRequests, "rate_limited", "Too many requests for this webhook. Retry later.")
-                answer.headers[.retryAfter] = "\(allowance.retryAfterSeconds)"
-                return answer
-            }
+        do throws(Problem) {
+            try self.budget.spend(secret)
+        } catch {
+            var answer = RestAnswer.hook(
+                .tooManyRequests, "rate_limited", "Too many requests for this webhook. Retry later.")
+            answer.headers[.retryAfter] = error.retryAfterSeconds.map(String.init)
+            return answer
         }
         do {
-            let hook = try await self.answer(GetHook(token.channel, secret: secret))
+            let hook = try await self.actions.answer(GetHook(token.channel, secret: secret))
             if let lost = try await self.actions.lostRight(of: hook, in: token.channel) {
                 return .hook(.notFound, "no_service", lost.reason)
             }
@@ -84,7 +87,7 @@ extension RestService {
             event: headers[.gitHubEvent] ?? headers[.giteaEvent] ?? headers[.gogsEvent],
             body: Array(body.readableBytesView))
         let signature = HookSignature(headers)
-        let names = MrkdwnNames(self.chat.directory.accounts)
+        let names = MrkdwnNames(self.actions.chat.directory.accounts)
         func read() throws -> HookPost? {
             try signature?.check(request.body, token)
             return try request.post(names: names, dialect: dialect)
@@ -105,7 +108,7 @@ extension RestService {
             let content = await self.actions.content(
                 of: piece, in: channel, thread: thread, attachments: piece.attachments(hook.id, name: hook.name),
                 by: creator)
-            let event = try await self.perform(
+            let event = try await self.actions.perform(
                 PostByHook(channel, content, secret: secret, call.deliveryKey(secret, part: part)))
             thread = thread ?? event.messageID
         }

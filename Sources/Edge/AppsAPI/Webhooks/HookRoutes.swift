@@ -6,12 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Incoming webhooks as a channel's owners see them. The token is shown when it is made, and never again.
+/// Incoming webhooks as a channel's owners see them. The token is shown when it is made, and never again.
+struct HookRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var hookRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let path = "/v1/webhooks/incoming"
         return [
             RestRoute(.post, path, .bearer(HookRecord.scopes), keying: .byCommand, doc: .createHook) {
@@ -24,7 +26,7 @@ extension RestService {
             },
             RestRoute(.delete, "\(path)/:id", .bearer(.manage), doc: .endHook) { call in
                 let place = try call.pathHook()
-                try await self.perform(RemoveHook(place.channel, place.hook, by: try call.actor))
+                try await self.actions.perform(RemoveHook(place.channel, place.hook, by: try call.actor))
                 return .noContent
             },
         ]
@@ -37,19 +39,19 @@ extension RestService {
         let name = fields.string("name", .displayName)
         if let problem = fields.problem { throw problem }
         guard let channel, let name else { throw Problem(.invalid) }
-        let id: HookID = try self.newID(for: call)
+        let id: HookID = try self.actions.newID(for: call)
         let token = HookToken(channel, try self.newSecret(of: id, for: call))
-        try await self.performRepeatedly(PutHook(channel, id, name: name, secret: token.digest, by: actor))
+        try await self.actions.performRepeatedly(PutHook(channel, id, name: name, secret: token.digest, by: actor))
         return self.shown(HookPlace(channel, id), name: name, token, .created, call)
     }
 
     private func rotateHook(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let place = try call.pathHook()
-        let hooks = try await self.answer(ListHooks(place.channel, viewer: actor))
+        let hooks = try await self.actions.answer(ListHooks(place.channel, viewer: actor))
         guard let hook = hooks.first(where: { $0.id == place.hook }) else { throw Problem(.notFound) }
         // Before the fourth version the webhook keeps its creator, so the new token would not work either.
-        if self.chat.directory.registry.activeVersion < .fourth,
+        if self.actions.chat.directory.registry.activeVersion < .fourth,
             let lost = try await self.actions.lostRight(of: hook, in: place.channel)
         {
             throw Problem(
@@ -57,7 +59,7 @@ extension RestService {
             )
         }
         let token = HookToken(place.channel, try self.newSecret(of: place.hook, for: call))
-        try await self.performRepeatedly(
+        try await self.actions.performRepeatedly(
             PutHook(place.channel, place.hook, name: nil, secret: token.digest, by: actor))
         return self.shown(place, name: hook.name, token, .ok, call)
     }
@@ -68,7 +70,7 @@ extension RestService {
             return HookSecret(high: .random(in: .min ... .max), low: .random(in: .min ... .max))
         }
         let isNew = call.context.parameters.get("id") == nil
-        return try self.secrets().derivedID(
+        return try self.actions.secrets().derivedID(
             user: try call.actor.user, idempotencyKey: "\(isNew ? "new" : "rotated") \(hook) \(key)")
     }
 
@@ -81,7 +83,7 @@ extension RestService {
             writer.field("channel_id", place.channel)
             writer.field("name", name)
             writer.field("token", token.description)
-            writer.field("url", "\(self.publicURL(call))\(HookEntrance.path)/\(token)")
+            writer.field("url", "\(self.actions.publicURL(call))\(HookEntrance.path)/\(token)")
             writer.endObject()
         }
     }
@@ -92,7 +94,7 @@ extension RestService {
             throw Problem([FieldError(field: "channel_id", detail: "is required")])
         }
         guard let channel = ChannelID(text) else { throw Problem(.notFound) }
-        let hooks = try await self.answer(ListHooks(channel, viewer: try call.actor), call.consistency)
+        let hooks = try await self.actions.answer(ListHooks(channel, viewer: try call.actor), call.consistency)
         var found: [UserID: LostRight?] = [:]
         for hook in hooks where found[hook.createdBy] == nil {
             let lost = try await self.actions.lostRight(of: hook, in: channel, call.consistency)

@@ -1,5 +1,6 @@
 import Crypto
 import HTTPTypes
+import RouteKit
 
 /// How GitHub shows that a payload is its own: an HMAC over the body, whose key is the secret that was entered there.
 ///

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import RouteKit
 
 /// What an incoming hook's address ends with: the channel, so that any node finds its shard, and 128 bits of chance.
 struct HookToken: Hashable, Sendable, CustomStringConvertible {

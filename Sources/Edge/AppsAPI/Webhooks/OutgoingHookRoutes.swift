@@ -6,12 +6,16 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Outgoing webhooks as those who manage them see them. The secret is shown when it is made, and never again.
+/// Outgoing webhooks as those who manage them see them. The secret is shown when it is made, and never again.
+struct OutgoingHookRoutes: Sendable {
+    let actions: ChatActions
+    let posts: (any OutgoingPosts)?
+    let webhooks: (any WebhookOperations)?
 
-extension RestService {
-    var outgoingHookRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         let path = "/v1/webhooks/outgoing"
         return [
             RestRoute(.post, path, .bearer([.read, .manage]), doc: .createOutgoingHook) {
@@ -65,7 +69,7 @@ extension RestService {
     private func createOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         var fields = FieldReader(try await call.object())
-        let url = fields.hookURL(by: self.settings.posts)
+        let url = fields.hookURL(by: self.posts)
         if fields.object["url"] == nil { fields.refuse("url", "is required") }
         let name = fields.optionalString("name", .displayName)
         let events = fields.eventKinds()
@@ -74,19 +78,19 @@ extension RestService {
         let postsAnswers = fields.optionalFlag("post_answers")
         if let problem = fields.problem { throw problem }
         try self.checkScopes(postsAnswers: postsAnswers, of: actor)
-        let id: HookID = try self.newID(for: call)
+        let id: HookID = try self.actions.newID(for: call)
         try await self.checkRights(in: channels, of: actor)
         let hook = OutgoingHook(
             id: id, name: name ?? "", url: url ?? "", events: events ?? EventKinds(.messageCreated),
             channels: channels, secret: try self.newSecret("new \(id)", for: call),
             retrySeconds: retries ?? OutgoingHook.usualRetrySeconds, postsAnswers: postsAnswers ?? false,
-            createdBy: actor.user, createdAt: self.now())
+            createdBy: actor.user, createdAt: self.actions.now())
         if call.isRepetition,
             let known = try await self.actions.outgoingHooks(viewer: actor, where: { $0.id == id }).first, known.canEdit
         {
             return .json(.created) { $0.outgoingHook(known, showsSecret: true) }
         }
-        try await self.performRepeatedly(PutOutgoingHook(hook, by: actor))
+        try await self.actions.performRepeatedly(PutOutgoingHook(hook, by: actor))
         let view = OutgoingHookView(hook, viewer: actor, managedChannels: channels ?? [])
         return .json(.created) { $0.outgoingHook(view, showsSecret: true) }
     }
@@ -96,7 +100,7 @@ extension RestService {
         var channel: ChannelRecord?
         if let text = call.query["channel_id"] {
             guard let id = ChannelID(text) else { throw Problem(.notFound) }
-            channel = try await self.answer(GetChannel(id, viewer: actor)).channel
+            channel = try await self.actions.answer(GetChannel(id, viewer: actor)).channel
         }
         let found = try await self.actions.outgoingHooks(viewer: actor, call.consistency) { hook in
             guard let channel else { return true }
@@ -118,7 +122,7 @@ extension RestService {
     private func updateOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
         let object = try await call.object()
         var fields = FieldReader(object)
-        let url = fields.hookURL(by: self.settings.posts)
+        let url = fields.hookURL(by: self.posts)
         let name = fields.optionalString("name", .displayName)
         let events = fields.eventKinds()
         let channels = fields.channelIDs()
@@ -130,7 +134,7 @@ extension RestService {
         try self.checkScopes(postsAnswers: postsAnswers, of: actor)
         if let channels { try await self.checkRights(in: channels, of: actor) }
         let onlyPauses = isEnabled == false && object.members.count == 1
-        let canTakeOver = self.chat.directory.registry.activeVersion >= .fourth
+        let canTakeOver = self.actions.chat.directory.registry.activeVersion >= .fourth
         try await self.change(call) { view, hook in
             guard view.canEdit || (onlyPauses && view.canStop) else { throw Problem(.notFound) }
             if let url, url != hook.url {
@@ -156,7 +160,7 @@ extension RestService {
     private func removeOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
         let view = try await self.outgoingHookView(call)
         if view.canStop {
-            try await self.perform(RemoveOutgoingHook(view.hook.id, by: view.viewer.managingWebhooks))
+            try await self.actions.perform(RemoveOutgoingHook(view.hook.id, by: view.viewer.managingWebhooks))
         } else {
             try await self.change(call) { view, hook in hook.channels?.removeAll(where: view.managedChannels.contains) }
         }
@@ -166,7 +170,7 @@ extension RestService {
     private func rotateOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
         let id: HookID = try call.pathID()
         let secret = try self.newSecret("rotated \(id)", for: call)
-        let until = self.now().advanced(byMilliseconds: Self.rotationMilliseconds)
+        let until = self.actions.now().advanced(byMilliseconds: Self.rotationMilliseconds)
         try await self.change(call) { view, hook in
             guard view.canEdit else { throw Problem(.notFound) }
             guard hook.secret != secret else { return }
@@ -187,7 +191,7 @@ extension RestService {
             guard hook != view.hook else { return }
             hook.version += 1
             do {
-                return try await self.performRepeatedly(PutOutgoingHook(hook, by: view.viewer.managingWebhooks))
+                return try await self.actions.performRepeatedly(PutOutgoingHook(hook, by: view.viewer.managingWebhooks))
             } catch let problem as Problem where problem.code == .conflict && triesLeft > 0 {
                 triesLeft -= 1
             }
@@ -197,11 +201,11 @@ extension RestService {
     /// A webhook of all public channels is for administrators, which the log checks; one of some channels is for those
     /// who manage each of them.
     private func checkRights(in channels: [ChannelID]?, of actor: Principal) async throws {
-        for channel in channels ?? [] { _ = try await self.answer(ListHooks(channel, viewer: actor)) }
+        for channel in channels ?? [] { _ = try await self.actions.answer(ListHooks(channel, viewer: actor)) }
     }
 
     private func checkScopes(postsAnswers: Bool?, of actor: Principal) throws(Problem) {
-        guard postsAnswers == true, let bot = self.bot(actor.user) else { return }
+        guard postsAnswers == true, let bot = self.actions.bot(actor.user) else { return }
         if let problem = Problem(of: bot.scopes, without: .write) { throw problem }
     }
 
@@ -209,7 +213,7 @@ extension RestService {
     private func newSecret(_ purpose: String, for call: RestCall) throws -> String {
         var halves = (0..<2).map { _ in HookSecret(high: .random(in: .min ... .max), low: .random(in: .min ... .max)) }
         if let key = try call.idempotencyKey() {
-            let (secrets, user) = (try self.secrets(), try call.actor.user)
+            let (secrets, user) = (try self.actions.secrets(), try call.actor.user)
             halves = (0..<2).map { half in
                 secrets.derivedID(user: user, idempotencyKey: "\(purpose) \(half) \(key)")
             }

@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ClientProtocol
 import HookPayloads
+import RouteKit
 
 // What the contract says of incoming webhooks.
 

@@ -2,20 +2,21 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import RouteKit
 import UseCases
 
 // The parts of the webhook API that the delivering nodes answer.
 
-extension RestService {
+extension OutgoingHookRoutes {
     /// The counts show the activity of all of a webhook's channels, so they are only for callers who manage them all.
     func queues(of views: [OutgoingHookView]) async -> [HookID: WebhookQueue] {
         let visible = views.filter { $0.canEdit && ($0.hook.channels ?? []).allSatisfy($0.managedChannels.contains) }
-        return await self.settings.webhooks?.queues(of: visible.map(\.hook)) ?? [:]
+        return await self.webhooks?.queues(of: visible.map(\.hook)) ?? [:]
     }
 
     func pingOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
         let hook = try await self.outgoingHook(call)
-        guard let webhooks = self.settings.webhooks else { throw Problem(.unavailable) }
+        guard let webhooks = self.webhooks else { throw Problem(.unavailable) }
         let outcome = try await webhooks.ping(hook)
         return .json { writer in
             writer.beginObject()

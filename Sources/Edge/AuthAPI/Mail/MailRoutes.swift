@@ -7,6 +7,7 @@ import Hummingbird
 import Identity
 import Logging
 import NIOCore
+import RouteKit
 import UseCases
 
 // Verifying an address, resetting a password, unsubscribing, and the administrator's test mail.
@@ -16,11 +17,16 @@ extension RatePolicy {
     static let resetRequests = RatePolicy(name: "resets", capacity: 200, windowMilliseconds: 600_000)
 }
 
-extension RestService {
+struct MailRoutes: Sendable {
+    let actions: ChatActions
+    let signIn: SignInActions
+    let mailAccess: MailAccess
+    let budget: RequestBudget<ClientAddress.LimitKey>
+
     /// Every request for a reset mail takes this long, so that the time does not tell whether the account exists.
     private static let resetRequestTime = Duration.milliseconds(300)
 
-    var mailRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             // A stored answer would be found by a hash of the body, which holds the password.
             RestRoute(.post, "/v1/users/me/email/verify", .bearer(.write), keying: .ignored, doc: .verifyEmail) {
@@ -43,31 +49,11 @@ extension RestService {
         ]
     }
 
-    var sendsMail: Bool {
-        self.settings.mail != nil && self.configuredBaseURL != nil && self.actions.hasFourthVersion
-    }
-
-    /// Links in mails start with the setting `public_url`, never with a request's `Host`.
-    @discardableResult
-    func requireMail() throws(Problem) -> any MailService {
-        _ = try self.secrets()
-        guard let mail = self.settings.mail else {
-            throw Problem(.mailNotConfigured, detail: "The node was started without --mail-url.")
-        }
-        guard self.configuredBaseURL != nil else {
-            throw Problem(.mailNotConfigured, detail: "The workspace setting public_url is not set.")
-        }
-        guard self.actions.hasFourthVersion else {
-            throw Problem(.unsupportedVersion, detail: "Mail is available after 'roost ctl upgrade finalize'.")
-        }
-        return mail
-    }
-
     private func requestVerification(_ call: RestCall) async throws -> RestAnswer {
         var fields = FieldReader(try await call.object())
         let password = fields.optionalString("password")
         if let problem = fields.problem { throw problem }
-        try self.requireMail()
+        try self.mailAccess.requireMail()
         try await self.signIn.requestVerification(
             password: password, by: try call.actor, language: call.language, from: call.client)
         return .acknowledged(.accepted)
@@ -83,13 +69,8 @@ extension RestService {
     private func requestReset(_ call: RestCall) async throws -> RestAnswer {
         var fields = FieldReader(try await call.object())
         guard let login = fields.string("login") else { throw fields.problem ?? Problem(.invalid) }
-        try self.requireMail()
-        if self.settings.rateLimits {
-            let allowance = self.resetRequests.take(call.client.address.limitKey, at: self.now())
-            guard allowance.isAllowed else {
-                throw Problem(.rateLimited, retryAfterSeconds: Int(allowance.retryAfterSeconds))
-            }
-        }
+        try self.mailAccess.requireMail()
+        try self.budget.spend(call.client.address.limitKey)
         let end = ContinuousClock.now + Self.resetRequestTime
         if login.utf8.count <= FormLimits.emailBytesMax {
             Task { [logger = call.context.logger] in
@@ -153,17 +134,17 @@ extension RestService {
             throw Problem(.notFound)
         }
         var answer = RestAnswer(status: .seeOther, contentType: nil, body: [])
-        answer.headers[.location] = "\(self.configuredBaseURL?.description ?? "")/#/unsubscribe/\(token)"
+        answer.headers[.location] = "\(self.actions.configuredBaseURL?.description ?? "")/#/unsubscribe/\(token)"
         return answer
     }
 
     private func mailState() -> RestAnswer {
         .json { writer in
             writer.beginObject()
-            writer.field("state", self.chat.readiness.condition.mail)
-            writer.field("node_id", self.chat.nodeID.description)
-            writer.field("server", self.settings.mail?.server)
-            writer.field("from", self.settings.mail?.sender)
+            writer.field("state", self.actions.chat.readiness.condition.mail)
+            writer.field("node_id", self.actions.chat.nodeID.description)
+            writer.field("server", self.mailAccess.service?.server)
+            writer.field("from", self.mailAccess.service?.sender)
             writer.endObject()
         }
     }
@@ -173,9 +154,10 @@ extension RestService {
         guard let address = fields.mailAddress("to", isRequired: true) else {
             throw fields.problem ?? Problem(.invalid)
         }
-        let mail = try self.requireMail()
+        let mail = try self.mailAccess.requireMail()
         let error = await mail.sendTest(
-            to: address.description, language: try await self.mailLanguage(call), directory: self.chat.directory)
+            to: address.description, language: try await self.mailAccess.mailLanguage(call),
+            directory: self.actions.chat.directory)
         return .json { writer in
             writer.beginObject()
             writer.field("ok", error == nil)

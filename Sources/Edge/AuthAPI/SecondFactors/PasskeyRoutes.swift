@@ -5,13 +5,17 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import SignOn
 import UseCases
 
-// Passkeys. Options are in the JSON form that browsers read with `PublicKeyCredential.parse…OptionsFromJSON`.
+/// Passkeys. Options are in the JSON form that browsers read with `PublicKeyCredential.parse…OptionsFromJSON`.
+struct PasskeyRoutes: Sendable {
+    let actions: ChatActions
+    let signIn: SignInActions
+    let signOn: SignOnActions
 
-extension RestService {
-    var passkeyRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/auth/login/options", .open, doc: .getPasskeySignInOptions) { _ in
                 try self.requestOptions()
@@ -39,30 +43,12 @@ extension RestService {
         ]
     }
 
-    var offersPasskeys: Bool { (try? self.relyingParty()) != nil }
-
-    /// Comes from the setting `public_url` only. A request's `Host` header is the sender's choice.
-    func relyingParty() throws(Problem) -> RelyingParty {
-        let registry = self.chat.directory.registry
-        let secrets = try self.secrets()
-        guard registry.activeVersion >= .fourth else { throw Problem(ProblemCode.unsupportedVersion) }
-        let nodes = NodeOrigins(registry).all.compactMap { BaseURL($0)?.origin }
-        guard let base = self.configuredBaseURL,
-            let party = RelyingParty(publicOrigin: base.origin, nodeOrigins: nodes, secrets: secrets)
-        else {
-            throw Problem(
-                .publicURLMissing,
-                detail: "Passkeys need the setting public_url, with a host name and not an IP address.")
-        }
-        return party
-    }
-
     /// Names no credentials: the authenticator says whose passkey it has, so the response reveals no account.
     private func requestOptions() throws(Problem) -> RestAnswer {
-        let party = try self.relyingParty()
+        let party = try self.actions.relyingParty()
         return .json { writer in
             writer.beginObject()
-            writer.field("challenge", party.challenges.issue(for: .signIn, at: self.now()))
+            writer.field("challenge", party.challenges.issue(for: .signIn, at: self.actions.now()))
             writer.field("timeout", PasskeyChallenges.lifeMilliseconds)
             writer.field("rpId", party.id)
             writer.emptyArrayField("allowCredentials")
@@ -73,7 +59,7 @@ extension RestService {
 
     private func creationOptions(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let party = try self.relyingParty()
+        let party = try self.actions.relyingParty()
         let (challenge, existing) = try await self.signIn.beginPasskey(
             at: party, directories: self.signOn.providers.passwordProviders.map(\.settings.name), by: actor,
             password: try await call.confirmingPassword(), from: call.client)
@@ -86,7 +72,7 @@ extension RestService {
             writer.key("rp")
             writer.beginObject()
             writer.field("id", party.id)
-            writer.field("name", self.workspaceName)
+            writer.field("name", self.actions.workspaceName)
             writer.endObject()
             writer.key("user")
             writer.beginObject()
@@ -109,13 +95,13 @@ extension RestService {
     private func addPasskey(_ call: RestCall) async throws -> RestAnswer {
         let request = try NewPasskeyRequest(try await call.object())
         let (passkey, codes) = try await self.signIn.addPasskey(
-            request, at: try self.relyingParty(), by: try call.actor)
+            request, at: try self.actions.relyingParty(), by: try call.actor)
         return .json(.created) { $0.passkey(passkey, recoveryCodes: codes) }
     }
 
     /// Oldest first. They fit on one page.
     private func listPasskeys(_ call: RestCall) async throws -> RestAnswer {
-        let passkeys = try await self.chat.secondFactors(of: try call.actor.user).passkeys
+        let passkeys = try await self.actions.chat.secondFactors(of: try call.actor.user).passkeys
         return .json { writer in
             writer.beginObject()
             writer.key("items")

@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 // The OpenAPI descriptions of `SecondFactorRoutes` and `PasskeyRoutes`.
 
@@ -15,13 +16,6 @@ extension Schema {
                 .init("response", .object([.init("clientDataJSON", .text)] + response)),
             ]), "The result of `PublicKeyCredential.toJSON()`. Binary values are in base64url.")
     }
-}
-
-extension Component {
-    static let passkeyFields: [Schema.Field] = [
-        .init("id", .id(PasskeyID.self)), .init("name", .text), .init("created_at", .time),
-        .init("last_used_at", .nullable(.time)),
-    ]
 }
 
 extension RouteDoc.Body {

@@ -7,12 +7,15 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import Logging
+import RouteKit
 import UseCases
 
-// The authenticator app, recovery codes, and the administrator's reset.
+/// The authenticator app, recovery codes, and the administrator's reset.
+struct SecondFactorRoutes: Sendable {
+    let actions: ChatActions
+    let signIn: SignInActions
 
-extension RestService {
-    var secondFactorRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(
                 .get, "/auth/second-factor", .bearer(.account), traits: .worksWithoutSecondFactor, doc: .getSecondFactor
@@ -53,24 +56,15 @@ extension RestService {
         ]
     }
 
-    /// As authenticators show it.
-    var workspaceName: String {
-        let name = self.chat.directory.workspace.name
-        return name.isEmpty ? "Roost" : name
-    }
-
-    /// For user objects in lists. This node's copy of the directory can be a moment old.
-    func hasSecondFactor(_ user: UserID) -> Bool { self.chat.directory.accounts.hasSecondFactor(user) }
-
     private func secondFactorStatus(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let factors = try await self.chat.secondFactors(of: actor.user)
+        let factors = try await self.actions.chat.secondFactors(of: actor.user)
         return .json { writer in
             writer.beginObject()
             writer.field("totp", factors.totp != nil)
             writer.field("passkeys", factors.passkeys.count)
             writer.field("recovery_codes_left", factors.recoveryCodes.count)
-            writer.field("required", self.chat.directory.workspace.secondFactor.applies(to: actor.role))
+            writer.field("required", self.actions.chat.directory.workspace.secondFactor.applies(to: actor.role))
             writer.field("session_verified", factors.verifiedSessions.contains(actor.session))
             writer.endObject()
         }
@@ -81,7 +75,7 @@ extension RestService {
         let username = try await self.actions.user(actor.user).username
         let (key, codes) = try await self.signIn.beginTOTP(
             by: actor, password: try await call.confirmingPassword(), from: call.client)
-        let url = TOTP.url(of: key, issuer: self.workspaceName, account: username)
+        let url = TOTP.url(of: key, issuer: self.actions.workspaceName, account: username)
         let rows = QRCode.rows(of: url)
         if rows == nil { call.context.logger.notice("Cannot make a QR code; install the package libqrencode4") }
         return .json { writer in
@@ -98,7 +92,7 @@ extension RestService {
     /// The audit entry comes first, so that no reset goes unrecorded.
     private func resetSecondFactor(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let account = try await self.account(try call.pathID())
+        let account = try await self.actions.account(try call.pathID())
         // Otherwise a stolen token would be enough to remove the factors.
         guard account.id != actor.user else {
             throw Problem(
@@ -106,15 +100,15 @@ extension RestService {
                 detail: "You cannot reset your own second factor. Remove it in your settings, or ask another "
                     + "administrator.")
         }
-        guard self.chat.directory.registry.activeVersion >= .fourth else {
+        guard self.actions.chat.directory.registry.activeVersion >= .fourth else {
             throw Problem(ProblemCode.unsupportedVersion)
         }
-        try await self.performRepeatedly(
+        try await self.actions.performRepeatedly(
             RecordAudit(
                 AuditNote(
                     actor: actor.user, action: "user.reset_second_factor", target: account.id.description, details: [],
-                    at: self.now())))
-        try await self.performRepeatedly(ResetSecondFactors(account.id))
+                    at: self.actions.now())))
+        try await self.actions.performRepeatedly(ResetSecondFactors(account.id))
         return .noContent
     }
 }

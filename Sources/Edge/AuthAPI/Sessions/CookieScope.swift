@@ -1,3 +1,5 @@
+import RouteKit
+
 /// To which of a cluster's public addresses a browser sends one cookie. A page that goes from one of them to the next needs it
 /// at all of them.
 enum CookieScope: Sendable, Hashable {

@@ -5,12 +5,15 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// Another password: by the person who knows the present one, or by an administrator for somebody who forgot it.
+/// Another password: by the person who knows the present one, or by an administrator for somebody who forgot it.
+struct PasswordRoutes: Sendable {
+    let actions: ChatActions
+    let signIn: SignInActions
 
-extension RestService {
-    var passwordRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.put, "/v1/users/me/password", .bearer(.account), doc: .changePassword) {
                 try await self.changePassword($0)
@@ -33,21 +36,29 @@ extension RestService {
     private func resetPassword(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let request = try PasswordResetRequest(try await call.object())
-        let account = try await self.account(try call.pathID())
+        let account = try await self.actions.account(try call.pathID())
         // Otherwise a stolen token would be enough to take the account over.
         guard account.id != actor.user else {
             throw Problem(
                 .forbidden,
                 detail: "You cannot reset your own password. Use PUT /v1/users/me/password with the current one.")
         }
-        guard self.bot(account.id) == nil else { throw Problem(.forbidden, detail: "A bot has no password.") }
+        guard self.actions.bot(account.id) == nil else { throw Problem(.forbidden, detail: "A bot has no password.") }
         let hash = try await self.signIn.hash(request.newPassword)
-        try await self.performRepeatedly(
+        try await self.actions.performRepeatedly(
             RecordAudit(
                 AuditNote(
                     actor: actor.user, action: "user.reset_password", target: account.id.description, details: [],
-                    at: self.now())))
-        try await self.performRepeatedly(ChangePassword(account.id, to: hash, replacing: nil, keeping: nil))
+                    at: self.actions.now())))
+        try await self.actions.performRepeatedly(ChangePassword(account.id, to: hash, replacing: nil, keeping: nil))
         return .noContent
     }
+}
+
+extension RouteDoc {
+    static let resetPassword = RouteDoc(
+        "resetPassword", .administration,
+        "Reset another user's password and end all their sessions.", [.user],
+        body: .json([.init("new_password", TextRule.password.schema)]), answers: [.noContent],
+        details: .init(subject: "user"))
 }

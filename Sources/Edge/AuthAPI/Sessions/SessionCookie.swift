@@ -1,5 +1,6 @@
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
 /// The end of a refresh token, in a cookie that no script can read. The page of a node keeps the rest.

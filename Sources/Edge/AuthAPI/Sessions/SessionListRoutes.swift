@@ -6,18 +6,21 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
+import UseCases
 
-// Signed-in devices, as their owner sees and ends them.
+/// Signed-in devices, as their owner sees and ends them.
+struct SessionListRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var sessionListRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/auth/sessions", .bearer(.account), doc: .listSessions) {
                 try await self.listSessions($0)
             },
             RestRoute(.delete, "/auth/sessions", .bearer(.account), doc: .endOtherSessions) { call in
                 let actor = try call.actor
-                try await self.performRepeatedly(EndSessions(actor.user, keeping: actor.session))
+                try await self.actions.performRepeatedly(EndSessions(actor.user, keeping: actor.session))
                 return .noContent
             },
             RestRoute(.delete, "/auth/sessions/:id", .bearer(.account), doc: .endSession) {
@@ -30,9 +33,9 @@ extension RestService {
     private func listSessions(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let limit = Int(try call.limit())
-        let page = ListPage(name: "sessions", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(name: "sessions", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let last = try page.position(call.query["cursor"]) { SessionID($0) }
-        let views = try await self.answer(ListSessions(actor.user), call.consistency)
+        let views = try await self.actions.answer(ListSessions(actor.user), call.consistency)
         var sorted = views.sorted {
             ($1.session.createdAt.milliseconds, $1.session.id) < ($0.session.createdAt.milliseconds, $0.session.id)
         }
@@ -61,12 +64,12 @@ extension RestService {
         let user = try call.actor.user
         let session: SessionID = try call.pathID()
         do throws(ServiceError) {
-            _ = try await self.chat.answer(GetSession(user, session))
+            _ = try await self.actions.chat.answer(GetSession(user, session))
         } catch .refused(.sessionEnded) {
             // Somebody else's, ended or never there: the caller has no such session.
             throw Problem(.notFound)
         }
-        try await self.performRepeatedly(EndSession(user, session))
+        try await self.actions.performRepeatedly(EndSession(user, session))
         return .noContent
     }
 }

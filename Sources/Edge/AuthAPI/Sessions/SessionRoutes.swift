@@ -6,13 +6,19 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import SignOn
 import UseCases
 
-// The HTTP side of `SignInActions`: request bodies, responses and the session cookie.
+/// The HTTP side of `SignInActions`: request bodies, responses and the session cookie.
+struct SessionRoutes: Sendable {
+    let actions: ChatActions
+    let authenticator: Authenticator
+    let signIn: SignInActions
+    let signOn: SignOnActions
+    let limits: RateLimits
 
-extension RestService {
-    var sessionRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/auth/register", .open, doc: .register) { try await self.register($0) },
             RestRoute(.post, "/auth/login", .open, doc: .login) { try await self.login($0) },
@@ -32,13 +38,7 @@ extension RestService {
     private func register(_ call: RestCall) async throws -> RestAnswer {
         let cookie = try self.sessionCookie(call)
         let request = try RegisterRequest(try await call.object())
-        if self.settings.rateLimits {
-            let allowance = self.registrations.take(call.client.address.limitKey, at: self.now())
-            call.context.allowance.set(allowance)
-            guard allowance.isAllowed else {
-                throw Problem(.rateLimited, retryAfterSeconds: Int(allowance.retryAfterSeconds))
-            }
-        }
+        try self.limits.registrations.spend(call.client.address.limitKey, call.context)
         var account = NewAccount(
             username: request.username, displayName: request.displayName, email: request.email,
             passwordHash: try await self.signIn.hash(request.password),
@@ -56,7 +56,7 @@ extension RestService {
         let object = try await call.object()
         if let assertion = try PasskeyAssertion(in: object) {
             let grant = try await self.signIn.signIn(
-                with: assertion, at: try self.relyingParty(),
+                with: assertion, at: try self.actions.relyingParty(),
                 directories: self.signOn.providers.passwordProviders.map(\.settings.name), from: call.client)
             return Self.response(grant, cookie, status: .ok)
         }
@@ -67,7 +67,7 @@ extension RestService {
             let redeemed = try await self.signOn.redeem(
                 ticket: ticket, cookies: FlowCookies.read(call.request), with: self.signIn, from: call.client)
             var answer = Self.response(redeemed.grant, cookie, status: .ok, next: redeemed.next)
-            if let base = self.configuredBaseURL {
+            if let base = self.actions.configuredBaseURL {
                 FlowCookies.set(redeemed.cookie, in: &answer, to: call.request, at: base)
             }
             return answer
@@ -105,25 +105,23 @@ extension RestService {
     ///
     /// A page that may go on at a node of another site takes no cookies along, so it gets the whole token.
     private func sessionCookie(_ call: RestCall) throws(Problem) -> SessionCookie? {
-        let nodes = self.chat.directory.registry
+        let nodes = self.actions.chat.directory.registry
         // While the cluster is upgraded, the next request may go to a node that knows whole tokens only, or no cookies of others.
         guard try call.flag("cookie"), nodes.activeVersion >= (NodeOrigins(nodes).all.count < 2 ? .second : .third),
-            let cookie = try self.cookie(of: call), cookie.isTaken(call.request, cluster: try self.clusterLabel())
+            let cookie = try self.cookie(of: call),
+            cookie.isTaken(call.request, cluster: try self.actions.clusterLabel())
         else { return nil }
         return cookie
     }
 
     private func cookie(of call: RestCall) throws(Problem) -> SessionCookie? {
         SessionCookie(
-            call.request, NodeOrigins(self.chat.directory.registry), cluster: try self.clusterLabel(),
+            call.request, NodeOrigins(self.actions.chat.directory.registry), cluster: try self.actions.clusterLabel(),
             isHTTPS: call.context.source.scheme == "https")
     }
 
-    /// What the names of this cluster's cookies have in them.
-    func clusterLabel() throws(Problem) -> String { String(try self.secrets().tokenKeyID.prefix(8)) }
-
     private func claim(of token: String, _ call: RestCall) throws -> RefreshClaim? {
-        let tokens = RefreshTokens(try self.secrets())
+        let tokens = RefreshTokens(try self.actions.secrets())
         if let claim = tokens.claim(of: token) { return claim }
         return try self.cookie(of: call)?.join(token, call.request).lazy.compactMap { tokens.claim(of: $0) }.first
     }
@@ -165,7 +163,7 @@ extension RestService {
         let token = fields.string("token")
         if let problem = fields.problem { throw problem }
         guard let token, case .success(let found) = await self.authenticator.authenticate(token: token),
-            try await !self.chat.lacksSecondFactor(found.actor)
+            try await !self.actions.chat.lacksSecondFactor(found.actor)
         else {
             return .json { writer in
                 writer.beginObject()

@@ -3,24 +3,28 @@ import ChatService
 import ClientProtocol
 import HTTPTypes
 import Identity
+import RouteKit
 import SignOn
 import UseCases
 
-// What a client must know before anybody signs in.
+/// What a client must know before anybody signs in.
+struct SignInOptionsRoutes: Sendable {
+    let actions: ChatActions
+    let signOn: SignOnActions
+    let mailAccess: MailAccess
 
-extension RestService {
-    var doorRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [RestRoute(.get, "/auth/options", .open, doc: .getSignUpOptions) { try self.signUpOptions($0) }]
     }
 
     private func signUpOptions(_ call: RestCall) throws(Problem) -> RestAnswer {
-        let directory = self.chat.directory
+        let directory = self.actions.chat.directory
         guard directory.secrets != nil else { throw Problem(.notReady) }
         var answer = RestAnswer.json { writer in
             writer.beginObject()
             writer.field("registration", directory.registration.name)
-            writer.field("password_reset", self.sendsMail)
-            writer.field("passkeys", self.offersPasskeys)
+            writer.field("password_reset", self.mailAccess.sendsMail)
+            writer.field("passkeys", self.actions.offersPasskeys)
             writer.key("providers")
             writer.beginArray()
             for provider in self.actions.hasFourthVersion ? self.signOn.providers.all : [] {
@@ -32,7 +36,7 @@ extension RestService {
             }
             writer.endArray()
             writer.field("password_login", directory.workspace.passwordLogin.name)
-            writer.field("public_url", self.configuredBaseURL?.description)
+            writer.field("public_url", self.actions.configuredBaseURL?.description)
             writer.field("first_account", directory.accounts.count == 0)
             writer.field("setup_code_required", SetupCode(requiredIn: directory) != nil)
             writer.field("workspace_name", directory.workspace.name)
@@ -40,7 +44,7 @@ extension RestService {
         }
         if try call.flag("cookie") {
             let nodes = NodeOrigins(directory.registry)
-            answer.headers[.setCookie] = SessionCookie.trial(nodes, cluster: try self.clusterLabel())
+            answer.headers[.setCookie] = SessionCookie.trial(nodes, cluster: try self.actions.clusterLabel())
         }
         return answer
     }

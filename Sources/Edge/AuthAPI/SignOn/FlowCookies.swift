@@ -1,5 +1,6 @@
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import SignOn
 
 /// Reads and writes the cookies of sign-on flows.

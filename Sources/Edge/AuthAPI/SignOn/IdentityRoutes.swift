@@ -3,16 +3,20 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import SignOn
 import UseCases
 
-// The providers that an account is linked to.
+/// The providers that an account is linked to.
+struct IdentityRoutes: Sendable {
+    let actions: ChatActions
+    let signIn: SignInActions
+    let signOn: SignOnActions
 
-extension RestService {
-    var identityRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/auth/identities", .bearer(.account), doc: .listIdentities) {
-                try await self.identityList(of: try $0.actor.user, showsSubjects: false)
+                try await IdentityList(self.actions, self.signOn).response(of: try $0.actor.user, showsSubjects: false)
             },
             RestRoute(.post, "/auth/identities", .bearer(.account), keying: .ignored, doc: .linkIdentity) {
                 try await self.linkIdentity($0)
@@ -23,35 +27,6 @@ extension RestService {
                 return .noContent
             },
         ]
-    }
-
-    func identityList(of user: UserID, showsSubjects: Bool) async throws -> RestAnswer {
-        let identities = try await self.signOn.identities(of: user)
-        let hasPassword = try await self.actions.hasPassword(user)
-        var managed: Set<IdentityKey> = []
-        for key in identities.map(\.key) where try await self.signOn.isManaged(key, of: user) { managed.insert(key) }
-        return .json { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
-            for identity in identities {
-                let settings = self.signOn.providers[identity.key.provider]?.settings
-                writer.beginObject()
-                writer.field("provider", identity.key.provider)
-                writer.field("type", settings?.type.rawValue)
-                writer.field("label", settings?.label ?? identity.key.provider)
-                writer.field("linked_at", identity.linkedAt)
-                writer.field("managed", managed.contains(identity.key))
-                if showsSubjects {
-                    writer.field("subject", identity.key.subjectText)
-                    writer.field("subject_base64", Base64.encode(identity.key.subject, .standard, padded: true))
-                }
-                writer.endObject()
-            }
-            writer.endArray()
-            writer.field("has_password", hasPassword)
-            writer.endObject()
-        }
     }
 
     private func linkIdentity(_ call: RestCall) async throws -> RestAnswer {
@@ -73,7 +48,7 @@ extension RestService {
         try await self.signOn.checkLink(of: name, to: actor.user)
         try await self.signIn.confirmNewSignInMethod(by: actor, password: password, from: call.client)
         if let provider = provider as? any RedirectProvider {
-            let base = try self.signOnBaseURL()
+            let base = try self.actions.signOnBaseURL()
             let link = try self.signOn.prepareLink(of: provider, by: actor, next: next, publicURL: base.description)
             var answer = RestAnswer.json(.ok, JSONWriter.object { $0.field("url", link.url) })
             FlowCookies.set(link.cookie, in: &answer, to: call.request, at: base)
@@ -84,12 +59,5 @@ extension RestService {
             provider, username: credentials[0], password: credentials[1], by: actor, with: self.signIn,
             from: call.client)
         return .json(.ok, JSONWriter.object { $0.field("url", String?.none) })
-    }
-}
-
-extension IdentityKey {
-    /// nil for a binary id, such as Active Directory's `objectGUID`.
-    fileprivate var subjectText: String? {
-        self.subject.contains { $0 < 0x20 || $0 == 0x7F } ? nil : String(validating: self.subject, as: UTF8.self)
     }
 }

@@ -1,11 +1,12 @@
 import ChatModel
 import ClientProtocol
+import RouteKit
 import SignOn
 
 // What the contract says of `SignOnRoutes` and `IdentityRoutes`.
 
 extension Schema {
-    static let providerType = Schema.choice { (type: ProviderType) in type.rawValue }
+    package static let providerType = Schema.choice { (type: ProviderType) in type.rawValue }
 }
 
 extension RouteDoc {

@@ -4,6 +4,7 @@ import ClientProtocol
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import SignOn
 import UseCases
 
@@ -14,8 +15,12 @@ extension RatePolicy {
     static let signOns = RatePolicy(name: "sign-ons", capacity: 200, windowMilliseconds: 10_000)
 }
 
-extension RestService {
-    var signOnRoutes: [RestRoute] {
+struct SignOnRoutes: Sendable {
+    let actions: ChatActions
+    let signOn: SignOnActions
+    let budget: RequestBudget<ClientAddress.LimitKey>
+
+    var routes: [RestRoute] {
         [
             self.browserRoute(.get, "/auth/oidc/:name/start", .startSignOn(.oidc)) { try await self.start(.oidc, $0) },
             self.browserRoute(.get, "/auth/oidc/:name/callback", .finishOIDC) { try await self.finish(.oidc, $0) },
@@ -40,13 +45,14 @@ extension RestService {
             } catch let error as ServiceError {
                 code = Problem(error).code
             }
-            return .redirect(.seeOther, to: "\(self.configuredBaseURL?.path ?? "")/#/sign-on?error=\(code.rawValue)")
+            return .redirect(
+                .seeOther, to: "\(self.actions.configuredBaseURL?.path ?? "")/#/sign-on?error=\(code.rawValue)")
         }
     }
 
     private func start(_ type: ProviderType, _ call: RestCall) async throws -> RestAnswer {
         let provider: any RedirectProvider = try self.provider(type, call)
-        let (base, logger) = (try self.signOnBaseURL(), call.context.logger)
+        let (base, logger) = (try self.actions.signOnBaseURL(), call.context.logger)
         let (url, cookie) =
             if let link = call.query["link"] {
                 try await self.signOn.startLink(
@@ -64,13 +70,8 @@ extension RestService {
 
     private func finish(_ type: ProviderType, _ call: RestCall) async throws -> RestAnswer {
         let provider: any RedirectProvider = try self.provider(type, call)
-        let base = try self.signOnBaseURL()
-        if self.settings.rateLimits {
-            let allowance = self.signOns.take(call.client.address.limitKey, at: self.now())
-            guard allowance.isAllowed else {
-                throw Problem(.rateLimited, retryAfterSeconds: Int(allowance.retryAfterSeconds))
-            }
-        }
+        let base = try self.actions.signOnBaseURL()
+        try self.budget.spend(call.client.address.limitKey)
         let response =
             type == .saml ? try await Self.form(call) : try Self.unique(call.query.items.map { ($0.name, $0.value) })
         let ticket = try await self.signOn.finish(
@@ -91,7 +92,7 @@ extension RestService {
 
     private func metadata(_ call: RestCall) throws -> RestAnswer {
         let provider: any MetadataProvider = try self.provider(.saml, call)
-        let urls = ProviderURLs(publicURL: try self.signOnBaseURL().description, provider: provider.settings)
+        let urls = ProviderURLs(publicURL: try self.actions.signOnBaseURL().description, provider: provider.settings)
         return RestAnswer(
             status: .ok, contentType: RouteDoc.samlMetadataType, body: Array(provider.metadata(at: urls).utf8))
     }
@@ -103,15 +104,6 @@ extension RestService {
             found.settings.type == type, let provider = found as? Provider
         else { throw Problem(ProblemCode.notFound) }
         return provider
-    }
-
-    /// Never from the request: whoever chooses the `Host` header would choose where a code is sent.
-    func signOnBaseURL() throws(Problem) -> BaseURL {
-        guard self.chat.directory.secrets != nil else { throw Problem(.notReady) }
-        guard let base = self.configuredBaseURL else {
-            throw Problem(.publicURLMissing, detail: "An administrator must set the workspace's `public_url` first.")
-        }
-        return base
     }
 
     private static func form(_ call: RestCall) async throws -> [String: String] {

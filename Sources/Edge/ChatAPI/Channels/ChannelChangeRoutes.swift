@@ -4,24 +4,26 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import RouteKit
 import UseCases
 
-// What changes a channel: its name, its settings, its archive.
+/// What changes a channel: its name, its settings, its archive.
+struct ChannelChangeRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var channelChangeRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(
                 .patch, "/v1/channels/:id", .bearer(.manage), traits: .respondsWithStoredData, doc: .changeChannel
             ) { try await self.changeChannel($0) },
             RestRoute(.post, "/v1/channels/:id/archive", .bearer(.manage), doc: .archiveChannel) { call in
-                try await self.performRepeatedly(
-                    ArchiveChannel(try call.pathID(), by: try call.actor, try self.commandKey(of: call)))
+                try await self.actions.performRepeatedly(
+                    ArchiveChannel(try call.pathID(), by: try call.actor, try call.commandKey()))
                 return .noContent
             },
             RestRoute(.post, "/v1/channels/:id/unarchive", .bearer(.manage), doc: .unarchiveChannel) { call in
-                try await self.performRepeatedly(
-                    UnarchiveChannel(try call.pathID(), by: try call.actor, try self.commandKey(of: call)))
+                try await self.actions.performRepeatedly(
+                    UnarchiveChannel(try call.pathID(), by: try call.actor, try call.commandKey()))
                 return .noContent
             },
         ]

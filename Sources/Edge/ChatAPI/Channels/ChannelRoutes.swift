@@ -6,12 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Channels: creating, finding, reading.
+/// Channels: creating, finding, reading.
+struct ChannelRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var channelRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/channels", .bearer(.manage), keying: .byCommand, doc: .createChannel) {
                 try await self.createChannel($0)
@@ -73,10 +75,10 @@ extension RestService {
             throw Problem([FieldError(field: "query", detail: "must have at most 512 bytes")])
         }
         let page = ListPage(
-            name: "channels \(prefix)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+            name: "channels \(prefix)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let after = try page.position(call.query["cursor"]) { $0 } ?? ""
         let query = ListPublicChannels(prefix: prefix, after: after, limit: limit)
-        let listed = try await self.answer(query, call.consistency)
+        let listed = try await self.actions.answer(query, call.consistency)
         let showsArchived = try call.flag("archived")
         let views = try await self.actions.availableChannels(listed.map(\.id), viewer: actor.browsing, call.consistency)
         let last = listed.count == Int(limit) ? listed.last?.name : nil

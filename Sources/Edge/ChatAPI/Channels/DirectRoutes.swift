@@ -4,12 +4,14 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import RouteKit
 import UseCases
 
-// Channels of a few people, and of them only.
+/// Channels of a few people, and of them only.
+struct DirectRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var directRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [RestRoute(.post, "/v1/dms", .bearer(.write), doc: .openDirect) { try await self.openDirect($0) }]
     }
 
@@ -25,6 +27,6 @@ extension RestService {
 
     /// What a request made of which nobody heard: it is repeated within minutes.
     private func isRecent(_ channel: ChannelRecord, by actor: Principal) -> Bool {
-        channel.createdBy == actor.user && channel.createdAt > self.now().advanced(byMilliseconds: -600_000)
+        channel.createdBy == actor.user && channel.createdAt > self.actions.now().advanced(byMilliseconds: -600_000)
     }
 }

@@ -6,18 +6,20 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Who is in a channel. The channel's shard decides; the user's shard keeps the sidebar's copy, and the answer waits
-// until it has that, so that the next request sees it on every node.
+/// Who is in a channel. The channel's shard decides; the user's shard keeps the sidebar's copy, and the answer waits
+/// until it has that, so that the next request sees it on every node.
+struct MemberRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var memberRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/channels/:id/join", .bearer(.write), doc: .joinChannel) { call in
                 let channel: ChannelID = try call.pathID()
                 let actor = try call.actor
-                try await self.perform(JoinChannel(channel, by: actor))
+                try await self.actions.perform(JoinChannel(channel, by: actor))
                 return .noContent
             },
             RestRoute(.post, "/v1/channels/:id/leave", .bearer(.write), doc: .leaveChannel) { call in
@@ -68,18 +70,18 @@ extension RestService {
         let actor = try call.actor
         let request = try MemberRequest(try await RestBody.optionalObject(call.request))
         // The channel's shard does not know who exists. Whoever may not see the channel is told of that first.
-        let state = try await self.answer(GetChannel(channel, viewer: actor))
+        let state = try await self.actions.answer(GetChannel(channel, viewer: actor))
         guard try await self.actions.user(user).deactivatedAt == nil else { throw Problem(.userDeactivated) }
         // Adding and assigning a role are two commands. Refuse before the first, so that a refusal changes nothing.
         let managesChannel = actor.role.manages(state.channel.type, as: state.member?.role)
         guard managesChannel || request.role != .owner else {
             throw Problem(.forbidden, detail: "Only those who manage the channel can appoint an owner.")
         }
-        try await self.perform(AddMember(channel, user, by: actor))
-        var member = try await self.answer(GetMember(channel, user, viewer: actor))
+        try await self.actions.perform(AddMember(channel, user, by: actor))
+        var member = try await self.actions.answer(GetMember(channel, user, viewer: actor))
         if let role = request.role, managesChannel || role != member.role {
             try await self.actions.setRole(role, of: user, in: channel, by: actor)
-            member = try await self.answer(GetMember(channel, user, viewer: actor))
+            member = try await self.actions.answer(GetMember(channel, user, viewer: actor))
         }
         return .json { $0.member(member) }
     }
@@ -90,7 +92,7 @@ extension RestService {
         let isFirst = user.high == 0 && user.low == 0
         let after = isFirst ? nil : UserID(high: user.high - (user.low == 0 ? 1 : 0), low: user.low &- 1)
         let query = ListMembers(try call.pathID(), viewer: try call.actor, after: after, limit: 1)
-        guard let member = try await self.answer(query, call.consistency).first, member.user == user else {
+        guard let member = try await self.actions.answer(query, call.consistency).first, member.user == user else {
             throw Problem(.notFound)
         }
         return .json { $0.member(member) }
@@ -100,11 +102,11 @@ extension RestService {
         let channel: ChannelID = try call.pathID()
         let actor = try call.actor
         let page = ListPage(
-            name: "members \(channel)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+            name: "members \(channel)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let limit = try call.limit()
         let after = try page.position(call.query["cursor"]) { UserID($0) }
         let query = ListMembers(channel, viewer: actor, after: after, limit: limit)
-        let members = try await self.answer(query, call.consistency)
+        let members = try await self.actions.answer(query, call.consistency)
         let last = members.count == Int(limit) ? members.last?.user.description : nil
         return .json { writer in
             page.write(members, next: last, to: &writer) { $0.member($1) }

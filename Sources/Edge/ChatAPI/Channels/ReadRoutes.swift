@@ -4,12 +4,14 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import RouteKit
 import UseCases
 
-// How far a person has read.
+/// How far a person has read.
+struct ReadRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var readRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(
                 .put, "/v1/channels/:id/read", .bearer(.write), traits: .respondsWithStoredData, doc: .readChannel
@@ -18,7 +20,7 @@ extension RestService {
                 let request = try ReadRequest(try await call.object())
                 let command = ReadChannel(channel, seq: request.seq, by: try call.actor)
                 // A marker that is where it should be is no change: to be said twice does no harm.
-                let state = try await self.performRepeatedly(command)
+                let state = try await self.actions.performRepeatedly(command)
                 return .json { $0.readState(state) }
             },
             RestRoute(
@@ -36,7 +38,7 @@ extension RestService {
                 let message = try call.pathMessageID()
                 let seq = try Self.firstUnread(in: try await call.object())
                 let command = MarkThreadUnread(message, from: seq, by: try call.actor)
-                let state = try await self.performRepeatedly(command).state
+                let state = try await self.actions.performRepeatedly(command).state
                 return .json(.ok, JSONWriter.object { $0.threadFields(state) })
             },
         ]

@@ -3,12 +3,14 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// Reports to the moderators.
+/// Reports to the moderators.
+struct FlaggingRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var flaggingRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/messages/:id/flag", .bearer(.write), doc: .flagMessage) { call in
                 let message = try call.pathMessageID()
@@ -16,7 +18,7 @@ extension RestService {
                 let reason = fields.reason()
                 if let problem = fields.problem { throw problem }
                 guard let reason else { throw Problem(.invalid) }
-                let flag = try await self.messageChanges.flag(message, reason, by: try call.actor)
+                let flag = try await self.actions.messageChanges.flag(message, reason, by: try call.actor)
                 return .json(.created) { writer in
                     writer.beginObject()
                     writer.field("id", flag)

@@ -3,6 +3,8 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import RouteKit
+import UseCases
 
 /// Which messages of a channel `GET /v1/messages` is asked for.
 struct HistorySelection: Sendable {
@@ -46,14 +48,14 @@ struct HistorySelection: Sendable {
     }
 }
 
-extension RestService {
+extension MessageRoutes {
     func history(
         _ selection: HistorySelection, of channel: ChannelID, viewer: Principal, limit: UInt32, _ call: RestCall
     ) async throws -> (messages: [MessageView], head: UInt64) {
         if let query = selection.plainQuery(channel, viewer: viewer, limit: limit) {
-            return try await self.answer(query, call.consistency)
+            return try await self.actions.answer(query, call.consistency)
         }
-        guard self.chat.directory.registry.activeVersion >= .second else { throw Problem(.unsupportedVersion) }
-        return try await self.answer(selection.query(channel, viewer: viewer, limit: limit), call.consistency)
+        guard self.actions.chat.directory.registry.activeVersion >= .second else { throw Problem(.unsupportedVersion) }
+        return try await self.actions.answer(selection.query(channel, viewer: viewer, limit: limit), call.consistency)
     }
 }

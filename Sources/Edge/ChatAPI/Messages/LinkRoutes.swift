@@ -6,13 +6,18 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import ObjectProtocol
+import RouteKit
+import UseCases
 
-// What the pages behind links say of themselves, and the pictures of other sites.
+/// What the pages behind links say of themselves, and the pictures of other sites.
+struct LinkRoutes: Sendable {
+    let actions: ChatActions
+    /// nil where previews are off.
+    let links: (any LinkPreviews)?
 
-extension RestService {
     private static let picturePath = "/v1/links/image/content"
 
-    var linkRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/links/preview", .bearer(.read), doc: .previewLink) { try await self.previewLink($0) },
             RestRoute(.get, "/v1/links/image", .bearer(.read), doc: .getLinkImage) {
@@ -39,7 +44,7 @@ extension RestService {
         let url = try Self.url(call)
         let allowsPrivate = Self.allowsPrivate(try call.actor)
         // Most links have none, and browsers show each 404 as an error of the page.
-        guard let preview = await self.settings.links?.preview(of: url, allowsPrivate: allowsPrivate) else {
+        guard let preview = await self.links?.preview(of: url, allowsPrivate: allowsPrivate) else {
             return .noContent
         }
         let picture = try await self.picture(at: preview.pictureURL, call)
@@ -88,23 +93,23 @@ extension RestService {
     private func picture(at url: String?, _ call: RestCall) async throws -> AddressedPicture? {
         let actor = try call.actor
         guard let url,
-            let picture = await self.settings.links?.picture(at: url, allowsPrivate: Self.allowsPrivate(actor))
+            let picture = await self.links?.picture(at: url, allowsPrivate: Self.allowsPrivate(actor))
         else { return nil }
-        let token = LinkImageTokens(try self.secrets()).token(for: url, actor, at: self.now())
-        let base = self.baseURL(call.request, call.context)
+        let token = LinkImageTokens(try self.actions.secrets()).token(for: url, actor, at: self.actions.now())
+        let base = self.actions.baseURL(call.request, call.context)
         return AddressedPicture(
             address: "\(base)\(Self.picturePath)?url=\(PercentCode.encode(url))&token=\(token)", picture: picture)
     }
 
     private func downloadPicture(_ call: RestCall) async throws -> RestAnswer {
         let url = try Self.url(call)
-        let tokens = LinkImageTokens(try self.secrets())
-        guard let holder = tokens.holder(of: call.query["token"] ?? "", for: url, at: self.now()),
-            try await self.isSignedIn(holder)
+        let tokens = LinkImageTokens(try self.actions.secrets())
+        guard let holder = tokens.holder(of: call.query["token"] ?? "", for: url, at: self.actions.now()),
+            try await self.actions.isSignedIn(holder)
         else { throw Problem(.forbidden, detail: "The image URL is not valid, or has expired.") }
-        let role = self.chat.directory.accounts[holder.user]?.role ?? holder.role
+        let role = self.actions.chat.directory.accounts[holder.user]?.role ?? holder.role
         let actor = Principal(user: holder.user, role: role, session: holder.session)
-        guard let picture = await self.settings.links?.picture(at: url, allowsPrivate: Self.allowsPrivate(actor)) else {
+        guard let picture = await self.links?.picture(at: url, allowsPrivate: Self.allowsPrivate(actor)) else {
             throw Problem(.notFound, detail: "The image can no longer be fetched.")
         }
         var answer = RestAnswer(status: .ok, contentType: picture.contentType, body: picture.bytes)

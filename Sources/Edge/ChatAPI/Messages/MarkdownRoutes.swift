@@ -2,12 +2,14 @@ import ChatModel
 import ClientProtocol
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// The preview of a message that has not been sent.
+/// The preview of a message that has not been sent.
+struct MarkdownRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var markdownRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/markdown", .bearer(.write), keying: .ignored, doc: .parseMarkdown) {
                 try await self.parseMarkdown($0)
@@ -26,9 +28,10 @@ extension RestService {
         // A preview must not show a guest which usernames exist, nor show anyone who is online.
         var content =
             call.mayRead
-            ? try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content : draft.content
+            ? try await self.actions.messageChanges.addressed(draft, by: actor, findsOnline: false).content
+            : draft.content
         let named = MessageChanges.absent(content.mentions, in: draft.content)
-        let hidden = Set(named).subtracting(await self.messageChanges.known(named, to: actor))
+        let hidden = Set(named).subtracting(await self.actions.messageChanges.known(named, to: actor))
         content.mentions.removeAll { hidden.contains($0.user) }
         return await .json(texts: text.utf8.count) { [content] writer in
             writer.beginObject()

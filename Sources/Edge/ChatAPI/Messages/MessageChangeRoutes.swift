@@ -6,12 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// What changes a message: editing and deleting it, and what it was.
+/// What changes a message: editing and deleting it, and what it was.
+struct MessageChangeRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var messageChangeRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.patch, "/v1/messages/:id", .bearer(.write), doc: .editMessage) { call in
                 let message = try call.pathMessageID()
@@ -20,20 +22,21 @@ extension RestService {
                 if let problem = fields.problem { throw problem }
                 guard let text else { throw Problem(.invalid) }
                 let actor = try call.actor
-                let (edited, absent) = try await self.messageChanges.edit(message, text, by: actor)
+                let (edited, absent) = try await self.actions.messageChanges.edit(message, text, by: actor)
                 let view = call.mayRead ? edited : edited.textAlone
                 return .json {
-                    $0.message(view, showsClientID: view.author == actor.user, absent: absent, isBot: self.chat.isBot)
+                    $0.message(
+                        view, showsClientID: view.author == actor.user, absent: absent, isBot: self.actions.chat.isBot)
                 }
             },
             RestRoute(.delete, "/v1/messages/:id", .bearer(.write), doc: .deleteMessage) { call in
                 let message = try call.pathMessageID()
-                try await self.perform(DeleteMessage(message, asModerator: false, by: try call.actor, nil))
+                try await self.actions.perform(DeleteMessage(message, asModerator: false, by: try call.actor, nil))
                 return .noContent
             },
             RestRoute(.delete, "/v1/admin/messages/:id", .moderator(.account), doc: .deleteMessageAsModerator) { call in
                 let message = try call.pathMessageID()
-                try await self.perform(DeleteMessage(message, asModerator: true, by: try call.actor, nil))
+                try await self.actions.perform(DeleteMessage(message, asModerator: true, by: try call.actor, nil))
                 return .noContent
             },
             RestRoute(.get, "/v1/messages/:id/history", .bearer(.read), doc: .listEdits) {
@@ -42,18 +45,17 @@ extension RestService {
         ]
     }
 
-    var messageChanges: MessageChanges { MessageChanges(self.chat) }
-
     /// All texts, oldest first; a message that was never edited has its one, a tombstone none.
     private func messageHistory(_ call: RestCall) async throws -> RestAnswer {
         let message = try call.pathMessageID()
         let viewer = try call.actor
-        let page = ListPage(name: "edits \(message)", reader: viewer.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(
+            name: "edits \(message)", reader: viewer.user, cursors: SignedCursors(try self.actions.secrets()))
         let limit = Int(try call.limit())
         let after = try page.position(call.query["cursor"]) { UInt64($0) } ?? 0
-        var edits = try await self.answer(ListEdits(message, viewer: viewer), call.consistency)
+        var edits = try await self.actions.answer(ListEdits(message, viewer: viewer), call.consistency)
         if edits.isEmpty {
-            guard let view = try await self.answer(GetMessage(message, viewer: viewer), call.consistency) else {
+            guard let view = try await self.actions.answer(GetMessage(message, viewer: viewer), call.consistency) else {
                 throw Problem(.notFound)
             }
             if view.deletedAt == nil {

@@ -5,12 +5,14 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// Writing and reading messages: the two routes that carry a chat.
+/// Writing and reading messages: the two routes that carry a chat.
+struct MessageRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var messageRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/messages", .bearer(.write), keying: .byCommand, doc: .postMessage) {
                 try await self.postMessage($0)
@@ -18,9 +20,11 @@ extension RestService {
             RestRoute(.get, "/v1/messages", .bearer(.read), doc: .listMessages) { try await self.listMessages($0) },
             RestRoute(.get, "/v1/messages/:id", .bearer(.read), doc: .getMessage) { call in
                 let query = GetMessage(try call.pathMessageID(), viewer: try call.actor)
-                guard let view = try await self.answer(query, call.consistency) else { throw Problem(.notFound) }
+                guard let view = try await self.actions.answer(query, call.consistency) else {
+                    throw Problem(.notFound)
+                }
                 let viewer = try call.actor.user
-                return .json { $0.message(view, showsClientID: view.author == viewer, isBot: self.chat.isBot) }
+                return .json { $0.message(view, showsClientID: view.author == viewer, isBot: self.actions.chat.isBot) }
             },
         ]
     }
@@ -40,12 +44,14 @@ extension RestService {
     ) async throws -> RestAnswer {
         let actor = try call.actor
         let key = draft.content.clientID == nil ? try call.idempotencyKey() : nil
-        let addressed = try await self.messageChanges.addressed(draft, by: actor)
+        let addressed = try await self.actions.messageChanges.addressed(draft, by: actor)
         do throws(ServiceError) {
-            let event = try await self.chat.perform(addressed.command(by: actor, key: key))
+            let event = try await self.actions.chat.perform(addressed.command(by: actor, key: key))
             let absent = MessageChanges.absent(addressed.content.mentions, in: event)
-            let known = await self.messageChanges.known(absent, to: actor)
-            return .json(.accepted) { $0.message(event, showsClientID: true, absent: known, isBot: self.chat.isBot) }
+            let known = await self.actions.messageChanges.known(absent, to: actor)
+            return .json(.accepted) {
+                $0.message(event, showsClientID: true, absent: known, isBot: self.actions.chat.isBot)
+            }
         } catch {
             if error == .refused(.invalid) { try await whenInvalid() }
             throw Problem(ofPost: error, key: key == nil ? "client_id" : "Idempotency-Key")
@@ -67,7 +73,7 @@ extension RestService {
             writer.key("items")
             writer.beginArray()
             for view in views {
-                writer.message(view, showsClientID: view.author == viewer.user, isBot: self.chat.isBot)
+                writer.message(view, showsClientID: view.author == viewer.user, isBot: self.actions.chat.isBot)
             }
             writer.endArray()
             writer.nullField("next_cursor")

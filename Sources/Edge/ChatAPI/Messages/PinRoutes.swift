@@ -6,21 +6,25 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Messages that a channel keeps in sight.
+/// Messages that a channel keeps in sight.
+struct PinRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var pinRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.put, "/v1/messages/:id/pin", .bearer(.write), traits: .respondsWithStoredData, doc: .pinMessage)
             { call in
                 let actor = try call.actor
-                let view = try await self.messageChanges.setPinned(true, try call.pathMessageID(), by: actor)
-                return .json { $0.message(view, showsClientID: view.author == actor.user, isBot: self.chat.isBot) }
+                let view = try await self.actions.messageChanges.setPinned(true, try call.pathMessageID(), by: actor)
+                return .json {
+                    $0.message(view, showsClientID: view.author == actor.user, isBot: self.actions.chat.isBot)
+                }
             },
             RestRoute(.delete, "/v1/messages/:id/pin", .bearer(.write), doc: .unpinMessage) { call in
-                _ = try await self.messageChanges.setPinned(false, try call.pathMessageID(), by: try call.actor)
+                _ = try await self.actions.messageChanges.setPinned(false, try call.pathMessageID(), by: try call.actor)
                 return .noContent
             },
             RestRoute(.get, "/v1/channels/:id/pins", .bearer(.read), doc: .listPins) { try await self.listPins($0) },
@@ -31,16 +35,17 @@ extension RestService {
     private func listPins(_ call: RestCall) async throws -> RestAnswer {
         let channel: ChannelID = try call.pathID()
         let actor = try call.actor
-        let page = ListPage(name: "pins \(channel)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(
+            name: "pins \(channel)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let limit = Int(try call.limit())
         let after = try page.position(call.query["cursor"]) { MessageID($0) }
-        let (views, _) = try await self.answer(ListPins(channel, viewer: actor), call.consistency)
+        let (views, _) = try await self.actions.answer(ListPins(channel, viewer: actor), call.consistency)
         let start = after.flatMap { after in views.firstIndex { $0.id == after }.map { $0 + 1 } } ?? 0
         let items = Array(views[start...].prefix(limit))
         let next = start + items.count < views.count ? items.last?.id.description : nil
         return await .json(texts: items.textBytes) { writer in
             page.write(items, next: next, to: &writer) {
-                $0.message($1, showsClientID: $1.author == actor.user, isBot: self.chat.isBot)
+                $0.message($1, showsClientID: $1.author == actor.user, isBot: self.actions.chat.isBot)
             }
         }
     }

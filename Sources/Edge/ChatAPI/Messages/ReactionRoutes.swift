@@ -6,11 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
+import UseCases
 
-// Emoji on messages.
+/// Emoji on messages.
+struct ReactionRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var reactionRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(
                 .put, "/v1/messages/:id/reactions/:emoji", .bearer(.write), traits: .respondsWithStoredData,
@@ -19,7 +22,7 @@ extension RestService {
                 let message = try call.pathMessageID()
                 let emoji = try Self.emoji(call)
                 guard EmojiRule.isAddable(emoji) else { throw Problem(.notFound) }
-                let groups = try await self.perform(React(message, emoji: emoji, by: try call.actor, nil))
+                let groups = try await self.actions.perform(React(message, emoji: emoji, by: try call.actor, nil))
                 return .json { writer in
                     writer.beginObject()
                     writer.key("items")
@@ -32,7 +35,7 @@ extension RestService {
             RestRoute(.delete, "/v1/messages/:id/reactions/:emoji", .bearer(.write), doc: .removeReaction) { call in
                 let message = try call.pathMessageID()
                 let emoji = try Self.emoji(call)
-                try await self.perform(Unreact(message, emoji: emoji, by: try call.actor, nil))
+                try await self.actions.perform(Unreact(message, emoji: emoji, by: try call.actor, nil))
                 return .noContent
             },
             RestRoute(.get, "/v1/messages/:id/reactions", .bearer(.read), doc: .listReactions) {
@@ -52,10 +55,10 @@ extension RestService {
         let message = try call.pathMessageID()
         let actor = try call.actor
         let page = ListPage(
-            name: "reactions \(message)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+            name: "reactions \(message)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let limit = Int(try call.limit())
         let after = try page.position(call.query["cursor"]) { $0 }
-        let groups = try await self.answer(ListReactions(message, viewer: actor), call.consistency)
+        let groups = try await self.actions.answer(ListReactions(message, viewer: actor), call.consistency)
         // Behind the group that was last; one that has gone since was before all that are left or is missed by nobody.
         let start = after.flatMap { after in groups.firstIndex { $0.emoji == after }.map { $0 + 1 } } ?? 0
         let items = Array(groups[start...].prefix(limit))

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 // What the contract says of messages, reactions, pins, threads and searching.
 
@@ -222,29 +223,6 @@ extension RouteDoc {
     )
 
     // MARK: Searching
-
-    static let searched: [Parameter] = [
-        .query(
-            "q", .text(bytesMax: SearchText.bytesMax),
-            "Search terms and operators. Required unless another filter is given."),
-        .query("channel_id", .text, "Only messages in this channel: an id or a name."),
-        .query("from", .text, "Only messages from this user: an id, a username or `me`."),
-        .query("has", Self.features, "A comma-separated list of `link`, `file`, `pin` and `reaction`."),
-        .query("before", .dayOrTime, "Only messages before this date or time."),
-        .query("after", .dayOrTime, "Only messages after this date or time."),
-        .query(
-            "time_zone", .choice(QuietHours.zoneNames),
-            "The time zone for dates, such as `Europe/Berlin`. Default: the zone of your quiet hours, or else UTC."),
-        .query(
-            "sort", .choice { (order: SearchOrder) in order.name },
-            "Sort by time or by relevance. Default: `newest`."),
-    ]
-
-    /// As `SearchText.feature` has them; commas may be too many.
-    private static let features: Schema = {
-        let feature = "(link|file|pin|reaction)"
-        return .text(pattern: "^,*(\(feature)(,+\(feature))*,*)?$")
-    }()
 
     static let searchMessages = RouteDoc(
         "searchMessages", .search, "Search messages in all channels that you can read.",

@@ -6,11 +6,15 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
+import UseCases
 
-// Replies to a message, and who follows them.
+/// Replies to a message, and who follows them.
+struct ThreadRoutes: Sendable {
+    let actions: ChatActions
+    let messages: MessageRoutes
 
-extension RestService {
-    var threadRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/threads/:id/replies", .bearer(.write), keying: .byCommand, doc: .postReply) {
                 try await self.reply($0)
@@ -21,11 +25,11 @@ extension RestService {
             ) { call in
                 let message = try call.pathMessageID()
                 let follow = FollowThread(message, isFollowing: true, by: try call.actor)
-                return Self.answer(try await self.perform(follow).state)
+                return Self.answer(try await self.actions.perform(follow).state)
             },
             RestRoute(.delete, "/v1/threads/:id/follow", .bearer(.write), doc: .unfollowThread) { call in
                 let message = try call.pathMessageID()
-                try await self.perform(FollowThread(message, isFollowing: false, by: try call.actor))
+                try await self.actions.perform(FollowThread(message, isFollowing: false, by: try call.actor))
                 return .noContent
             },
             RestRoute(.put, "/v1/threads/:id/read", .bearer(.write), traits: .respondsWithStoredData, doc: .readThread)
@@ -36,7 +40,7 @@ extension RestService {
                 if let problem = fields.problem { throw problem }
                 guard let seq else { throw Problem(.invalid) }
                 let command = ReadThread(message, seq: UInt64(seq), by: try call.actor)
-                return Self.answer(try await self.perform(command).state)
+                return Self.answer(try await self.actions.perform(command).state)
             },
         ]
     }
@@ -56,9 +60,9 @@ extension RestService {
         let draft = MessageDraft(&fields, replyTo: root)
         if let problem = fields.problem { throw problem }
         guard let draft else { throw Problem(.invalid) }
-        return try await self.post(draft, call) {
+        return try await self.messages.post(draft, call) {
             // There is a channel; is there such a message in it? What the path does not name is a 404.
-            _ = try await self.answer(GetMessage(root, viewer: try call.actor))
+            _ = try await self.actions.answer(GetMessage(root, viewer: try call.actor))
         }
     }
 
@@ -66,7 +70,8 @@ extension RestService {
     private func thread(_ call: RestCall) async throws -> RestAnswer {
         let message = try call.pathMessageID()
         let actor = try call.actor
-        let page = ListPage(name: "thread \(message)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(
+            name: "thread \(message)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let limit = try call.limit()
         let cursor = try page.position(call.query["cursor"]) { UInt64($0) }
         let (before, after) = (try call.number("before"), try call.number("after"))
@@ -76,12 +81,14 @@ extension RestService {
         // One reply more than the page shows whether there are more.
         let found: GetThread.Answer
         if let before {
-            guard self.chat.directory.registry.activeVersion >= .fourth else { throw Problem(.unsupportedVersion) }
+            guard self.actions.chat.directory.registry.activeVersion >= .fourth else {
+                throw Problem(.unsupportedVersion)
+            }
             let query = GetEarlierReplies(message, viewer: actor, before: before, limit: limit + 1)
-            found = try await self.answer(query, call.consistency)
+            found = try await self.actions.answer(query, call.consistency)
         } else {
             let query = GetThread(message, viewer: actor, after: after ?? cursor ?? 0, limit: limit + 1)
-            found = try await self.answer(query, call.consistency)
+            found = try await self.actions.answer(query, call.consistency)
         }
         let (root, state) = (found.root, found.state)
         let replies = before == nil ? found.replies.prefix(Int(limit)) : found.replies.suffix(Int(limit))
@@ -90,11 +97,11 @@ extension RestService {
         return await .json(texts: replies.textBytes) { writer in
             writer.beginObject()
             writer.key("root")
-            writer.message(root, showsClientID: root.author == actor.user, isBot: self.chat.isBot)
+            writer.message(root, showsClientID: root.author == actor.user, isBot: self.actions.chat.isBot)
             writer.key("items")
             writer.beginArray()
             for reply in replies {
-                writer.message(reply, showsClientID: reply.author == actor.user, isBot: self.chat.isBot)
+                writer.message(reply, showsClientID: reply.author == actor.user, isBot: self.actions.chat.isBot)
             }
             writer.endArray()
             writer.field("next_cursor", next.map { page.cursors.cursor(at: $0, list: page.name, reader: page.reader) })

@@ -5,6 +5,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
 /// A user's push devices.
@@ -14,12 +15,12 @@ struct PushRoutes: Sendable {
 
     private let actions: ChatActions
     private let sender: (any PushOperations)?
-    private let tests: RateLimiter<UserID>?
+    private let tests: RequestBudget<UserID>
 
-    init(_ actions: ChatActions, settings: RestSettings) {
+    init(actions: ChatActions, sender: (any PushOperations)?, limits: RateLimits) {
         self.actions = actions
-        self.sender = settings.push
-        self.tests = settings.rateLimits ? RateLimiter(Self.testPolicy) : nil
+        self.sender = sender
+        self.tests = limits.makeBudget(Self.testPolicy)
     }
 
     var routes: [RestRoute] {
@@ -89,9 +90,7 @@ struct PushRoutes: Sendable {
 
     private func test(_ call: RestCall) async throws -> RestAnswer {
         let (actor, device) = (try call.actor, try await self.device(in: call))
-        if let allowance = self.tests?.take(actor.user, at: self.actions.now()), !allowance.isAllowed {
-            throw Problem(.rateLimited, retryAfterSeconds: Int(allowance.retryAfterSeconds))
-        }
+        try self.tests.spend(actor.user)
         let language = try await self.actions.answer(GetSettings(actor.user)).language
         let unread = try await self.actions.unreadCount(of: actor)
         let report = try await self.push().sendTest(to: device, of: actor.user, unread: Int(unread), language: language)

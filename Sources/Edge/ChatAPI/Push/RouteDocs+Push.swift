@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 extension RouteDoc {
     static let getPushKey = RouteDoc(
@@ -56,16 +57,5 @@ extension RouteDoc {
                 .init("p256dh", .described(.text, "An uncompressed P-256 point in base64url.")),
                 .init("auth", .described(.text, "16 bytes in base64url.")),
             ])),
-    ])
-}
-
-extension Component {
-    static let deviceSchema = Schema.object([
-        .init("id", .id(DeviceID.self)),
-        .init("platform", .choice { (platform: PushPlatform) in platform.name }),
-        .init("session_id", .id(SessionID.self)),
-        .init("created_at", .time),
-        .init("last_success_at", .nullable(.time)),
-        .init("last_error", .nullable(.described(.text, "Why the latest attempt failed. Null after a success."))),
     ])
 }

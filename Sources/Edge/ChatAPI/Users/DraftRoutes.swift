@@ -5,12 +5,14 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// What a person has begun to write: one text a channel and thread, on all its devices.
+/// What a person has begun to write: one text a channel and thread, on all its devices.
+struct DraftRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var draftRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/users/me/drafts", .bearer(.read), doc: .listDrafts) { call in
                 let drafts = try await self.visibleDrafts(of: try call.actor, call.consistency)
@@ -30,7 +32,7 @@ extension RestService {
             },
             RestRoute(.delete, "/v1/users/me/drafts/:channel_id", .bearer(.write), doc: .deleteDraft) { call in
                 let (channel, thread) = try call.draftPlace()
-                try await self.performRepeatedly(RemoveDraft(try call.actor.user, channel, thread: thread))
+                try await self.actions.performRepeatedly(RemoveDraft(try call.actor.user, channel, thread: thread))
                 return .noContent
             },
         ]
@@ -38,7 +40,7 @@ extension RestService {
 
     /// Those of channels that one still sees. The others are kept: one may come back.
     private func visibleDrafts(of actor: Principal, _ consistency: Consistency) async throws -> [Draft] {
-        let drafts = try await self.answer(ListDrafts(actor.user), consistency)
+        let drafts = try await self.actions.answer(ListDrafts(actor.user), consistency)
         guard !drafts.isEmpty else { return [] }
         let channels = Array(Set(drafts.map(\.channel)))
         let found = try await self.actions.availableChannels(channels, viewer: actor, consistency)
@@ -55,15 +57,15 @@ extension RestService {
         let given = fields.string("text")
         if let problem = fields.problem { throw problem }
         if let given, given.allSatisfy(\.isWhitespace) {
-            try await self.performRepeatedly(RemoveDraft(actor.user, channel, thread: thread))
-            return .json { $0.draft(Draft(channel: channel, thread: thread, text: "", at: self.now())) }
+            try await self.actions.performRepeatedly(RemoveDraft(actor.user, channel, thread: thread))
+            return .json { $0.draft(Draft(channel: channel, thread: thread, text: "", at: self.actions.now())) }
         }
         let text = fields.string("text", .messageText)
         if let problem = fields.problem { throw problem }
         guard let text else { throw Problem(.invalid) }
-        _ = try await self.answer(GetChannel(channel, viewer: actor))
-        let draft = Draft(channel: channel, thread: thread, text: text, at: self.now())
-        try await self.performRepeatedly(PutDraft(actor.user, draft))
+        _ = try await self.actions.answer(GetChannel(channel, viewer: actor))
+        let draft = Draft(channel: channel, thread: thread, text: text, at: self.actions.now())
+        try await self.actions.performRepeatedly(PutDraft(actor.user, draft))
         return .json { $0.draft(draft) }
     }
 }

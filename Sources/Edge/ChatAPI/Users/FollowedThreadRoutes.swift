@@ -5,12 +5,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// The threads of all channels that a person follows.
+/// The threads of all channels that a person follows.
+struct FollowedThreadRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var followedThreadRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/threads", .bearer(.read), doc: .listThreads) { try await self.followedThreads($0) }
         ]
@@ -22,7 +24,7 @@ extension RestService {
         let isUnreadOnly = try call.flag("unread")
         let limit = try call.limit()
         let page = ListPage(
-            name: "threads \(isUnreadOnly)", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+            name: "threads \(isUnreadOnly)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let before = try page.position(call.query["cursor"]) { ThreadPlace(cursor: $0) }
         let found = try await self.actions.threads(
             followedBy: actor, isUnreadOnly: isUnreadOnly, before: before, limit: limit, call.consistency)
@@ -33,7 +35,7 @@ extension RestService {
             for (root, state) in found.threads {
                 writer.beginObject()
                 writer.key("root")
-                writer.message(root, showsClientID: root.author == actor.user, isBot: self.chat.isBot)
+                writer.message(root, showsClientID: root.author == actor.user, isBot: self.actions.chat.isBot)
                 writer.threadFields(state)
                 writer.endObject()
             }

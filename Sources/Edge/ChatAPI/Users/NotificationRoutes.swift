@@ -6,12 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// What a person was told of.
+/// What a person was told of.
+struct NotificationRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var notificationRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/notifications", .bearer(.read), doc: .listNotifications) {
                 try await self.listNotifications($0)
@@ -23,7 +25,7 @@ extension RestService {
                 let request = try ReadNotificationsRequest(try await call.object())
                 let actor = try call.actor
                 let command = ReadNotifications(actor.user, request.numbers, through: request.through)
-                let left = try await self.performRepeatedly(command)
+                let left = try await self.actions.performRepeatedly(command)
                 let unread = left == 0 ? 0 : try await self.actions.unreadCount(of: actor)
                 return .json(.ok, JSONWriter.object { $0.field("unread", unread) })
             },
@@ -44,7 +46,7 @@ extension RestService {
         let limit = try call.limit()
         let page = ListPage(
             name: "notifications \(kind?.name ?? "") \(unreadOnly)", reader: actor.user,
-            cursors: SignedCursors(try self.secrets()))
+            cursors: SignedCursors(try self.actions.secrets()))
         let before = try page.position(call.query["cursor"]) { UInt64($0) }
         let (views, unread) = try await self.actions.inbox(
             of: actor, .init(kind: kind, unreadOnly: unreadOnly, before: before, limit: limit), call.consistency)
@@ -59,7 +61,7 @@ extension RestService {
             for view in views {
                 writer.notification(
                     view, about: view.record.message.flatMap { messages[$0] }, reader: actor.user,
-                    isBot: self.chat.isBot)
+                    isBot: self.actions.chat.isBot)
             }
             writer.endArray()
             writer.field(

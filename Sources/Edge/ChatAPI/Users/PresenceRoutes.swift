@@ -4,15 +4,17 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// Who is here.
+/// Who is here.
+struct PresenceRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
     /// People at most in one `GET /v1/presence`.
     static let presenceMax = 200
 
-    var presenceRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.put, "/v1/presence", .bearer(.write), doc: .choosePresence) {
                 try await self.choosePresence($0)
@@ -27,7 +29,7 @@ extension RestService {
         let choice = PresenceChoice(&fields)
         if let problem = fields.problem { throw problem }
         guard let choice else { throw Problem(.invalid) }
-        let state = try await PresenceChanges(self.chat).choose(choice, by: actor, at: self.now())
+        let state = try await PresenceChanges(self.actions.chat).choose(choice, by: actor, at: self.actions.now())
         return .json { $0.presence(state) }
     }
 
@@ -42,8 +44,8 @@ extension RestService {
             ])
         }
         let users = names.compactMap { UserID(String($0)) }
-        let visible = try await PresenceChanges(self.chat).visible(users, to: try call.actor)
-        let states = await self.chat.presence.states(of: visible)
+        let visible = try await PresenceChanges(self.actions.chat).visible(users, to: try call.actor)
+        let states = await self.actions.chat.presence.states(of: visible)
         return .json { writer in
             writer.beginObject()
             writer.key("items")

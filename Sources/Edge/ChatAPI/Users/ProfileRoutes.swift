@@ -5,21 +5,23 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// What people say of themselves.
+/// What people say of themselves.
+struct ProfileRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var profileRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.patch, "/v1/users/me", .bearer(.write), doc: .changeOwnUser) { call in
                 let actor = try call.actor
                 let object = try await call.object()
-                let patch = try ProfilePatch(object, now: self.now())
+                let patch = try ProfilePatch(object, now: self.actions.now())
                 let command = UpdateProfile(actor.user, patch, by: actor)
                 let details = try ProfileDetailsPatch(object)
                 if actor.isBot, let name = patch.displayName,
-                    name != self.chat.directory.accounts[actor.user]?.displayName
+                    name != self.actions.chat.directory.accounts[actor.user]?.displayName
                 {
                     try await self.actions.checkBotName(name)
                 }
@@ -27,11 +29,12 @@ extension RestService {
                 do {
                     let (user, profile) =
                         details.isEmpty
-                        ? try await self.performRepeatedly(command)
-                        : try await self.performRepeatedly(UpdateProfileDetails(command, details))
+                        ? try await self.actions.performRepeatedly(command)
+                        : try await self.actions.performRepeatedly(UpdateProfileDetails(command, details))
                     return .json {
                         $0.user(
-                            user, profile, bot: self.bot(user.id), hasSecondFactor: self.hasSecondFactor(user.id),
+                            user, profile, bot: self.actions.bot(user.id),
+                            hasSecondFactor: self.actions.hasSecondFactor(user.id),
                             view: .full)
                     }
                 } catch let problem as Problem {
@@ -47,33 +50,16 @@ extension RestService {
     private func checkAvatar(_ id: FileID, by actor: Principal) async throws {
         let file: FileRecord
         do {
-            file = try await self.answer(GetFile(id, for: actor))
+            file = try await self.actions.answer(GetFile(id, for: actor))
         } catch let problem as Problem where [.notFound, .forbidden].contains(problem.code) {
             return
         }
         guard file.home == .person(actor.user), file.state != .pending, file.state != .infected else { return }
-        if file.state == .unscanned { throw Problem(.unscanned, detail: Self.unscannedAdvice) }
+        if file.state == .unscanned { throw Problem.unscannedFile }
         if file.preview != nil || FileHeaders.isPicture(file.contentType) { return }
         // Only the scan tells whether this node can convert a format such as HEIC.
         if file.state == .scanning, file.contentType.hasPrefix("image/") { throw Problem(.scanning) }
         let detail = "must be an image that can be shown, such as a JPEG or PNG; this \(file.contentType) cannot"
         throw Problem([FieldError(field: "avatar_file_id", detail: detail)])
-    }
-
-    /// The record without its hash, and what a profile holds beside it.
-    func profile(
-        of user: UserID, _ consistency: Consistency = .linearizable
-    ) async throws -> (UserRecord, ProfileExtra) {
-        let (record, profile) = try await self.answer(GetProfile(user), consistency)
-        return (record, profile)
-    }
-
-    /// For lists of people. One user's stopped shard must not hide everybody's name, so a surviving replica answers then.
-    func listedProfile(of user: UserID, _ consistency: Consistency) async throws -> (UserRecord, ProfileExtra) {
-        do {
-            return try await self.profile(of: user, consistency)
-        } catch ServiceError.unavailable where consistency != .local {
-            return try await self.profile(of: user, .local)
-        }
     }
 }

@@ -4,15 +4,18 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
+import UseCases
 
-// What a person wants to be told at a time.
+/// What a person wants to be told at a time.
+struct ReminderRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var reminderRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/reminders", .bearer(.read), doc: .listReminders) { call in
                 let query = ListReminders(try call.actor.user)
-                let reminders = try await self.answer(query, call.consistency)
+                let reminders = try await self.actions.answer(query, call.consistency)
                 return .json { writer in
                     writer.beginObject()
                     writer.key("items")
@@ -26,7 +29,7 @@ extension RestService {
             },
             RestRoute(.post, "/v1/reminders", .bearer(.write), doc: .setReminder) { try await self.setReminder($0) },
             RestRoute(.delete, "/v1/reminders/:id", .bearer(.write), doc: .cancelReminder) { call in
-                try await self.perform(CancelReminder(try call.actor.user, try call.pathID()))
+                try await self.actions.perform(CancelReminder(try call.actor.user, try call.pathID()))
                 return .noContent
             },
         ]
@@ -34,21 +37,21 @@ extension RestService {
 
     private func setReminder(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let id: ReminderID = try self.newID(for: call)
+        let id: ReminderID = try self.actions.newID(for: call)
         // What the first of these requests has set stays set, though its message may be gone now.
         if call.isRepetition, let known = try await self.reminder(id, of: actor.user) {
             return .json(.created) { $0.reminder(known) }
         }
-        let request = try ReminderRequest(try await call.object(), now: self.now())
-        if let message = request.message { _ = try await self.answer(GetMessage(message, viewer: actor)) }
+        let request = try ReminderRequest(try await call.object(), now: self.actions.now())
+        if let message = request.message { _ = try await self.actions.answer(GetMessage(message, viewer: actor)) }
         let reminder = Reminder(id: id, message: request.message, text: request.text, at: request.at)
-        let set = try await self.performRepeatedly(
+        let set = try await self.actions.performRepeatedly(
             SetReminder(actor.user, reminder), onInvalid: .outsideOfTime("at", daysMax: FormLimits.reminderDaysMax))
         return .json(.created) { $0.reminder(set) }
     }
 
     private func reminder(_ id: ReminderID, of user: UserID) async throws -> Reminder? {
-        let all = try await self.answer(ListReminders(user))
+        let all = try await self.actions.answer(ListReminders(user))
         return all.first { $0.id == id }
     }
 }

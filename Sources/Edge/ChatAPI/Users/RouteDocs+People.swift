@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 // What the contract says of `UserRoutes`, `ProfileRoutes`, `PresenceRoutes` and the finding of people.
 
@@ -45,7 +46,7 @@ extension RouteDoc {
             .query(
                 "ids", .text,
                 """
-                A comma-separated list of at most \(RestService.namedUsersMax) user ids. Users are returned in \
+                A comma-separated list of at most \(UserSearchRoutes.namedUsersMax) user ids. Users are returned in \
                 this order; unknown and hidden users are omitted. Other parameters are ignored.
                 """),
         ]
@@ -79,7 +80,7 @@ extension RouteDoc {
         "listPresence", .people, "Get the presence of users. Unknown and hidden users are omitted.",
         [
             .required(
-                "user_ids", .text, "A comma-separated list of at most \(RestService.presenceMax) user ids.")
+                "user_ids", .text, "A comma-separated list of at most \(PresenceRoutes.presenceMax) user ids.")
         ],
         answers: [.ok(.list(.presence))])
 }

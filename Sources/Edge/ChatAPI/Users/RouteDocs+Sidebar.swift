@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 extension RouteDoc {
     static let getSidebar = RouteDoc(
@@ -31,30 +32,4 @@ extension RouteDoc {
         details: .init(
             quota: "You can have at most \(SidebarLayout.sectionsMax) sections, and at most "
                 + "\(SidebarLayout.entriesMax) channels that are in a section or closed."))
-}
-
-extension Component {
-    static let sidebarSchema = Schema.object([
-        .init("version", .described(.count, "Rises with each change.")),
-        .init("sort", .sidebarSort),
-        .init(
-            "sections",
-            .map(.object([.init("name", .text), .init("position", .sectionPosition)]), keys: Schema.sectionPattern)),
-        .init(
-            "channels",
-            .map(
-                .object([.init("section", .nullable(.sectionID)), .init("closed_through", .nullable(.closedThrough))]),
-                keys: Schema.pattern(ChannelID.self))),
-    ])
-}
-
-extension Schema {
-    fileprivate static let sectionPattern = "^[a-z0-9-]{1,32}$"
-    fileprivate static let sectionID = Schema.described(
-        .text(pattern: Self.sectionPattern), "A key of `sections`, or `favorites`.")
-    fileprivate static let sectionPosition = Schema.described(
-        .integer(0...Int64(UInt32.max)), "Sections are shown in ascending order. A new section is last by default.")
-    fileprivate static let sidebarSort = Schema.choice { (sort: SidebarLayout.Sort) in sort.name }
-    fileprivate static let closedThrough = Schema.described(
-        .time, "Clients hide the conversation until its `last_message_at` is later than this.")
 }

@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import RouteKit
 
 extension RouteDoc {
     private static let group = Parameter.path("id", .id(UserGroupID.self), "The user group.")
@@ -50,14 +51,4 @@ extension RouteDoc {
         "listGroupMembers", .people, "List a user group's members, sorted by id.", [Self.group] + Parameter.page,
         answers: [.ok(.object(Component.listFields(.object([.init("user_id", .id(UserID.self))]))))],
         details: .init(subject: "user group"))
-}
-
-extension Component {
-    static let userGroupSchema = Schema.object([
-        .init("id", .id(UserGroupID.self)),
-        .init("handle", .described(.text, "What follows the `@` in a mention.")),
-        .init("name", .text),
-        .init("member_count", .count),
-        .init("is_member", .described(.bool, "True if you belong to the group.")),
-    ])
 }

@@ -6,12 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Messages that a user saved for later.
+/// Messages that a user saved for later.
+struct SavedRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var savedRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/saved", .bearer(.read), doc: .listSaved) { try await self.listSaved($0) },
             RestRoute(.get, "/v1/saved-ids", .bearer(.read), doc: .listSavedIDs) { call in
@@ -27,15 +29,17 @@ extension RestService {
             },
             RestRoute(.put, "/v1/saved/:id", .bearer(.write), doc: .saveMessage) { call in
                 let (message, actor) = (try call.pathMessageID(), try call.actor)
-                guard let view = try await self.answer(GetMessage(message, viewer: actor)), view.deletedAt == nil else {
+                guard let view = try await self.actions.answer(GetMessage(message, viewer: actor)),
+                    view.deletedAt == nil
+                else {
                     throw Problem(.notFound)
                 }
-                try await self.performRepeatedly(SetSaved(actor.user, message, isSaved: true))
+                try await self.actions.performRepeatedly(SetSaved(actor.user, message, isSaved: true))
                 return .noContent
             },
             RestRoute(.delete, "/v1/saved/:id", .bearer(.write), doc: .unsaveMessage) { call in
                 let command = SetSaved(try call.actor.user, try call.pathMessageID(), isSaved: false)
-                try await self.performRepeatedly(command)
+                try await self.actions.performRepeatedly(command)
                 return .noContent
             },
         ]
@@ -43,15 +47,15 @@ extension RestService {
 
     /// Nothing can be saved before version 4, and older nodes do not know the query.
     private func saved(_ call: RestCall) async throws -> [SavedMessage] {
-        guard self.chat.directory.registry.activeVersion >= .fourth else { return [] }
-        return try await self.answer(ListSaved(try call.actor.user), call.consistency)
+        guard self.actions.chat.directory.registry.activeVersion >= .fourth else { return [] }
+        return try await self.actions.answer(ListSaved(try call.actor.user), call.consistency)
     }
 
     /// An entry whose message the user can no longer read stays, without the message, so that it can be removed.
     private func listSaved(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let limit = Int(try call.limit())
-        let page = ListPage(name: "saved", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(name: "saved", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let before = try page.position(call.query["cursor"]) { SavedMessage(cursor: $0) }
         let rest = try await self.saved(call).drop { entry in before.map { entry >= $0 } ?? false }
         let entries = Array(rest.prefix(limit))
@@ -65,7 +69,7 @@ extension RestService {
                 writer.field("saved_at", entry.at)
                 if let view = messages[entry.message], view.deletedAt == nil {
                     writer.key("message")
-                    writer.message(view, showsClientID: view.author == actor.user, isBot: self.chat.isBot)
+                    writer.message(view, showsClientID: view.author == actor.user, isBot: self.actions.chat.isBot)
                 } else {
                     writer.nullField("message")
                 }

@@ -5,16 +5,18 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// What a person lets be posted later.
+/// What a person lets be posted later.
+struct ScheduledRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var scheduledRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/scheduled", .bearer(.read), doc: .listScheduled) { call in
                 let query = ListScheduled(try call.actor.user)
-                let messages = try await self.answer(query, call.consistency)
+                let messages = try await self.actions.answer(query, call.consistency)
                 return .json { writer in
                     writer.beginObject()
                     writer.key("items")
@@ -33,7 +35,7 @@ extension RestService {
                 try await self.changeScheduled($0)
             },
             RestRoute(.delete, "/v1/scheduled/:id", .bearer(.write), doc: .cancelScheduled) { call in
-                try await self.perform(CancelScheduled(try call.actor.user, try call.pathID()))
+                try await self.actions.perform(CancelScheduled(try call.actor.user, try call.pathID()))
                 return .noContent
             },
         ]
@@ -42,17 +44,17 @@ extension RestService {
     /// Whoever may not write to the channel now is told at once; who may not any more then is told by a notification.
     private func schedule(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let id: ScheduledID = try self.newID(for: call)
+        let id: ScheduledID = try self.actions.newID(for: call)
         // What the first of these requests has made stays made, though the channel may be closed to the author now.
         if call.isRepetition, let known = try await self.scheduled(id, of: actor.user) {
             return .json(.created) { $0.scheduled(known) }
         }
         var fields = FieldReader(try await call.object())
         let draft = MessageDraft(&fields)
-        let time = fields.futureTime("send_at", now: self.now(), daysMax: FormLimits.scheduleDaysMax)
+        let time = fields.futureTime("send_at", now: self.actions.now(), daysMax: FormLimits.scheduleDaysMax)
         if let problem = fields.problem { throw problem }
         guard let draft, let time else { throw Problem(.invalid) }
-        if draft.content.isAlsoInChannel, self.chat.directory.registry.activeVersion < .fourth {
+        if draft.content.isAlsoInChannel, self.actions.chat.directory.registry.activeVersion < .fourth {
             throw Problem(.unsupportedVersion)
         }
         let view = try await self.actions.channel(draft.channel, viewer: actor)
@@ -60,7 +62,7 @@ extension RestService {
         var content = try await self.contentForLater(draft, by: actor)
         if !content.files.isEmpty {
             content.files = try await self.postable(content.files, to: draft.channel, by: actor)
-            let others = try await self.answer(ListScheduled(actor.user)).filter { $0.id != id }
+            let others = try await self.actions.answer(ListScheduled(actor.user)).filter { $0.id != id }
             guard Set(others.flatMap(\.content.files)).isDisjoint(with: content.files) else {
                 throw Problem([
                     FieldError(field: "file_ids", detail: "must not be attached to another scheduled message")
@@ -68,12 +70,12 @@ extension RestService {
             }
         }
         let message = ScheduledMessage(
-            id: id, channel: draft.channel, content: content, sendAt: time, createdAt: self.now())
+            id: id, channel: draft.channel, content: content, sendAt: time, createdAt: self.actions.now())
         return try await self.schedule(message, by: actor)
     }
 
     private func contentForLater(_ draft: MessageDraft, by actor: Principal) async throws -> MessageContent {
-        var content = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content
+        var content = try await self.actions.messageChanges.addressed(draft, by: actor, findsOnline: false).content
         // Who is here now is not who will be.
         if case .here = content.broadcast { content.broadcast = nil }
         return content
@@ -86,7 +88,7 @@ extension RestService {
         var postable: [AttachedFile] = []
         for file in files {
             do {
-                let record = try await self.answer(GetFile(file.id, for: actor))
+                let record = try await self.actions.answer(GetFile(file.id, for: actor))
                 guard record.home == .channel(channel), record.uploader == actor.user, record.message == nil,
                     record.state != .pending, record.state != .infected
                 else { throw Problem(.notFound) }
@@ -107,7 +109,7 @@ extension RestService {
         let text = isNew("text") ? fields.editedText() : nil
         let time =
             isNew("send_at")
-            ? fields.futureTime("send_at", now: self.now(), daysMax: FormLimits.scheduleDaysMax) : nil
+            ? fields.futureTime("send_at", now: self.actions.now(), daysMax: FormLimits.scheduleDaysMax) : nil
         if let problem = fields.problem { throw problem }
         guard let known = try await self.scheduled(id, of: actor.user) else { throw Problem(.notFound) }
         var content: MessageContent?
@@ -116,7 +118,7 @@ extension RestService {
                 channel: known.channel, content: MessageContent(text: text, clientID: nil, thread: nil))
             content = try await self.contentForLater(draft, by: actor)
         }
-        let changed = try await self.performRepeatedly(
+        let changed = try await self.actions.performRepeatedly(
             ChangeScheduled(actor.user, id, content: content, sendAt: time),
             onInvalid: .outsideOfTime("send_at", daysMax: FormLimits.scheduleDaysMax))
         return .json { $0.scheduled(changed) }
@@ -126,7 +128,7 @@ extension RestService {
     private func schedule(_ message: ScheduledMessage, by actor: Principal) async throws -> RestAnswer {
         do {
             let command = ScheduleMessage(actor.user, message, by: actor)
-            let message = try await self.performRepeatedly(
+            let message = try await self.actions.performRepeatedly(
                 command, onInvalid: .outsideOfTime("send_at", daysMax: FormLimits.scheduleDaysMax))
             return .json(.created) { $0.scheduled(message) }
         } catch let problem as Problem where problem.code == .alreadyExists {
@@ -136,7 +138,7 @@ extension RestService {
     }
 
     private func scheduled(_ id: ScheduledID, of user: UserID) async throws -> ScheduledMessage? {
-        let all = try await self.answer(ListScheduled(user))
+        let all = try await self.actions.answer(ListScheduled(user))
         return all.first { $0.id == id }
     }
 }

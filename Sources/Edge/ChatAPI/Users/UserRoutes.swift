@@ -6,12 +6,14 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import UseCases
 
-// Profiles, and the caller's own sidebar.
+/// Profiles, and the caller's own sidebar.
+struct UserRoutes: Sendable {
+    let actions: ChatActions
 
-extension RestService {
-    var userRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/users/me", .bearer(.read), traits: .worksWithoutSecondFactor, doc: .getOwnUser) {
                 call in
@@ -28,21 +30,25 @@ extension RestService {
 
     private func profile(_ id: UserID, _ call: RestCall) async throws -> RestAnswer {
         let viewer = try call.actor
-        guard try await SharedPeople(self.chat).known(of: [id], to: viewer).contains(id) else {
+        guard try await SharedPeople(self.actions.chat).known(of: [id], to: viewer).contains(id) else {
             throw Problem(.notFound)
         }
         let view = UserView(of: id, by: viewer)
-        let (user, profile) = try await self.profile(of: id, call.consistency)
-        let factors = view == .full ? try await self.chat.secondFactors(of: id, consistency: call.consistency) : nil
-        return .json { $0.user(user, profile, bot: self.bot(id), hasSecondFactor: factors?.isEnrolled, view: view) }
+        let (user, profile) = try await self.actions.profile(of: id, call.consistency)
+        let factors =
+            view == .full ? try await self.actions.chat.secondFactors(of: id, consistency: call.consistency) : nil
+        return .json {
+            $0.user(user, profile, bot: self.actions.bot(id), hasSecondFactor: factors?.isEnrolled, view: view)
+        }
     }
 
     private func ownChannels(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let page = ListPage(name: "own channels", reader: actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(
+            name: "own channels", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let limit = Int(try call.limit())
         let after = try page.position(call.query["cursor"]) { ChannelID($0) }
-        let (ids, settings) = try await self.answer(GetSidebar(actor.user), call.consistency)
+        let (ids, settings) = try await self.actions.answer(GetSidebar(actor.user), call.consistency)
         let muted = Set(settings.overrides.lazy.filter(\.muted).map(\.channel))
         let rest = ids.sorted().drop { id in after.map { id <= $0 } ?? false }
         let states = try await self.actions.availableChannels(
@@ -56,50 +62,5 @@ extension RestService {
                 $0.sidebarChannel($1, isMuted: muted.contains($1.channel.id))
             }
         }
-    }
-}
-
-/// One list of one reader: opens and makes its cursors, writes its pages.
-struct ListPage: Sendable {
-    let name: String
-    let reader: UserID
-    let cursors: SignedCursors
-
-    /// Where the page begins; nil at the start.
-    ///
-    /// - Throws: the 422 of a cursor that is not of this list.
-    func position<Position>(_ cursor: String?, _ read: (String) -> Position?) throws(Problem) -> Position? {
-        guard let cursor else { return nil }
-        guard let text = self.cursors.position(of: cursor, list: self.name, reader: self.reader),
-            let position = read(text)
-        else { throw Problem([FieldError(field: "cursor", detail: "is not a valid cursor for this list")]) }
-        return position
-    }
-
-    /// How a list that goes on without stopped shards says so.
-    enum Shortfall {
-        case channels([ChannelID])
-        /// A search does not name channels: it cannot know which of them the reader may see.
-        case shards(Bool)
-    }
-
-    /// `{"items":[…],"next_cursor":…}`
-    func write<Item>(
-        _ items: [Item], next: String?, lacks: Shortfall? = nil, to writer: inout JSONWriter,
-        _ write: (inout JSONWriter, Item) -> Void
-    ) {
-        writer.beginObject()
-        writer.key("items")
-        writer.beginArray()
-        for item in items { write(&writer, item) }
-        writer.endArray()
-        writer.field(
-            "next_cursor", next.map { self.cursors.cursor(at: $0, list: self.name, reader: self.reader) })
-        switch lacks {
-        case .channels(let channels): writer.unavailableChannels(channels)
-        case .shards(let lacksSome): writer.field("complete", !lacksSome)
-        case nil: break
-        }
-        writer.endObject()
     }
 }

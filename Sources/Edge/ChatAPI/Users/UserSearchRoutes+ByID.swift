@@ -2,11 +2,12 @@ import ChatMachine
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import RouteKit
 import UseCases
 
 // People by their ids, several at once.
 
-extension RestService {
+extension UserSearchRoutes {
     /// People at most in one `GET /v1/users?ids=`: more ids would not fit into an address.
     static let namedUsersMax = 100
 
@@ -19,12 +20,12 @@ extension RestService {
         }
         var seen: Set<UserID> = []
         let ids = names.compactMap { UserID($0) }.filter { seen.insert($0).inserted }
-        let known = try await SharedPeople(self.chat).known(of: ids, to: actor)
+        let known = try await SharedPeople(self.actions.chat).known(of: ids, to: actor)
         let found = try await withThrowingTaskGroup(of: GetProfile.Answer?.self) { tasks in
             for id in ids where known.contains(id) {
                 tasks.addTask {
                     do {
-                        return try await self.listedProfile(of: id, call.consistency)
+                        return try await self.actions.listedProfile(of: id, call.consistency)
                     } catch let problem as Problem where problem.code == .notFound {
                         return nil
                     }
@@ -40,8 +41,8 @@ extension RestService {
             writer.beginArray()
             for person in ids.compactMap({ found[$0] }) {
                 writer.user(
-                    person.user, person.profile, bot: self.bot(person.user.id),
-                    hasSecondFactor: self.hasSecondFactor(person.user.id),
+                    person.user, person.profile, bot: self.actions.bot(person.user.id),
+                    hasSecondFactor: self.actions.hasSecondFactor(person.user.id),
                     view: UserView(of: person.user.id, by: actor))
             }
             writer.endArray()

@@ -2,14 +2,14 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import ObjectProtocol
+import RouteKit
 
 /// Makes the addresses at which this node takes and gives a file's bytes.
-struct FileAddresses: Sendable {
+package struct FileAddresses: Sendable {
     private let base: BaseURL
     private let keys: FileAccessKeys
     private let now: Timestamp
 
-    static let bucket = "files"
     /// Whatever a client signs for is taken; this is what it is told.
     static let region = "us-east-1"
     /// A gigabyte takes this long at 50 kB a second.
@@ -22,10 +22,10 @@ struct FileAddresses: Sendable {
         self.now = now
     }
 
-    static func path(of file: FileID) -> String { "/s3/\(Self.bucket)/\(file)" }
+    static func path(of file: FileID) -> String { "/s3/\(ObjectPath.bucket)/\(file)" }
 
-    struct Address: Sendable {
-        let url: String
+    package struct Address: Sendable {
+        package let url: String
         let expiresAt: Timestamp
     }
 
@@ -57,7 +57,7 @@ struct FileAddresses: Sendable {
         writer.beginObject()
         writer.field("endpoint", "\(self.base)/s3")
         writer.field("region", Self.region)
-        writer.field("bucket", Self.bucket)
+        writer.field("bucket", ObjectPath.bucket)
         writer.field("key", file.description)
         writer.field("access_key_id", accessKey)
         writer.field("secret_access_key", self.keys.secret(of: accessKey))
@@ -66,7 +66,7 @@ struct FileAddresses: Sendable {
     }
 
     /// For one POST of the bytes, which is what clients of Slack send.
-    func post(upload file: FileID, for actor: Principal) -> Address {
+    package func post(upload file: FileID, for actor: Principal) -> Address {
         let end = self.now.advanced(byMilliseconds: Self.uploadSeconds * 1_000)
         return self.address("POST", FileGrant(.write, file, for: actor, until: end), from: self.now, [])
     }

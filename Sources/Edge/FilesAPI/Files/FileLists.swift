@@ -7,17 +7,21 @@ import Foundation
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
+import UseCases
 
-// The files of a channel, and finding files by their names.
+/// The files of a channel, and finding files by their names.
+struct FileListRoutes: Sendable {
+    let actions: ChatActions
+    let limits: RateLimits
 
-extension RestService {
-    var fileListRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/channels/:id/files", .bearer(.read), doc: .listFiles) { call in
                 let channel: ChannelID = try call.pathID()
                 let name = try Self.part(ofName: "query", call)
                 return try await self.files("files \(channel) \(name ?? "")", call) { before, limit in
-                    try await self.answer(
+                    try await self.actions.answer(
                         ListFiles(in: channel, for: try call.actor, before: before, matching: name, limit: limit),
                         call.consistency)
                 } write: {
@@ -34,7 +38,7 @@ extension RestService {
         write: (inout JSONWriter, FileRecord) -> Void
     ) async throws -> RestAnswer {
         let limit = try call.limit()
-        let page = ListPage(name: list, reader: try call.actor.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(name: list, reader: try call.actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let before = try page.position(call.query["cursor"]) { FileID($0) }
         let files = try await find(before, limit)
         let next = files.count == Int(limit) ? files.last?.id.description : nil
@@ -54,17 +58,19 @@ extension RestService {
         let viewer = try call.actor
         let limit = try call.limit()
         let name = try Self.part(ofName: "q", call)
-        let filters = try Self.filters(call, with: try SearchText(""))
+        let filters = try call.searchFilters(with: try SearchText(""))
         guard name != nil || !filters.isEmpty else { throw Problem([FieldError(field: "q", detail: "is required")]) }
-        try self.spendSearch(viewer.user, call)
+        try self.limits.searches.spend(viewer.user, call.context)
         let list = "file search \(call.query["q"] ?? "") \(call.query["channel_id"] ?? "")"
-        let page = ListPage(name: list, reader: viewer.user, cursors: SignedCursors(try self.secrets()))
+        let page = ListPage(name: list, reader: viewer.user, cursors: SignedCursors(try self.actions.secrets()))
         let cursor = try page.position(call.query["cursor"]) { FileID($0) }
         var found = FoundFiles()
-        if let wanted = try await self.request(for: filters, nil, limit, call) {
+        if let wanted = try await self.actions.searchRequest(
+            for: filters, limit: limit, zone: call.searchZone, viewer: viewer.user, call.consistency)
+        {
             let channels =
                 wanted.channels.isEmpty
-                ? try await self.answer(GetSidebar(viewer.user), call.consistency).channels : wanted.channels
+                ? try await self.actions.answer(GetSidebar(viewer.user), call.consistency).channels : wanted.channels
             found = try await self.files(named: name, in: channels, before: cursor, wanted, viewer, call.consistency)
             if !wanted.channels.isEmpty, !found.stopped.isEmpty { throw ServiceError.unavailable(retryAfterSeconds: 1) }
         }
@@ -113,7 +119,7 @@ extension RestService {
             var found = FoundFiles()
             for (place, channel) in channels.enumerated() {
                 if place >= Self.askedAtOnce, let files = try await group.next() { found.add(files) }
-                let shard = self.chat.shard(of: channel)
+                let shard = self.actions.chat.shard(of: channel)
                 guard !found.stopped.contains(shard) else { continue }
                 group.addTask {
                     do {
@@ -147,7 +153,7 @@ extension RestService {
         var before = [cursor, latest].compactMap { $0 }.min()
         var found: [FileRecord] = []
         for _ in 0..<Self.pagesMax {
-            let page = try await self.answer(
+            let page = try await self.actions.answer(
                 ListFiles(in: channel, for: viewer, before: before, matching: name, limit: Self.pageLength), consistency
             )
             for file in page {

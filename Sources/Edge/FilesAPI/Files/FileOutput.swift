@@ -3,10 +3,11 @@ import ChatService
 import ClusterModel
 import Hummingbird
 import NIOCore
+import RouteKit
 import UseCases
 
 /// Gives a range of a file's bytes, chunk by chunk.
-struct FileOutput: Sendable {
+package struct FileOutput: Sendable {
     private let store: any ChunkStore
     private let shard: ShardID
     /// Those that have something of the range.
@@ -24,7 +25,7 @@ struct FileOutput: Sendable {
     private static let quickChunkTime = Duration.milliseconds(50)
 
     /// - Throws: what the store says of the first chunk.
-    init(
+    package init(
         _ chunks: [FileChunk], _ range: Range<UInt64>, of shard: ShardID, from store: any ChunkStore
     ) async throws(ServiceError) {
         var start: UInt64 = 0
@@ -47,7 +48,7 @@ struct FileOutput: Sendable {
     /// - Parameters:
     ///   - place: held until all is sent.
     ///   - watch: ends the connection of a client that does not read.
-    func body(_ place: TransferLedger.Place, _ watch: TransferWatch) -> ResponseBody {
+    package func body(_ place: TransferLedger.Place, _ watch: TransferWatch) -> ResponseBody {
         ResponseBody(contentLength: self.length) { writer in
             defer { withExtendedLifetime(place) {} }
             var quickChunks = 0

@@ -8,52 +8,41 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import ObjectProtocol
+import RouteKit
 import UseCases
 
-// Files: what there is of them, and where their bytes are to be sent and had. The bytes themselves: ObjectRoutes.swift.
+/// Files: what there is of them, and where their bytes are to be sent and had. The bytes themselves: ObjectRoutes.swift.
+struct FileRoutes: Sendable {
+    let actions: ChatActions
+    let storage: FileStorage
 
-extension RestService {
-    var files: FileActions { self.files(userQuota: self.settings.fileQuota) }
-
-    func files(userQuota: UInt64?) -> FileActions {
-        let limits = FileActions.Limits(
-            fileSize: self.settings.fileSizeMax, userQuota: userQuota,
-            workspaceQuota: self.settings.workspaceFileQuota)
-        let measure: FileActions.Measurer = { try await MediaSize.of($0, $1, in: $2, from: $3) }
-        return FileActions(self.actions, store: self.settings.chunks, limits: limits, measure: measure) {
-            firstBytes, name in
-            let kind = FileKind.of(firstBytes: firstBytes, name: name)
-            return (kind.contentType, kind.picture)
-        }
-    }
-
-    var fileRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [
             RestRoute(.post, "/v1/files", .bearer(.write), doc: .createFile) { try await self.createFile($0) },
             // Each request makes another address.
             RestRoute(.post, "/v1/files/:id/upload", .bearer(.write), keying: .ignored, doc: .resumeFile) { call in
-                let (file, pieces) = try await self.ownFile(call)
+                let (file, pieces) = try await self.storage.ownFile(call)
                 guard file.state == .pending else {
                     throw Problem(.conflict, detail: "The upload is already complete.")
                 }
-                return try self.answer(.ok, with: file, received: Self.received(file, pieces), call)
+                return try self.storage.uploadResponse(.ok, with: file, received: Self.received(file, pieces), call)
             },
             RestRoute(.post, "/v1/files/:id/complete", .bearer(.write), doc: .completeFile) {
-                try await self.completeFile($0)
+                try await self.storage.completeFile($0)
             },
             RestRoute(.get, "/v1/files/:id", .bearer(.read), doc: .getFile) { call in
                 let file = try await self.file(call)
                 guard file.state == .pending else { return .json { $0.file(file, received: file.size) } }
-                let (record, pieces) = try await self.answer(
+                let (record, pieces) = try await self.actions.answer(
                     GetFilePieces(file.id, for: try call.actor), call.consistency)
                 return .json { $0.file(record, received: Self.received(record, pieces)) }
             },
             RestRoute(.delete, "/v1/files/:id", .bearer(.write), doc: .deleteFile) { call in
-                try await self.removeFile(try self.fileID(call), by: try call.actor)
+                try await self.removeFile(try self.storage.fileID(call), by: try call.actor)
                 return .noContent
             },
             RestRoute(.post, "/v1/admin/files/:id/scan", .admin(.account), doc: .rescanFile) { call in
-                try await self.performRepeatedly(RescanFile(try self.fileID(call), by: try call.actor))
+                try await self.actions.performRepeatedly(RescanFile(try self.storage.fileID(call), by: try call.actor))
                 return .noContent
             },
             RestRoute(.get, "/v1/files/:id/download", .bearer(.read), doc: .downloadFile) {
@@ -65,31 +54,16 @@ extension RestService {
         ]
     }
 
-    /// The file that the path names. Somebody may have made up an id of a shard that there is not.
-    func fileID(_ call: RestCall) throws(Problem) -> FileID {
-        let file: FileID = try call.pathID()
-        guard file.shard == .directory || self.chat.channelShards.contains(file.shard) else { throw Problem(.notFound) }
-        return file
-    }
-
     private func file(_ call: RestCall) async throws -> FileRecord {
-        try await self.answer(GetFile(try self.fileID(call), for: try call.actor), call.consistency)
-    }
-
-    /// A file that the caller has uploaded, with what has come of it.
-    private func ownFile(_ call: RestCall) async throws -> (FileRecord, [FilePiece]) {
-        let actor = try call.actor
-        let (file, pieces) = try await self.answer(GetFilePieces(try self.fileID(call), for: actor))
-        guard file.uploader == actor.user else { throw Problem(.forbidden) }
-        return (file, pieces)
+        try await self.actions.answer(GetFile(try self.storage.fileID(call), for: try call.actor), call.consistency)
     }
 
     /// Before data version 4 a message keeps the name of its deleted file.
     private func removeFile(_ file: FileID, by actor: Principal) async throws {
-        guard self.chat.directory.registry.activeVersion >= .fourth,
-            let message = try await self.answer(GetFile(file, for: actor)).message
-        else { return try await self.performRepeatedly(RemoveFile(file, by: actor)) }
-        try await self.messageChanges.remove(file, from: message, by: actor)
+        guard self.actions.chat.directory.registry.activeVersion >= .fourth,
+            let message = try await self.actions.answer(GetFile(file, for: actor)).message
+        else { return try await self.actions.performRepeatedly(RemoveFile(file, by: actor)) }
+        try await self.actions.messageChanges.remove(file, from: message, by: actor)
     }
 
     private static func received(_ file: FileRecord, _ pieces: [FilePiece]) -> UInt64 {
@@ -99,16 +73,11 @@ extension RestService {
     // MARK: Uploading
 
     private func createFile(_ call: RestCall) async throws -> RestAnswer {
-        let file = try await self.files.begin(try NewFile(try await call.object()), by: try call.actor) { shard in
+        let file = try await self.storage.files.begin(try NewFile(try await call.object()), by: try call.actor) {
+            shard in
             try await self.newFileID(in: shard, call)
         }
-        return try self.answer(.created, with: file, received: 0, call)
-    }
-
-    func completeFile(_ call: RestCall) async throws -> RestAnswer {
-        let (file, pieces) = try await self.ownFile(call)
-        let record = try await self.files.complete(file, arrived: pieces, by: try call.actor)
-        return .json { $0.file(record, received: record.size) }
+        return try self.storage.uploadResponse(.created, with: file, received: 0, call)
     }
 
     /// Lists of files are in the order of their ids, so an id begins with its time. Under an idempotency key that is the
@@ -116,10 +85,10 @@ extension RestService {
     private func newFileID(in shard: ShardID, _ call: RestCall) async throws -> FileID {
         guard try call.idempotencyKey() != nil else {
             var generator = SystemRandomNumberGenerator()
-            return FileID(now: self.now(), in: shard, using: &generator)
+            return FileID(now: self.actions.now(), in: shard, using: &generator)
         }
-        let derived: FileID = try self.newID(for: call)
-        let minute = self.now().milliseconds / 60_000
+        let derived: FileID = try self.actions.newID(for: call)
+        let minute = self.actions.now().milliseconds / 60_000
         func id(_ minute: Int64) -> FileID {
             FileID(
                 high: UInt64(max(minute, 0) * 60_000) << 16 | derived.high & 0xFFFF,
@@ -128,7 +97,7 @@ extension RestService {
         guard call.isRepetition else { return id(minute) }
         for earlier in 0..<Self.repetitionMinutes {
             do {
-                return try await self.answer(GetFile(id(minute - earlier), for: try call.actor)).id
+                return try await self.actions.answer(GetFile(id(minute - earlier), for: try call.actor)).id
             } catch let problem as Problem where problem.code == .notFound {
                 continue
             }
@@ -139,29 +108,7 @@ extension RestService {
     /// A client that has no answer for so long begins anew; what it had begun goes after a day.
     private static let repetitionMinutes: Int64 = 10
 
-    /// `{file, upload}`
-    func answer(
-        _ status: HTTPResponse.Status, with file: FileRecord, received: UInt64, _ call: RestCall
-    ) throws -> RestAnswer {
-        let addresses = try self.addresses(call)
-        let actor = try call.actor
-        return .json(status) { writer in
-            writer.beginObject()
-            writer.key("file")
-            writer.file(file, received: received)
-            writer.key("upload")
-            addresses.write(upload: file.id, for: actor, to: &writer)
-            writer.endObject()
-        }
-    }
-
     // MARK: Downloading
-
-    func addresses(_ call: RestCall) throws -> FileAddresses {
-        FileAddresses(base: self.baseURL(call.request, call.context), try self.secrets(), at: self.now())
-    }
-
-    static let unscannedAdvice = "Upload it again, or ask an administrator to rescan it."
 
     /// 302 to the bytes, or their address as JSON for pages, which can not send a token with a picture's.
     private func address(_ purpose: FileGrant.Purpose, _ call: RestCall) async throws -> RestAnswer {
@@ -173,12 +120,13 @@ extension RestService {
         case .pending: throw Problem(.conflict, detail: "The upload is not complete.")
         case .scanning: throw Problem(.scanning)
         case .infected: throw Problem(.infected)
-        case .unscanned: throw Problem(.unscanned, detail: Self.unscannedAdvice)
+        case .unscanned: throw Problem.unscannedFile
         }
         guard purpose != .preview || file.preview != nil else {
             throw Problem(.notFound, detail: "The file has no thumbnail.")
         }
-        let address = try self.addresses(call).download(file.id, purpose, for: try call.actor, asAttachment: isSaved)
+        let address = try self.storage.addresses(call).download(
+            file.id, purpose, for: try call.actor, asAttachment: isSaved)
         guard isRedirected else {
             return .json { writer in
                 writer.beginObject()

@@ -5,22 +5,25 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-extension RestService {
-    var fileUsageRoutes: [RestRoute] {
+struct FileUsageRoutes: Sendable {
+    let storage: FileStorage
+
+    var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/files/usage", .bearer(.read), doc: .getFileUsage) { call in
                 let actor = try call.actor
-                let own = try await self.files.fileBytes(of: actor.user)
-                let all = actor.role == .admin ? try await self.files.fileBytes(of: nil) : nil
+                let own = try await self.storage.files.fileBytes(of: actor.user)
+                let all = actor.role == .admin ? try await self.storage.files.fileBytes(of: nil) : nil
                 return .json { writer in
                     writer.beginObject()
-                    Self.write(own, of: self.settings.fileQuota, to: &writer)
+                    Self.write(own, of: self.storage.settings.userQuota, to: &writer)
                     writer.key("workspace")
                     if let all {
                         writer.beginObject()
-                        Self.write(all, of: self.settings.workspaceFileQuota, to: &writer)
+                        Self.write(all, of: self.storage.settings.workspaceQuota, to: &writer)
                         writer.endObject()
                     } else {
                         writer.null()

@@ -5,18 +5,24 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import RouteKit
 import UseCases
 
-// Pictures that everybody sees: those of people, and custom emoji.
+/// Pictures that everybody sees: those of people, and custom emoji.
+struct MediaRoutes: Sendable {
+    let actions: ChatActions
+    let storage: FileStorage
+    /// Public pictures need no token, so whoever loads them takes no places from the files of others.
+    let pictureTransfers: TransferLedger
 
-extension RestService {
-    var mediaRoutes: [RestRoute] {
+    var routes: [RestRoute] {
         [RestRoute(.get, "/media/:id", .open, doc: .getMedia) { try await self.media($0) }]
     }
 
     /// The id is all that protects a picture, and it never names other bytes: whoever has loaded it may keep it.
     private func media(_ call: RestCall) async throws -> RestAnswer {
-        let (file, pieces) = try await self.answer(GetFilePieces(try self.fileID(call), for: nil), .local)
+        let (file, pieces) = try await self.actions.answer(
+            GetFilePieces(try self.storage.fileID(call), for: nil), .local)
         if case .channel = file.home { throw Problem(.notFound) }
         switch file.state {
         case .clean: break
@@ -37,9 +43,9 @@ extension RestService {
             return answer
         }
         guard let place = try await self.pictureTransfers.wait(for: file.uploader) else { throw Problem(.overloaded) }
-        let output = try await FileOutput(chunks, 0..<size, of: file.id.shard, from: try self.files.chunks())
+        let output = try await FileOutput(chunks, 0..<size, of: file.id.shard, from: try self.storage.files.chunks())
         answer.stream = output.body(
-            place, TransferWatch(call.context.channel, patience: self.settings.transferPatience))
+            place, TransferWatch(call.context.channel, patience: self.storage.settings.transferTimeout))
         return answer
     }
 }

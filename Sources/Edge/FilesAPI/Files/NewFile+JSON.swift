@@ -1,11 +1,12 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import RouteKit
 import UseCases
 
 extension NewFile {
     /// Reads the body of `POST /v1/files`, and reports all invalid fields at once.
-    init(_ object: JSONObject) throws(Problem) {
+    package init(_ object: JSONObject) throws(Problem) {
         var fields = FieldReader(object)
         let name = fields.string("name")
         if let error = name.flatMap(Self.error(inName:)) { fields.refuse("name", error) }
@@ -35,7 +36,7 @@ extension NewFile {
 
 extension Digest {
     /// - Returns: nil for anything but 64 hexadecimal digits.
-    init?(hexadecimal text: String) {
+    package init?(hexadecimal text: String) {
         guard text.utf8.count == 64, text.utf8.allSatisfy({ Character(UnicodeScalar($0)).isHexDigit }) else {
             return nil
         }

@@ -1,14 +1,15 @@
 import ChatModel
 import ClientProtocol
+import RouteKit
 import UseCases
 
 // What the contract says of files.
 
 extension RouteDoc {
     private static let file = Parameter.path("id", .id(FileID.self), "The file.")
-    static let begun = Schema.object([.init("file", .ref(.file)), .init("upload", .ref(.upload))])
+    package static let begun = Schema.object([.init("file", .ref(.file)), .init("upload", .ref(.upload))])
 
-    static let fileFields: [Schema.Field] = [
+    package static let fileFields: [Schema.Field] = [
         .init(
             "name",
             .described(
@@ -43,7 +44,7 @@ extension RouteDoc {
         answers: [.ok(Self.begun, "The file and the upload URL for the remaining bytes.")], refusals: [.conflict],
         details: .init(subject: "file", forbidden: "Only the user who started an upload can resume it."))
 
-    static let completeFile = RouteDoc(
+    package static let completeFile = RouteDoc(
         "completeFile", .files, "Complete an upload. The file can then be attached to a message.",
         [Self.file], answers: [.ok(.ref(.file), "The file. It is scanned next.")], refusals: [.invalid],
         details: .init(subject: "file", forbidden: "Only the user who started an upload can complete it."))

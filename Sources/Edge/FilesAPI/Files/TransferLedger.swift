@@ -1,12 +1,13 @@
 import ChatModel
 import NIOCore
+import RouteKit
 import Synchronization
 
 /// Counts the files that are on their way in or out, in all and by person: each takes up to four chunks of memory,
 /// and six while there are few. Thread-safe.
-final class TransferLedger: Sendable {
+package final class TransferLedger: Sendable {
     /// One place. It is free again when nobody holds this any more.
-    final class Place: Sendable {
+    package final class Place: Sendable {
         private let ledger: TransferLedger
         private let user: UserID
 
@@ -45,7 +46,7 @@ final class TransferLedger: Sendable {
     var areFew: Bool { self.counts.withLock { $0.total <= 8 } }
 
     /// Waits a while for a place: a page with many pictures asks for all of them at once.
-    func wait(for user: UserID) async throws -> Place? {
+    package func wait(for user: UserID) async throws -> Place? {
         for _ in 0..<Self.attempts {
             if let place = self.place(for: user) { return place }
             try await Task.sleep(for: Self.pause)
@@ -66,11 +67,11 @@ final class TransferLedger: Sendable {
 }
 
 /// Closes a connection on which nothing of a file has moved for too long. Thread-safe.
-final class TransferWatch: Sendable {
+package final class TransferWatch: Sendable {
     private let lastMove = Mutex(NIODeadline.now())
     private let task = Mutex<RepeatedTask?>(nil)
 
-    init(_ channel: any Channel, patience: TimeAmount) {
+    package init(_ channel: any Channel, patience: TimeAmount) {
         let check = TimeAmount.nanoseconds(max(patience.nanoseconds / 4, 1_000_000))
         let task = channel.eventLoop.scheduleRepeatedTask(initialDelay: check, delay: check) { [weak self] task in
             guard let self else { return task.cancel() }

@@ -1,13 +1,14 @@
 import HTTPTypes
 import Hummingbird
 import ObjectProtocol
+import RouteKit
 
-/// HeadBucket and CreateBucket. Clients such as rclone make sure of the bucket before an upload. It always exists.
-func addBucket(_ rest: RestService, to router: Router<RestContext>) {
-    for method in [HTTPRequest.Method.get, .put] {
-        router.on(RouterPath("/s3/\(FileAddresses.bucket)"), method: method) { request, context in
+extension ObjectRoutes {
+    /// HeadBucket and CreateBucket. Clients such as rclone make sure of the bucket before an upload. It always exists.
+    func bucketRoute(_ method: HTTPRequest.Method) -> ProtocolRoute {
+        ProtocolRoute(method, "/s3/\(ObjectPath.bucket)") { request, context in
             do {
-                let call = try await rest.objectCall(request, context, isForBucket: true)
+                let call = try await self.objectCall(request, context, isForBucket: true)
                 guard request.method != .get, call.signed.query.allSatisfy({ $0.name.lowercased().hasPrefix("x-") })
                 else { throw ObjectError(.notImplemented, "The bucket cannot be listed or configured.") }
                 return Response(status: .ok)

@@ -1,3 +1,5 @@
+import RouteKit
+
 /// `Range` of a GET and `Content-Range` of a PUT (RFC 9110, section 14).
 enum ByteRange {
     enum Choice: Equatable {

@@ -1,5 +1,6 @@
 import Glibc
 import HTTPTypes
+import RouteKit
 
 /// The conditional headers of a download, evaluated in the order of RFC 9110, section 13.2.2.
 struct FileConditions {

@@ -5,6 +5,7 @@ import Crypto
 import Hummingbird
 import NIOCore
 import ObjectProtocol
+import RouteKit
 import UseCases
 
 /// Takes a file's bytes from a request's body: cuts them into chunks, has those kept, and tells of every piece that is

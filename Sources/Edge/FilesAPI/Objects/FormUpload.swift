@@ -3,6 +3,7 @@ import HookPayloads
 import Hummingbird
 import NIOCore
 import ObjectProtocol
+import RouteKit
 
 extension ObjectCall {
     /// If the body is a multipart form, as Grafana and `curl -F` send it, the same call with only the form's file.

@@ -8,6 +8,7 @@ import Hummingbird
 import NIOCore
 import NIOHTTP1
 import ObjectProtocol
+import RouteKit
 import UseCases
 
 /// A request in S3's protocol whose signature was checked.
@@ -38,7 +39,7 @@ struct ObjectCall: Sendable {
     }
 }
 
-extension RestService {
+extension ObjectRoutes {
     /// Who asks, and what its access key allows.
     func objectCall(_ request: Request, _ context: RestContext, isForBucket: Bool = false) async throws -> ObjectCall {
         let file = context.parameters.get("id").flatMap(FileID.init)
@@ -51,9 +52,9 @@ extension RestService {
         else { throw ObjectError(.invalidRequest, "The URL cannot be decoded.") }
         let signature = try RequestSignature(of: signed)
         guard let grant = FileGrant(accessKey: signature.accessKey) else { throw ObjectError(.invalidAccessKey) }
-        let secret = FileAccessKeys(try self.secrets()).secret(of: signature.accessKey)
-        let now = self.now()
-        let signing = try signature.verify(signed, behind: self.configuredBaseURL, secret: secret, at: now)
+        let secret = FileAccessKeys(try self.actions.secrets()).secret(of: signature.accessKey)
+        let now = self.actions.now()
+        let signing = try signature.verify(signed, behind: self.actions.configuredBaseURL, secret: secret, at: now)
         context.caller?.identify(as: grant.actor.user)
         guard isForBucket || grant.file == file else {
             throw ObjectError(.accessDenied, "The access key is for another file.")
@@ -61,40 +62,18 @@ extension RestService {
         guard grant.expiresAt.milliseconds > now.milliseconds else {
             throw ObjectError(.accessDenied, "The access key has expired.")
         }
-        let accounts = self.chat.directory.accounts
-        guard try await self.isSignedIn(grant.actor) else {
+        let accounts = self.actions.chat.directory.accounts
+        guard try await self.actions.isSignedIn(grant.actor) else {
             throw ObjectError(.accessDenied, "The session that requested this access key has ended.")
         }
         let role = accounts[grant.actor.user]?.role ?? grant.actor.role
         let actor = Principal(user: grant.actor.user, role: role, session: grant.actor.session)
-        guard try await !self.chat.lacksSecondFactor(actor) else {
+        guard try await !self.actions.chat.lacksSecondFactor(actor) else {
             throw ObjectError(.accessDenied, "The session that requested this access key lacks a second factor.")
         }
         return ObjectCall(
             request: request, context: context, signed: signed, payload: signature.payload, signing: signing,
             grant: grant, actor: actor)
-    }
-
-    /// The directory forgets a revoked session long before an access key expires, so this also asks the user's shard.
-    func isSignedIn(_ actor: Principal) async throws -> Bool {
-        let directory = self.chat.directory
-        guard !directory.accounts.haveEnded(actor.user, actor.session),
-            !directory.revokedSessions.contains(actor.session)
-        else { return false }
-        // No shard stores a bot's session.
-        if actor.isBot { return true }
-        // Nor that of a provider's token, whose revocation outlasts an access key.
-        if actor.session.isOfProviderToken { return true }
-        // A local replica answers without a majority, but may not have a new session yet.
-        for consistency in [Consistency.local, .linearizable] {
-            do throws(ServiceError) {
-                _ = try await self.chat.answer(GetSession(actor.user, actor.session), consistency: consistency)
-                return true
-            } catch .refused(.sessionEnded) {
-                continue
-            }
-        }
-        return false
     }
 }
 

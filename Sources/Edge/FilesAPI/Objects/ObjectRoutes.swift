@@ -8,34 +8,11 @@ import Hummingbird
 import Logging
 import NIOCore
 import ObjectProtocol
+import RouteKit
 import UseCases
 
 // The bytes of files in S3's protocol, for browsers with a signed address and for whatever speaks S3. It is Amazon's
 // contract and not ours: docs/api/files.md tells which parts there are.
-
-/// Where objects are.
-enum ObjectPath {
-    private static let folder = "/s3/\(FileAddresses.bucket)/"
-    static let route = Self.folder + ":id"
-    static func contains(_ target: String) -> Bool { target.hasPrefix(Self.folder) }
-}
-
-/// Adds the routes. They answer in XML, and are no part of the API's contract.
-func addObjects(_ rest: RestService, to router: Router<RestContext>) {
-    let operations: [(HTTPRequest.Method, @Sendable (ObjectCall) async throws -> Response)] = [
-        (.get, rest.getObject), (.put, rest.putObject), (.post, rest.postObject), (.delete, rest.deleteObject),
-    ]
-    addBucket(rest, to: router)
-    for (method, operation) in operations {
-        router.on(RouterPath(ObjectPath.route), method: method) { request, context in
-            do {
-                return try await operation(try await rest.objectCall(request, context))
-            } catch {
-                return ObjectAnswer.refusal(error, request, context)
-            }
-        }
-    }
-}
 
 enum ObjectAnswer {
     static func xml(_ document: String, status: HTTPResponse.Status = .ok) -> Response {
@@ -60,10 +37,29 @@ enum ObjectAnswer {
     }
 }
 
-extension RestService {
+struct ObjectRoutes: Sendable {
+    let actions: ChatActions
+    let storage: FileStorage
+
+    var routes: [ProtocolRoute] {
+        let operations: [(HTTPRequest.Method, @Sendable (ObjectCall) async throws -> Response)] = [
+            (.get, self.getObject), (.put, self.putObject), (.post, self.postObject), (.delete, self.deleteObject),
+        ]
+        let objects: [ProtocolRoute] = operations.map { method, operation in
+            ProtocolRoute(method, ObjectPath.route) { request, context in
+                do {
+                    return try await operation(try await self.objectCall(request, context))
+                } catch {
+                    return ObjectAnswer.refusal(error, request, context)
+                }
+            }
+        }
+        return objects + [self.bucketRoute(.get), self.bucketRoute(.put)]
+    }
+
     /// GetObject and, through it, HeadObject; ListParts for an upload.
     fileprivate func getObject(_ call: ObjectCall) async throws -> Response {
-        let (file, pieces) = try await self.answer(GetFilePieces(call.file, for: call.actor))
+        let (file, pieces) = try await self.actions.answer(GetFilePieces(call.file, for: call.actor))
         if call.uploadID != nil { return try self.listParts(file, pieces, call) }
         switch call.grant.purpose {
         case .read:
@@ -132,9 +128,11 @@ extension RestService {
                 status: status, headers: headers,
                 body: ResponseBody(contentLength: range.count) { try await $0.finish(nil) })
         }
-        guard let place = try await self.transfers.wait(for: call.actor.user) else { throw ObjectError(.slowDown) }
-        let output = try await FileOutput(chunks, range, of: file.id.shard, from: try self.files.chunks())
-        let watch = TransferWatch(call.context.channel, patience: self.settings.transferPatience)
+        guard let place = try await self.storage.transfers.wait(for: call.actor.user) else {
+            throw ObjectError(.slowDown)
+        }
+        let output = try await FileOutput(chunks, range, of: file.id.shard, from: try self.storage.files.chunks())
+        let watch = TransferWatch(call.context.channel, patience: self.storage.settings.transferTimeout)
         return Response(status: status, headers: headers, body: output.body(place, watch))
     }
 }

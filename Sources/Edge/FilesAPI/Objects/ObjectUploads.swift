@@ -6,15 +6,16 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import ObjectProtocol
+import RouteKit
 import UseCases
 
 // PutObject and multipart uploads. An upload has no state but the file's pieces, so its id is the file's.
 
-extension RestService {
+extension ObjectRoutes {
     /// PutObject, with `Content-Range` for a part of it, and UploadPart.
     func putObject(_ call: ObjectCall) async throws -> Response {
         guard call.grant.purpose == .write else { throw ObjectError(.accessDenied) }
-        let (file, pieces) = try await self.answer(GetFilePieces(call.file, for: call.actor))
+        let (file, pieces) = try await self.actions.answer(GetFilePieces(call.file, for: call.actor))
         if let source = call.request.headers[.copySource] { return try Self.copy(source, onto: file, pieces, call) }
         guard file.state == .pending else { throw ObjectError(.invalidState, "The upload is already complete.") }
         let isChunked = if case .chunked = call.payload { true } else { false }
@@ -40,7 +41,7 @@ extension RestService {
     private static func copy(
         _ source: String, onto file: FileRecord, _ pieces: [FilePiece], _ call: ObjectCall
     ) throws(ObjectError) -> Response {
-        guard source.drop(while: { $0 == "/" }) == "\(FileAddresses.bucket)/\(file.id)", call.uploadID == nil else {
+        guard source.drop(while: { $0 == "/" }) == "\(ObjectPath.bucket)/\(file.id)", call.uploadID == nil else {
             throw ObjectError(.notImplemented)
         }
         try Self.checkArrived(file, pieces)
@@ -86,17 +87,19 @@ extension RestService {
     private func takeIn(
         _ cut: FileIntake.Cut, _ size: UInt64, _ sha256: Digest?, _ call: ObjectCall
     ) async throws -> Response {
-        guard let place = try await self.transfers.wait(for: call.actor.user) else { throw ObjectError(.slowDown) }
+        guard let place = try await self.storage.transfers.wait(for: call.actor.user) else {
+            throw ObjectError(.slowDown)
+        }
         defer { withExtendedLifetime(place) {} }
         let fields = call.request.headers
         let announced = fields[.trailerNames]?.lowercased()
         let checksum = ChecksumKind.allCases.first { call.signed.header($0.field) != nil || $0.field == announced }
         let signedHash: String? = if case .hash(let hash) = call.payload { hash } else { nil }
         let intake = FileIntake(
-            store: try self.files.chunks(), shard: call.file.shard, cut: cut, size: size,
+            store: try self.storage.files.chunks(), shard: call.file.shard, cut: cut, size: size,
             hashes: sha256 != nil || signedHash != nil, checksum: checksum,
-            chunksUnderWayMax: self.transfers.areFew ? 6 : 4,
-            watch: TransferWatch(call.context.channel, patience: self.settings.transferPatience))
+            chunksUnderWayMax: self.storage.transfers.areFew ? 6 : 4,
+            watch: TransferWatch(call.context.channel, patience: self.storage.settings.transferTimeout))
         var chunked: ChunkedBody?
         if case .chunked(let isSigned, _) = call.payload {
             chunked = ChunkedBody(signing: isSigned ? call.signing : nil)
@@ -121,7 +124,7 @@ extension RestService {
                         "\(checksum.field) is \(expected ?? "missing"), but the received bytes have \(found).")
                 }
             } keep: { piece in
-                _ = try await self.performRepeatedly(PutFilePiece(call.file, piece, by: call.actor))
+                _ = try await self.actions.performRepeatedly(PutFilePiece(call.file, piece, by: call.actor))
             }
         }
         var response = Response(status: .ok, headers: [.eTag: MultipartUpload.tag(of: taken.pieces)])
@@ -140,11 +143,11 @@ extension RestService {
     /// CreateMultipartUpload and CompleteMultipartUpload.
     func postObject(_ call: ObjectCall) async throws -> Response {
         guard call.grant.purpose == .write else { throw ObjectError(.accessDenied) }
-        let (file, pieces) = try await self.answer(GetFilePieces(call.file, for: call.actor))
+        let (file, pieces) = try await self.actions.answer(GetFilePieces(call.file, for: call.actor))
         let key = file.id.description
         if call.signed.parameter("uploads") != nil {
             guard file.state == .pending else { throw ObjectError(.invalidState, "The upload is already complete.") }
-            return ObjectAnswer.xml(MultipartUpload.begun(bucket: FileAddresses.bucket, key: key, id: key))
+            return ObjectAnswer.xml(MultipartUpload.begun(bucket: ObjectPath.bucket, key: key, id: key))
         }
         guard call.uploadID != nil else {
             // The POST of a Slack client. S3's own operations without an upload are signed in the header.
@@ -162,12 +165,12 @@ extension RestService {
                 else { throw ObjectError(.invalidPart, "Part \(part.number) was not uploaded with this ETag.") }
                 return piece
             }
-            _ = try await self.files.complete(file, chosen, by: call.actor)
+            _ = try await self.storage.files.complete(file, chosen, by: call.actor)
         }
         return ObjectAnswer.xml(
             MultipartUpload.completed(
-                bucket: FileAddresses.bucket, key: key,
-                location: "\(self.baseURL(call.request, call.context))\(FileAddresses.path(of: file.id))",
+                bucket: ObjectPath.bucket, key: key,
+                location: "\(self.actions.baseURL(call.request, call.context))\(FileAddresses.path(of: file.id))",
                 tag: MultipartUpload.tag(of: chosen)))
     }
 
@@ -178,7 +181,7 @@ extension RestService {
         let key = file.id.description
         return ObjectAnswer.xml(
             MultipartUpload.parts(
-                bucket: FileAddresses.bucket, key: key, id: key, pieces: pieces,
+                bucket: ObjectPath.bucket, key: key, id: key, pieces: pieces,
                 after: UInt16(try call.number("part-number-marker", in: 0...Int(UInt16.max), or: 0)),
                 limit: try call.number("max-parts", in: 1...1_000, or: 1_000), at: file.createdAt))
     }

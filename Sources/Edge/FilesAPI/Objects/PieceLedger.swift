@@ -1,6 +1,7 @@
 import ChatModel
 import ClusterModel
 import Crypto
+import RouteKit
 import Synchronization
 
 /// The pieces of an upload whose chunks are on their way to disks.

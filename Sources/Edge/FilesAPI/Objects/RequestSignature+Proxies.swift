@@ -1,5 +1,6 @@
 import ClusterModel
 import ObjectProtocol
+import RouteKit
 
 extension RequestSignature {
     /// Verifies a request as it arrived, or else as its sender may have signed it.

@@ -3,6 +3,7 @@ import Crypto
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RouteKit
 
 /// A file of the page as it is sent.
 struct PageFile: Sendable {
@@ -81,17 +82,6 @@ extension PageFile {
             connect-src \(connections); manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; \
             require-trusted-types-for 'script'; trusted-types worker highlighter clipboard
             """
-    }
-}
-
-/// `If-None-Match` (RFC 9110, 13.1.2), compared weakly.
-enum EntityTags {
-    static func match(_ tag: String, in fields: [String]) -> Bool {
-        fields.flatMap { $0.split(separator: ",") }.contains { candidate in
-            var candidate = candidate.trimmingSpaces
-            if candidate.hasPrefix("W/") { candidate = candidate.dropFirst(2) }
-            return candidate == "*" || candidate == tag
-        }
     }
 }
 

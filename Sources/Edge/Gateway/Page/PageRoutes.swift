@@ -1,6 +1,7 @@
 import ClientProtocol
 import HTTPTypes
 import Hummingbird
+import RouteKit
 
 // The page: `/` is its document, `/page/VERSION/…` are its files. Its places are fragments (`/#/c/…`): no other path belongs
 // to it, and the secret of an invite does not reach the logs of proxies.

@@ -1,6 +1,7 @@
 import ClientProtocol
 import HTTPTypes
 import Hummingbird
+import RouteKit
 
 /// Answers a known path under another method with a 405 that names the path's methods.
 ///

@@ -1,6 +1,7 @@
 import ChatService
 import ClientProtocol
 import Hummingbird
+import RouteKit
 import Telemetry
 
 /// The routes of `--metrics-listen`: the metrics, and the same probes as on the client port.
@@ -11,7 +12,7 @@ package func buildMonitoringRouter(service: any ChatService, metrics: Metrics = 
     router.get("/health") { _, _ in RestAnswer.health.response }
     router.get("/ready") { _, _ -> Response in
         do throws(Problem) {
-            return try RestService.readiness(of: service).response
+            return try NodeRoutes.readiness(of: service).response
         } catch {
             return RestAnswer.problem(error, requestID: RequestName.make()).response
         }

@@ -4,8 +4,10 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import RouteKit
 import Synchronization
 import Telemetry
+import UseCases
 
 // What anyone may ask: whether the node lives, whether it serves, what it counts, whose signatures it trusts.
 
@@ -23,16 +25,27 @@ extension RestAnswer {
     }
 }
 
-extension RestService {
-    var openRoutes: [RestRoute] {
+struct NodeRoutes: Sendable {
+    let actions: ChatActions
+    let authenticator: Authenticator
+    /// nil where `/metrics` has a listener of its own.
+    let metrics: Metrics?
+
+    /// The node's routes, then `others`, then the document that describes them all.
+    func surrounding(_ others: [RestRoute]) -> [RestRoute] {
+        let routes = self.routes + others
+        return routes + [self.contractRoute(beside: routes)]
+    }
+
+    private var routes: [RestRoute] {
         var routes: [RestRoute] = [
             RestRoute(.get, "/health", .open, doc: .getHealth) { _ in .health },
-            RestRoute(.get, "/ready", .open, doc: .getReadiness) { _ in try Self.readiness(of: self.chat) },
+            RestRoute(.get, "/ready", .open, doc: .getReadiness) { _ in try Self.readiness(of: self.actions.chat) },
             RestRoute(.get, "/.well-known/jwks.json", .open, doc: .getKeySet) { _ in try await self.keySet() },
         ]
-        if self.settings.servesMetrics {
+        if let metrics {
             routes.append(
-                RestRoute(.get, "/metrics", .open, doc: .getMetrics) { _ in await .metrics(self.metrics) })
+                RestRoute(.get, "/metrics", .open, doc: .getMetrics) { _ in await .metrics(metrics) })
         }
         return routes
     }
@@ -98,14 +111,13 @@ extension RestService {
     }
 
     /// `GET /openapi.json`: a document about `routes` and itself, made once.
-    func contractRoute(beside routes: [RestRoute]) -> RestRoute {
-        let operation = RouteOperation(
-            method: .get, path: "/openapi.json", access: .open, keying: .ignored, traits: [], doc: .getContract)
+    private func contractRoute(beside routes: [RestRoute]) -> RestRoute {
+        let operation = RouteOperation(.get, "/openapi.json", .open, doc: .getContract)
         let operations = routes.map(\.operation) + [operation]
         // Written for the first request: most nodes never get one. The key is the path under which the client sees the API.
         let written = Mutex<[String: RestAnswer]>([:])
         return RestRoute(operation) { call in
-            let path = self.baseURL(call.request, call.context).path
+            let path = self.actions.baseURL(call.request, call.context).path
             return written.withLock { written in
                 if let answer = written[path] { return answer }
                 var answer = RestAnswer.json(.ok, OpenAPIDocument(operations, basePath: path).bytes)

@@ -7,6 +7,7 @@ import Identity
 import Logging
 import NIOCore
 import NIOHTTP1
+import RouteKit
 import Telemetry
 import UseCases
 

@@ -1,6 +1,7 @@
 import ClientProtocol
 import NIOCore
 import NIOHTTP1
+import RouteKit
 
 /// An answer that the listener gives itself, before any route: always a problem, always the last of its connection.
 struct DirectReply: Sendable {

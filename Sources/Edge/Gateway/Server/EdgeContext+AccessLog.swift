@@ -1,6 +1,7 @@
 import Identity
 import NIOCore
 import NIOHTTP1
+import RouteKit
 
 extension EdgeContext {
     /// Logs a response that the listener gives itself: to a WebSocket handshake, or to a request that reaches no route.

@@ -6,6 +6,7 @@ import Identity
 import Logging
 import NIOCore
 import NIOHTTPTypes
+import RouteKit
 import Synchronization
 
 /// A connection that speaks HTTP and therefore gets a task; WebSockets never do.

@@ -5,6 +5,7 @@ import NIOCore
 import NIOHTTP1
 import NIOSSL
 import NIOTLS
+import RouteKit
 import Synchronization
 
 /// Sets up the pipeline of an accepted connection.

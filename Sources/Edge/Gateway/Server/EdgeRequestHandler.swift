@@ -6,6 +6,7 @@ import NIOCore
 import NIOHTTP1
 import NIOHTTPTypes
 import NIOHTTPTypesHTTP1
+import RouteKit
 import SlackApps
 
 /// Reads a connection's requests and decides what the connection is: HTTP, or a WebSocket from some request on.
@@ -459,9 +460,6 @@ extension EdgeRequestHandler {
         context.eventLoop.scheduleTask(in: .seconds(1)) { bound.value.close(promise: nil) }
     }
 }
-
-/// A route wants the body of its request: a client that waits for a word (`Expect: 100-continue`) gets it.
-struct BodyWanted: Sendable {}
 
 extension HTTPVersion {
     fileprivate var isBefore1_1: Bool { self.major < 1 || self == .http1_0 }

@@ -12,6 +12,7 @@ import NIOCore
 import NIOHTTP1
 import NIOHTTPTypes
 import NIOPosix
+import RouteKit
 import SlackApps
 import Synchronization
 

@@ -1,4 +1,5 @@
 import NIOCore
+import RouteKit
 import SlackApps
 
 /// How a node's client listener behaves. A value; fixed for the life of a ``GatewayServer``.

@@ -5,6 +5,7 @@ import Identity
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import RouteKit
 
 /// The plain HTTP port of a node that serves TLS. It answers ACME challenges and redirects everything else to HTTPS.
 package struct RedirectServer: Sendable {

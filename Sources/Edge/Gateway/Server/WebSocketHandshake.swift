@@ -1,4 +1,5 @@
 import NIOHTTP1
+import RouteKit
 
 /// A `GET /ws` that may become a socket (RFC 6455, section 4.2).
 struct WebSocketHandshake: Sendable {

@@ -3,6 +3,7 @@ import ClientProtocol
 import ClusterModel
 import Fanout
 import NIOCore
+import RouteKit
 import SlackApps
 
 /// The WebSocket of a Slack app in Socket Mode: framing and limits. `AppConnection` has the protocol. Lives on its

@@ -5,6 +5,7 @@ import ClientProtocol
 import ClusterModel
 import Fanout
 import NIOCore
+import RouteKit
 
 /// A WebSocket of one client: the shell round ``WebSocketDecoder`` and ``ConnectionState``. Costs no task; lives on
 /// its channel's event loop and is touched there only.

@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Identity
+import RouteKit
 
 /// Both clocks of an input: one that only goes forward, for deadlines, and the wall's, for tokens.
 struct SocketTime: Sendable, Hashable {

@@ -4,6 +4,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import NIOCore
+import RouteKit
 import UseCases
 
 // What clients change over the socket beside new messages: the same commands as over REST, answered by what they change.

@@ -9,6 +9,7 @@ import DequeModule
 import Fanout
 import Identity
 import NIOCore
+import RouteKit
 import UseCases
 
 // What sockets ask of the cluster. Each goes out without holding anything up and comes back through the inbox,

@@ -7,6 +7,7 @@ import ClusterModel
 import DequeModule
 import Fanout
 import NIOCore
+import RouteKit
 import Synchronization
 
 /// The socket side of one event loop: its sockets, their rooms, users and clocks.

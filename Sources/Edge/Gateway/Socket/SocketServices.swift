@@ -7,6 +7,7 @@ import Foundation
 import Identity
 import Logging
 import NIOCore
+import RouteKit
 
 /// What all sockets of a node share. Thread-safe.
 struct SocketServices: Sendable {

@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Dispatch
+import Foundation
 import Identity
 import Synchronization
 import Telemetry
@@ -12,7 +13,7 @@ import Telemetry
 /// new ones are dropped and counted.
 package final class AccessLog: Sendable {
     /// Has no field for the path, the query or the body: they can hold tokens and the texts of messages.
-    struct Entry {
+    package struct Entry {
         let requestID: String
         let client: ClientAddress
         /// nil if the request could not be parsed.
@@ -20,17 +21,33 @@ package final class AccessLog: Sendable {
         /// The route's pattern, such as `/v1/users/{id}`; nil if no route matched.
         let route: String?
         let status: Int
-        var elapsed = Duration.zero
+        var elapsed: Duration
         var user: UserID?
         let userAgent: String?
+
+        package init(
+            requestID: String, client: ClientAddress, method: String?, route: String?, status: Int,
+            elapsed: Duration = .zero, user: UserID? = nil, userAgent: String?
+        ) {
+            self.requestID = requestID
+            self.client = client
+            self.method = method
+            self.route = route
+            self.status = status
+            self.elapsed = elapsed
+            self.user = user
+            self.userAgent = userAgent
+        }
     }
 
     /// Where a route leaves the user that it has authenticated.
-    final class Caller: Sendable {
+    package final class Caller: Sendable {
         private let user = Mutex<UserID?>(nil)
 
-        var userID: UserID? { self.user.withLock { $0 } }
-        func identify(as id: UserID) { self.user.withLock { $0 = id } }
+        package init() {}
+
+        package var userID: UserID? { self.user.withLock { $0 } }
+        package func identify(as id: UserID) { self.user.withLock { $0 = id } }
     }
 
     private static let methodBytesMax = 16
@@ -52,8 +69,8 @@ package final class AccessLog: Sendable {
             "roost_access_log_dropped_total", "Access log lines lost because the destination was too slow or failed.")
     }
 
-    func record(_ entry: Entry) {
-        let line = Self.line(entry, at: SocketServices.now().wall)
+    package func record(_ entry: Entry) {
+        let line = Self.line(entry, at: Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1_000)))
         let isFirst = self.waiting.withLock { waiting in
             guard waiting.count + line.count <= self.waitingBytesMax else {
                 self.dropped.increment()

@@ -2,20 +2,21 @@ import ChatModel
 import ChatService
 import HTTPTypes
 import Hummingbird
+import UseCases
 
 /// The start of the URLs that a node hands out, such as `https://example.com/chat`.
-struct BaseURL: Hashable, Sendable, CustomStringConvertible {
-    let scheme: String
+package struct BaseURL: Hashable, Sendable, CustomStringConvertible {
+    package let scheme: String
     /// Host and port.
-    let authority: String
+    package let authority: String
     /// The prefix that a proxy removes. Empty, or with a slash at the start and none at the end.
-    let path: String
+    package let path: String
 
-    var origin: String { "\(self.scheme)://\(self.authority)" }
-    var description: String { self.origin + self.path }
+    package var origin: String { "\(self.scheme)://\(self.authority)" }
+    package var description: String { self.origin + self.path }
 
     /// Parses the setting `public_url` or a node's `--public-url`, and normalizes it as a client does for `Host`.
-    init?(_ url: String?) {
+    package init?(_ url: String?) {
         let parts = url?.split(separator: "/") ?? []
         guard parts.count >= 2 else { return nil }
         self.scheme = parts[0].dropLast().lowercased()
@@ -29,7 +30,7 @@ struct BaseURL: Hashable, Sendable, CustomStringConvertible {
     ///
     /// That is `publicURL` if the request came through it. A client that connects to a node directly stays there: it may
     /// have no route to the public address, and the web client may load files only from its own origin and the nodes.
-    init(of head: HTTPRequest, from source: RequestSource, publicURL: BaseURL?, nodes: NodeOrigins) {
+    package init(of head: HTTPRequest, from source: RequestSource, publicURL: BaseURL?, nodes: NodeOrigins) {
         let host = head.authority ?? "localhost"
         let node = nodes.all.lazy.compactMap { BaseURL($0) }.first { $0.hasAuthority(host) }
         if let publicURL,
@@ -54,19 +55,19 @@ struct BaseURL: Hashable, Sendable, CustomStringConvertible {
     private func hasHostName(_ host: String) -> Bool { self.authority.hasPrefix(host.lowercased() + ":") }
 }
 
-extension RestService {
+extension ChatActions {
     /// The workspace's setting `public_url`.
-    var configuredBaseURL: BaseURL? { BaseURL(self.chat.directory.workspace.publicURL) }
+    package var configuredBaseURL: BaseURL? { BaseURL(self.chat.directory.workspace.publicURL) }
 
     /// For URLs that the caller itself will use.
-    func baseURL(_ request: Request, _ context: RestContext) -> BaseURL {
+    package func baseURL(_ request: Request, _ context: RestContext) -> BaseURL {
         BaseURL(
             of: request.head, from: context.source, publicURL: self.configuredBaseURL,
             nodes: NodeOrigins(self.chat.directory.registry))
     }
 
     /// For URLs that the caller passes on, such as invites and incoming webhooks. Has no slash at the end.
-    func publicURL(_ call: RestCall) -> String {
+    package func publicURL(_ call: RestCall) -> String {
         (self.configuredBaseURL ?? self.baseURL(call.request, call.context)).description
     }
 }

@@ -3,7 +3,7 @@ import HTTPTypes
 import ObjectProtocol
 
 /// How a browser may treat a file: as little as possible of what somebody uploaded runs or is shown on the page's origin.
-enum FileHeaders {
+package enum FileHeaders {
     /// Types that are shown where they stand. All others are bytes to be saved.
     private static let shown: Set = [
         "image/png", "image/jpeg", "image/gif", "image/webp", "image/avif", "application/pdf",
@@ -18,12 +18,12 @@ enum FileHeaders {
 
     private static func isMedia(_ contentType: String) -> Bool { Self.kinds.contains { contentType.hasPrefix($0) } }
 
-    static func isPicture(_ contentType: String) -> Bool {
+    package static func isPicture(_ contentType: String) -> Bool {
         contentType.hasPrefix("image/") && Self.isShown(contentType)
     }
 
     /// - Parameter contentType: by the file's content.
-    static func fields(contentType: String, name: String?, asAttachment: Bool = false) -> HTTPFields {
+    package static func fields(contentType: String, name: String?, asAttachment: Bool = false) -> HTTPFields {
         let isShown = Self.isShown(contentType)
         var fields: HTTPFields = [
             .contentType: isShown ? contentType : "application/octet-stream",
@@ -36,7 +36,7 @@ enum FileHeaders {
     }
 
     /// RFC 6266: the name in ASCII for old clients, and as it is (RFC 8187).
-    static func disposition(_ isInline: Bool, _ name: String) -> String {
+    package static func disposition(_ isInline: Bool, _ name: String) -> String {
         let plain = String(
             name.unicodeScalars.map { scalar in
                 let isSafe = (0x20...0x7E).contains(scalar.value) && !["\"", "\\", "%"].contains(scalar)

@@ -3,17 +3,17 @@ import NIOCore
 import Synchronization
 
 /// The value of `Date` (RFC 9110, section 5.6.7), made once a second. Thread-safe.
-final class HTTPDate: Sendable {
-    static let shared = HTTPDate()
+package final class HTTPDate: Sendable {
+    package static let shared = HTTPDate()
 
     private let cache = Mutex<(second: Int, text: String)>((second: -1, text: ""))
 
-    func text() -> String {
+    package func text() -> String {
         self.text(second: time(nil))
     }
 
     /// - Parameter second: seconds since 1970.
-    func text(second: Int) -> String {
+    package func text(second: Int) -> String {
         self.cache.withLock { cache in
             if cache.second != second { cache = (second, Self.format(second)) }
             return cache.text

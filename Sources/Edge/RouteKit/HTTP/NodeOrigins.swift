@@ -4,21 +4,21 @@ import HTTPTypes
 import Hummingbird
 
 /// The public origins of the cluster's own nodes. A page that one of them has served goes on at another when its node fails.
-struct NodeOrigins: Sendable {
-    let all: [String]
+package struct NodeOrigins: Sendable {
+    package let all: [String]
 
-    init(_ registry: NodeRegistry) { self.all = registry.members.compactMap(\.publicOrigin) }
+    package init(_ registry: NodeRegistry) { self.all = registry.members.compactMap(\.publicOrigin) }
 
     /// - Parameter origin: as a browser sends it.
-    func admits(_ origin: String) -> Bool {
+    package func admits(_ origin: String) -> Bool {
         !self.all.isEmpty && OriginRule(allowed: self.all).admits(origins: [origin], host: nil)
     }
 
     /// For `connect-src`: requests and sockets.
-    var sources: [String] { self.all.flatMap { [$0, "ws" + $0.dropFirst("http".count)] } }
+    package var sources: [String] { self.all.flatMap { [$0, "ws" + $0.dropFirst("http".count)] } }
 
     /// The answer to a browser that asks whether such a page may send a request (CORS); nil for other requests.
-    static func preflight(_ request: Request) -> Response? {
+    package static func preflight(_ request: Request) -> Response? {
         guard request.method == .options, request.headers[.accessControlRequestMethod] != nil else { return nil }
         return Response(
             status: .noContent,

@@ -3,21 +3,21 @@
 /// Browsers send `Origin` with every WebSocket handshake and scripts can not change it, so this is what keeps a
 /// foreign page from using a signed-in person's browser. Programs send none and are let through: their token
 /// decides.
-struct OriginRule: Sendable {
+package struct OriginRule: Sendable {
     private let allowed: Set<String>
 
-    init(allowed: [String]) {
+    package init(allowed: [String]) {
         self.allowed = Set(allowed.map { Self.normal($0) })
     }
 
     /// This rule, and those that administrators have added while the node runs.
-    func adding(_ origins: [String]) -> OriginRule {
+    package func adding(_ origins: [String]) -> OriginRule {
         origins.isEmpty ? self : OriginRule(allowed: Array(self.allowed) + origins)
     }
 
     /// - Parameter origins: the values of all `Origin` fields; more than one is never good.
     /// - Parameter host: the `Host` field of the same request.
-    func admits(origins: [String], host: String?) -> Bool {
+    package func admits(origins: [String], host: String?) -> Bool {
         guard let origin = origins.first else { return true }
         guard origins.count == 1 else { return false }
         let normal = Self.normal(origin)

@@ -2,10 +2,10 @@ import Identity
 import NIOCore
 
 /// Where a request came from, after the headers of trusted proxies were applied.
-struct RequestSource: Hashable, Sendable {
-    var address = ClientAddress.unknown
+package struct RequestSource: Hashable, Sendable {
+    package var address = ClientAddress.unknown
     /// `http` or `https` as a trusted proxy reported it; nil without such a report.
-    var scheme: String?
+    package var scheme: String?
     /// Whether a trusted proxy forwarded the request.
     var isForwarded = false
 }
@@ -28,7 +28,7 @@ package struct TrustedProxies: Hashable, Sendable {
             self.description = text
         }
 
-        func contains(_ address: ClientAddress) -> Bool {
+        package func contains(_ address: ClientAddress) -> Bool {
             // IPv4 addresses are stored inside the IPv6 range, but `::/0` must not include them.
             self.base.isIPv4 == address.isIPv4 && (self.base.bits ^ address.bits) >> self.hostBits == 0
         }
@@ -38,14 +38,14 @@ package struct TrustedProxies: Hashable, Sendable {
 
     package init(_ networks: [Network] = []) { self.networks = networks }
 
-    func contains(_ address: ClientAddress) -> Bool { self.networks.contains { $0.contains(address) } }
+    package func contains(_ address: ClientAddress) -> Bool { self.networks.contains { $0.contains(address) } }
 
     /// Finds the client of a request: the rightmost forwarded address that is not a trusted proxy.
     ///
     /// - Parameters:
     ///   - forwardedFor: the values of all `X-Forwarded-For` lines, in order.
     ///   - forwardedProto: the values of all `X-Forwarded-Proto` lines, in order.
-    func source(
+    package func source(
         peer: ClientAddress, forwardedFor: @autoclosure () -> [String], forwardedProto: @autoclosure () -> [String]
     ) -> RequestSource {
         guard self.contains(peer) else { return RequestSource(address: peer) }
@@ -94,7 +94,7 @@ package struct TrustedProxies: Hashable, Sendable {
 private func decimal(_ text: Substring) -> Int? { text.allSatisfy(\.isNumber) ? Int(text) : nil }
 
 extension ClientAddress {
-    init(_ peer: SocketAddress?) {
+    package init(_ peer: SocketAddress?) {
         // In a `sockaddr` an IPv4 address is at offset 4 and an IPv6 address at offset 8, both in network order.
         func bits(at offset: Int, count: Int) -> UInt128 {
             peer?.withSockAddr { pointer, size in

@@ -60,17 +60,17 @@ package struct Allowance: Sendable, Hashable {
     package let resetSeconds: Int64
     package let retryAfterSeconds: Int64
 
-    var policyField: String {
+    package var policyField: String {
         "\"\(self.policy.name)\";q=\(self.policy.capacity);w=\(self.policy.windowMilliseconds / 1_000)"
     }
-    var field: String { "\"\(self.policy.name)\";r=\(self.remaining);t=\(self.resetSeconds)" }
+    package var field: String { "\"\(self.policy.name)\";r=\(self.remaining);t=\(self.resetSeconds)" }
 }
 
 /// Carries the allowance from the route to the envelope round it. One task writes, the same one reads later.
-final class AllowanceBox: Sendable {
+package final class AllowanceBox: Sendable {
     private let box = Mutex<Allowance?>(nil)
-    var value: Allowance? { self.box.withLock { $0 } }
-    func set(_ allowance: Allowance) { self.box.withLock { $0 = allowance } }
+    package var value: Allowance? { self.box.withLock { $0 } }
+    package func set(_ allowance: Allowance) { self.box.withLock { $0 = allowance } }
 }
 
 /// Buckets by key, bounded: two generations, so that who was silent for a whole generation starts full again.

@@ -79,6 +79,6 @@ extension Component {
 
 extension Schema {
     /// As `EmojiRequest.isName` has it.
-    static let emojiName = Schema.string(
+    package static let emojiName = Schema.string(
         TextForm(pattern: "^[a-z0-9_+-]+$", lengthMin: 1, lengthMax: FormLimits.emojiBytesMax))
 }

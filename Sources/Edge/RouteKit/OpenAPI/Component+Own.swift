@@ -72,4 +72,50 @@ extension Component {
         .init("text", .text),
         .init("at", .time),
     ])
+
+    package static let passkeyFields: [Schema.Field] = [
+        .init("id", .id(PasskeyID.self)), .init("name", .text), .init("created_at", .time),
+        .init("last_used_at", .nullable(.time)),
+    ]
+
+    static let userGroupSchema = Schema.object([
+        .init("id", .id(UserGroupID.self)),
+        .init("handle", .described(.text, "What follows the `@` in a mention.")),
+        .init("name", .text),
+        .init("member_count", .count),
+        .init("is_member", .described(.bool, "True if you belong to the group.")),
+    ])
+
+    static let sidebarSchema = Schema.object([
+        .init("version", .described(.count, "Rises with each change.")),
+        .init("sort", .sidebarSort),
+        .init(
+            "sections",
+            .map(.object([.init("name", .text), .init("position", .sectionPosition)]), keys: Schema.sectionPattern)),
+        .init(
+            "channels",
+            .map(
+                .object([.init("section", .nullable(.sectionID)), .init("closed_through", .nullable(.closedThrough))]),
+                keys: Schema.pattern(ChannelID.self))),
+    ])
+
+    static let deviceSchema = Schema.object([
+        .init("id", .id(DeviceID.self)),
+        .init("platform", .choice { (platform: PushPlatform) in platform.name }),
+        .init("session_id", .id(SessionID.self)),
+        .init("created_at", .time),
+        .init("last_success_at", .nullable(.time)),
+        .init("last_error", .nullable(.described(.text, "Why the latest attempt failed. Null after a success."))),
+    ])
+}
+
+extension Schema {
+    package static let sectionPattern = "^[a-z0-9-]{1,32}$"
+    package static let sectionID = Schema.described(
+        .text(pattern: Self.sectionPattern), "A key of `sections`, or `favorites`.")
+    package static let sectionPosition = Schema.described(
+        .integer(0...Int64(UInt32.max)), "Sections are shown in ascending order. A new section is last by default.")
+    package static let sidebarSort = Schema.choice { (sort: SidebarLayout.Sort) in sort.name }
+    package static let closedThrough = Schema.described(
+        .time, "Clients hide the conversation until its `last_message_at` is later than this.")
 }

@@ -1,7 +1,7 @@
 import ChatModel
 
 /// What the contract describes once and names everywhere. A reference is a case, so none can lead nowhere.
-enum Component: String, Sendable, Hashable, CaseIterable {
+package enum Component: String, Sendable, Hashable, CaseIterable {
     case problem = "Problem"
 
     case grant = "Grant"
@@ -53,7 +53,7 @@ enum Component: String, Sendable, Hashable, CaseIterable {
     /// The name of a page of these.
     var listName: String { self.rawValue + "List" }
 
-    var schema: Schema {
+    package var schema: Schema {
         switch self {
         case .problem: Self.problemSchema
         case .grant: Self.grantSchema
@@ -99,18 +99,18 @@ enum Component: String, Sendable, Hashable, CaseIterable {
     }
 
     /// A list that goes on without the channels of stopped shards.
-    static func partialListFields(_ item: Schema) -> [Schema.Field] {
+    package static func partialListFields(_ item: Schema) -> [Schema.Field] {
         let about = "Channels that this response leaves out because their shards are unavailable. Usually empty."
         return Self.listFields(item) + [
             Schema.Field("unavailable_channel_ids", .described(.array(.id(ChannelID.self)), about))
         ]
     }
 
-    static let searchIsComplete = Schema.Field(
+    package static let searchIsComplete = Schema.Field(
         "complete", .described(.bool, "False if unavailable shards were not searched."))
 
     /// The fields of a page.
-    static func listFields(_ item: Schema) -> [Schema.Field] {
+    package static func listFields(_ item: Schema) -> [Schema.Field] {
         [
             .init("items", .array(item)),
             .init("next_cursor", .nullable(.described(.text, "Null on the last page."))),

@@ -70,7 +70,7 @@ enum ContractHeader: String, CaseIterable {
 }
 
 extension JSONWriter {
-    mutating func operation(_ operation: RouteOperation) {
+    package mutating func operation(_ operation: RouteOperation) {
         let doc = operation.doc
         self.beginObject()
         self.field("operationId", doc.operation)
@@ -170,7 +170,7 @@ extension JSONWriter {
         self.beginObject()
         let withheld = RouteDoc.Answer(
             status: 204, summary: "Success, for a token without the scope `read`.", schema: nil, contentType: "")
-        for answer in operation.doc.answers + (operation.respondsWithStoredData ? [withheld] : []) {
+        for answer in operation.doc.answers + (operation.traits.contains(.respondsWithStoredData) ? [withheld] : []) {
             self.key("\(answer.status)")
             self.beginObject()
             self.field("description", answer.summary)

@@ -3,18 +3,18 @@ import HTTPTypes
 
 /// The contract in OpenAPI 3.1, made from the table of routes: nothing is served that does not stand in it, and the
 /// same table gives the same bytes.
-struct OpenAPIDocument {
+package struct OpenAPIDocument {
     private let operations: [RouteOperation]
     private let basePath: String
 
     /// - Parameter basePath: the prefix under which a proxy serves the API; empty without one.
-    init(_ operations: [RouteOperation], basePath: String) {
+    package init(_ operations: [RouteOperation], basePath: String) {
         self.operations = operations
         self.basePath = basePath
     }
 
     /// The document as JSON.
-    var bytes: [UInt8] {
+    package var bytes: [UInt8] {
         var writer = JSONWriter(reservingCapacity: 256 * 1_024)
         writer.beginObject()
         writer.field("openapi", "3.1.0")

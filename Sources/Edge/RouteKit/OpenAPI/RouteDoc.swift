@@ -2,9 +2,9 @@ import ChatModel
 import ClientProtocol
 
 /// What the contract says of a route beside its method, path and access.
-struct RouteDoc: Sendable, Hashable {
+package struct RouteDoc: Sendable, Hashable {
     /// What the routes are grouped under, in the order of the document.
-    enum Tag: String, Sendable, Hashable, CaseIterable {
+    package enum Tag: String, Sendable, Hashable, CaseIterable {
         case sessions = "Sessions"
         case people = "People"
         case own = "Account"
@@ -20,48 +20,61 @@ struct RouteDoc: Sendable, Hashable {
         case node = "Node"
     }
 
-    struct Parameter: Sendable, Hashable {
-        enum Place: String, Sendable, Hashable {
+    package struct Parameter: Sendable, Hashable {
+        package enum Place: String, Sendable, Hashable {
             case path
             case query
         }
-        let name: String
-        let place: Place
-        let schema: Schema
-        let isRequired: Bool
-        let summary: String
+        package let name: String
+        package let place: Place
+        package let schema: Schema
+        package let isRequired: Bool
+        package let summary: String
     }
 
-    struct Body: Sendable, Hashable {
-        let schema: Schema
+    package struct Body: Sendable, Hashable {
+        package let schema: Schema
         /// False where no body at all is an empty object.
-        let isRequired: Bool
+        package let isRequired: Bool
         /// Whether it may also come as a form.
-        let isForm: Bool
+        package let isForm: Bool
+
+        package init(schema: Schema, isRequired: Bool, isForm: Bool) {
+            self.schema = schema
+            self.isRequired = isRequired
+            self.isForm = isForm
+        }
     }
 
-    struct Answer: Sendable, Hashable {
-        let status: Int
-        let summary: String
+    package struct Answer: Sendable, Hashable {
+        package let status: Int
+        package let summary: String
         /// nil for an answer without a body.
-        let schema: Schema?
-        let contentType: String
+        package let schema: Schema?
+        package let contentType: String
+
+        package init(status: Int, summary: String, schema: Schema?, contentType: String) {
+            self.status = status
+            self.summary = summary
+            self.schema = schema
+            self.contentType = contentType
+        }
     }
 
     /// Unique among all routes.
-    let operation: String
-    let tag: Tag
+    package let operation: String
+    package let tag: Tag
     /// One short sentence.
-    let summary: String
-    let parameters: [Parameter]
-    let body: Body?
+    package let summary: String
+    package let parameters: [Parameter]
+    package let body: Body?
     /// Those that say yes.
-    let answers: [Answer]
+    package let answers: [Answer]
     /// What this route refuses with, beside what its kind refuses with anyway (`RouteOperation.refusals`).
-    let refusals: [ProblemCode]
-    let details: ProblemDetails
+    package let refusals: [ProblemCode]
+    package let details: ProblemDetails
 
-    init(
+    package init(
         _ operation: String, _ tag: Tag, _ summary: String, _ parameters: [Parameter] = [], body: Body? = nil,
         answers: [Answer], refusals: [ProblemCode] = [], details: ProblemDetails = ProblemDetails()
     ) {
@@ -77,52 +90,55 @@ struct RouteDoc: Sendable, Hashable {
 }
 
 extension RouteDoc.Body {
-    static func json(_ fields: [Schema.Field]) -> Self {
+    package static func json(_ fields: [Schema.Field]) -> Self {
         .init(schema: .object(fields), isRequired: true, isForm: false)
     }
-    static func json(_ schema: Schema) -> Self { .init(schema: schema, isRequired: true, isForm: false) }
-    static func optional(_ fields: [Schema.Field]) -> Self {
+    package static func json(_ schema: Schema) -> Self { .init(schema: schema, isRequired: true, isForm: false) }
+    package static func optional(_ fields: [Schema.Field]) -> Self {
         .init(schema: .object(fields), isRequired: false, isForm: false)
     }
-    static func jsonOrForm(_ fields: [Schema.Field]) -> Self {
+    package static func jsonOrForm(_ fields: [Schema.Field]) -> Self {
         .init(schema: .object(fields), isRequired: true, isForm: true)
     }
 }
 
 extension RouteDoc.Answer {
-    static func json(_ status: Int, _ schema: Schema, _ summary: String) -> Self {
+    package static func json(_ status: Int, _ schema: Schema, _ summary: String) -> Self {
         .init(status: status, summary: summary, schema: schema, contentType: "application/json")
     }
-    static func ok(_ schema: Schema, _ summary: String = "Success.") -> Self {
+    package static func ok(_ schema: Schema, _ summary: String = "Success.") -> Self {
         .json(200, schema, summary)
     }
-    static func created(_ schema: Schema, _ summary: String = "Created.") -> Self { .json(201, schema, summary) }
-    static func accepted(_ schema: Schema) -> Self {
+    package static func created(_ schema: Schema, _ summary: String = "Created.") -> Self {
+        .json(201, schema, summary)
+    }
+    package static func accepted(_ schema: Schema) -> Self {
         .json(202, schema, "Stored on a majority of replicas. The event is delivered asynchronously.")
     }
-    static let noContent = Self(status: 204, summary: "Success, with no content.", schema: nil, contentType: "")
+    package static let noContent = Self(status: 204, summary: "Success, with no content.", schema: nil, contentType: "")
 }
 
 extension RouteDoc.Parameter {
-    static func path(_ name: String, _ schema: Schema, _ summary: String) -> Self {
+    package static func path(_ name: String, _ schema: Schema, _ summary: String) -> Self {
         .init(name: name, place: .path, schema: schema, isRequired: true, summary: summary)
     }
-    static func query(_ name: String, _ schema: Schema, _ summary: String) -> Self {
+    package static func query(_ name: String, _ schema: Schema, _ summary: String) -> Self {
         .init(name: name, place: .query, schema: schema, isRequired: false, summary: summary)
     }
-    static func required(_ name: String, _ schema: Schema, _ summary: String) -> Self {
+    package static func required(_ name: String, _ schema: Schema, _ summary: String) -> Self {
         .init(name: name, place: .query, schema: schema, isRequired: true, summary: summary)
     }
 
-    static let channel = Self.path("id", .id(ChannelID.self), "The channel.")
-    static let message = Self.path("id", .messageID, "The message.")
-    static let user = Self.path("id", .id(UserID.self), "The user.")
+    package static let channel = Self.path("id", .id(ChannelID.self), "The channel.")
+    package static let message = Self.path("id", .messageID, "The message.")
+    package static let user = Self.path("id", .id(UserID.self), "The user.")
 
-    static let limit = Self.query(
+    package static let limit = Self.query(
         "limit", .integer(Int64(RestCall.limitRange.lowerBound)...Int64(RestCall.limitRange.upperBound)),
         "The maximum number of items per page. Default: \(RestCall.limitDefault).")
-    static let cursor = Self.query("cursor", .text, "The `next_cursor` from the previous page of the same list.")
-    static let consistency = Self.query(
+    package static let cursor = Self.query(
+        "cursor", .text, "The `next_cursor` from the previous page of the same list.")
+    package static let consistency = Self.query(
         "consistency", .text,
         """
         Set to `local` to read from this node's replicas, which may be stale. The response then has \
@@ -131,5 +147,5 @@ extension RouteDoc.Parameter {
     )
 
     /// Of lists that have pages.
-    static let page = [Self.limit, .cursor, .consistency]
+    package static let page = [Self.limit, .cursor, .consistency]
 }

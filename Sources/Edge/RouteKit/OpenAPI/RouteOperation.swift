@@ -2,19 +2,31 @@ import ClientProtocol
 import HTTPTypes
 
 /// A line of the table of routes without what carries it out: all that the contract tells.
-struct RouteOperation: Sendable {
-    let method: HTTPRequest.Method
+package struct RouteOperation: Sendable {
+    package let method: HTTPRequest.Method
     /// As in the table, with `:name` for a part that varies.
-    let path: String
-    let access: RestRoute.Access
-    let keying: RestRoute.Keying
-    let traits: RestRoute.Traits
-    let doc: RouteDoc
+    package let path: String
+    package let access: RestRoute.Access
+    package let keying: RestRoute.Keying
+    package let traits: RestRoute.Traits
+    package let doc: RouteDoc
+
+    package init(
+        _ method: HTTPRequest.Method, _ path: String, _ access: RestRoute.Access, keying: RestRoute.Keying? = nil,
+        traits: RestRoute.Traits = [], doc: RouteDoc
+    ) {
+        self.method = method
+        self.path = path
+        self.access = access
+        self.keying = keying ?? (method == .post && access != .open ? .byGateway : .ignored)
+        self.traits = traits
+        self.doc = doc
+    }
 }
 
 extension RouteOperation {
     /// The path as the contract spells it, with `{name}` for a part that varies.
-    var template: String {
+    package var template: String {
         self.path.split(separator: "/", omittingEmptySubsequences: false)
             .map { $0.hasPrefix(":") ? "{\($0.dropFirst())}" : String($0) }.joined(separator: "/")
     }
@@ -23,7 +35,7 @@ extension RouteOperation {
     var takesKey: Bool { self.keying != .ignored }
 
     /// Adds the route's detail to a problem that has none.
-    func explain(_ problem: Problem) -> Problem {
+    package func explain(_ problem: Problem) -> Problem {
         var problem = self.doc.details.explain(problem)
         if problem.code == .unsupportedVersion, problem.detail == nil {
             problem.detail = "An administrator must upgrade all nodes and run `roost ctl upgrade finalize` first."
@@ -35,7 +47,7 @@ extension RouteOperation {
     ///
     /// Beside what is its own (`RouteDoc.refusals`) that follows from its kind: what reads a body may find it too
     /// large, what asks for a token may find it wrong, what writes may find the disk full.
-    var refusals: [ProblemCode] {
+    package var refusals: [ProblemCode] {
         var codes = Set(self.doc.refusals)
         codes.formUnion([.malformed, .addressTooLong, .headersTooLarge, .internal])
         if self.access != .open {

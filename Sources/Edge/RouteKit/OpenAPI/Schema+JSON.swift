@@ -3,7 +3,7 @@ import ClientProtocol
 // Schemas as JSON Schema 2020-12, the dialect of OpenAPI 3.1. Names stand in a fixed order.
 
 extension JSONWriter {
-    mutating func schema(_ schema: Schema) {
+    package mutating func schema(_ schema: Schema) {
         self.beginObject()
         self.schemaFields(schema, isNullable: false)
         self.endObject()

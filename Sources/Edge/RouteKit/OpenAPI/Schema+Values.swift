@@ -10,51 +10,51 @@ extension Schema {
     /// A positive number of which every spelling fits into 64 bits.
     private static let number = "[1-9][0-9]{0,18}"
 
-    static func pattern<ID: PrefixedID>(_: ID.Type) -> String { "^\(ID.prefix)\(Self.base32)$" }
-    static func id<ID: PrefixedID>(_ type: ID.Type) -> Schema { .text(pattern: Self.pattern(type)) }
+    package static func pattern<ID: PrefixedID>(_: ID.Type) -> String { "^\(ID.prefix)\(Self.base32)$" }
+    package static func id<ID: PrefixedID>(_ type: ID.Type) -> Schema { .text(pattern: Self.pattern(type)) }
 
-    static let messageID = Schema.text(pattern: "^\(ChannelID.prefix)\(Self.base32)\\.\(Self.number)$")
-    static let notificationID = Schema.text(pattern: "^\(NotificationID.prefix)\(Self.number)$")
+    package static let messageID = Schema.text(pattern: "^\(ChannelID.prefix)\(Self.base32)\\.\(Self.number)$")
+    package static let notificationID = Schema.text(pattern: "^\(NotificationID.prefix)\(Self.number)$")
 
-    static let role = Schema.choice { (role: Role) in role.name }
-    static let channelRole = Schema.choice { (role: ChannelRole) in role.name }
-    static let channelType = Schema.choice { (type: ChannelType) in type.name }
+    package static let role = Schema.choice { (role: Role) in role.name }
+    package static let channelRole = Schema.choice { (role: ChannelRole) in role.name }
+    package static let channelType = Schema.choice { (type: ChannelType) in type.name }
     /// What people may make; the others come about by who is in them.
-    static let namedChannelType = Schema.choice([ChannelType.public, .private].map(\.name))
-    static let registration = Schema.choice { (registration: Registration) in registration.name }
-    static let contentPolicy = Schema.choice { (policy: ContentPolicy) in policy.name }
-    static let mentionRight = Schema.choice { (right: BroadcastRight) in right.name }
-    static let secondFactorPolicy = Schema.choice { (policy: SecondFactorPolicy) in policy.name }
-    static let pushTextPolicy = Schema.choice { (policy: PushTextPolicy) in policy.name }
-    static let passwordLoginPolicy = Schema.choice { (policy: PasswordLoginPolicy) in policy.name }
-    static let defaultRole = Schema.choice(WorkspaceOption.defaultRoles.map(\.name))
-    static let sessionAgeSeconds = Schema.integer(
+    package static let namedChannelType = Schema.choice([ChannelType.public, .private].map(\.name))
+    package static let registration = Schema.choice { (registration: Registration) in registration.name }
+    package static let contentPolicy = Schema.choice { (policy: ContentPolicy) in policy.name }
+    package static let mentionRight = Schema.choice { (right: BroadcastRight) in right.name }
+    package static let secondFactorPolicy = Schema.choice { (policy: SecondFactorPolicy) in policy.name }
+    package static let pushTextPolicy = Schema.choice { (policy: PushTextPolicy) in policy.name }
+    package static let passwordLoginPolicy = Schema.choice { (policy: PasswordLoginPolicy) in policy.name }
+    package static let defaultRole = Schema.choice(WorkspaceOption.defaultRoles.map(\.name))
+    package static let sessionAgeSeconds = Schema.integer(
         Int64(SessionLimits.seconds.lowerBound)...Int64(SessionLimits.seconds.upperBound))
-    static let defaultChannels = Schema.described(
+    package static let defaultChannels = Schema.described(
         .array(.id(ChannelID.self), count: 0...WorkspaceOption.defaultChannelsMax),
         "The public channels that new members join, each listed once. Guests and bots do not join them.")
-    static let notifyLevel = Schema.choice { (level: NotifyLevel) in level.name }
+    package static let notifyLevel = Schema.choice { (level: NotifyLevel) in level.name }
     static let presenceStatus = Schema.choice { (status: PresenceStatus) in status.name }
-    static let notificationType = Schema.choice { (kind: NotificationKind) in kind.name }
-    static let flagAction = Schema.choice { (action: FlagAction) in action.name }
+    package static let notificationType = Schema.choice { (kind: NotificationKind) in kind.name }
+    package static let flagAction = Schema.choice { (action: FlagAction) in action.name }
 
-    static let seq = Schema.count
+    package static let seq = Schema.count
     static let retentionDays = Schema.integer(1...Int64(FormLimits.retentionDaysMax))
     /// The same where it is set.
-    static let newRetentionDays = Schema.described(
+    package static let newRetentionDays = Schema.described(
         .retentionDays,
         "Messages older than this are deleted, even if pinned. A thread is kept as long as any of its replies.")
-    static let editWindowSeconds = Schema.integer(0...Int64(FormLimits.editWindowSecondsMax))
-    static let minuteOfDay = Schema.text(pattern: "^([01][0-9]|2[0-3]):[0-5][0-9]$")
-    static let utcOffset = Schema.integer(
+    package static let editWindowSeconds = Schema.integer(0...Int64(FormLimits.editWindowSecondsMax))
+    package static let minuteOfDay = Schema.text(pattern: "^([01][0-9]|2[0-3]):[0-5][0-9]$")
+    package static let utcOffset = Schema.integer(
         Int64(QuietHours.offsets.lowerBound)...Int64(QuietHours.offsets.upperBound))
-    static let dayOrTime = Schema.anyOf([.string(TextForm(format: "date")), .time])
-    static let digest = Schema.text(pattern: "^[0-9a-f]{64}$")
+    package static let dayOrTime = Schema.anyOf([.string(TextForm(format: "date")), .time])
+    package static let digest = Schema.text(pattern: "^[0-9a-f]{64}$")
 }
 
 extension TextRule {
     /// The rule as the contract tells it.
-    var schema: Schema {
+    package var schema: Schema {
         var form = TextForm(pattern: self.pattern)
         if self.length.lowerBound > 0 { form.lengthMin = self.length.lowerBound }
         if self.isCountedInBytes {
@@ -66,7 +66,7 @@ extension TextRule {
     }
 
     /// Of a new account: no name that ends with a mark is given any more (`ReservedUsername`).
-    static let newUsername = Schema.string(
+    package static let newUsername = Schema.string(
         TextForm(
             pattern: "^[A-Za-z0-9][A-Za-z0-9._-]*[A-Za-z0-9]$", lengthMin: Self.username.length.lowerBound,
             lengthMax: Self.username.length.upperBound))
@@ -91,4 +91,15 @@ extension TextRule {
         case .password, .messageText, .idempotencyKey, .emoji: nil
         }
     }
+}
+
+extension Schema {
+    private static let authority = "[A-Za-z0-9.:\\[\\]-]+"
+
+    /// As `WebAddress.isOrigin` has it.
+    package static let origin = Schema.string(
+        TextForm(pattern: "^https?://\(Self.authority)$", lengthMax: FormLimits.originBytesMax))
+    /// As `WebAddress.isBase` has it.
+    package static let webAddress = Schema.string(
+        TextForm(pattern: "^https?://\(Self.authority)(/[A-Za-z0-9.:\\[\\]_/-]*)?$", lengthMax: FormLimits.urlBytesMax))
 }

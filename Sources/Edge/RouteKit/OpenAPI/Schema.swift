@@ -1,7 +1,7 @@
 /// The form of a JSON value, as the contract tells it: as much of JSON Schema (2020-12) as the contract needs.
 ///
 /// Objects are open: a client must bear fields that it does not know, and a node ignores them.
-indirect enum Schema: Sendable, Hashable {
+package indirect enum Schema: Sendable, Hashable {
     case string(TextForm = TextForm())
     /// One of these texts.
     case choice([String])
@@ -28,52 +28,67 @@ indirect enum Schema: Sendable, Hashable {
     /// The same value, with a word to the reader about it.
     case described(Schema, String)
 
-    struct Field: Sendable, Hashable {
-        let name: String
-        let schema: Schema
-        let isRequired: Bool
+    package struct Field: Sendable, Hashable {
+        package let name: String
+        package let schema: Schema
+        package let isRequired: Bool
 
-        init(_ name: String, _ schema: Schema, isRequired: Bool = true) {
+        package init(_ name: String, _ schema: Schema, isRequired: Bool = true) {
             self.name = name
             self.schema = schema
             self.isRequired = isRequired
         }
 
         /// A field of a request that may be absent, or null, which is the same.
-        static func optional(_ name: String, _ schema: Schema) -> Field {
+        package static func optional(_ name: String, _ schema: Schema) -> Field {
             Field(name, .nullable(schema), isRequired: false)
         }
 
         /// A field of an answer that is not always there, and never null.
-        static func sometimes(_ name: String, _ schema: Schema) -> Field { Field(name, schema, isRequired: false) }
+        package static func sometimes(_ name: String, _ schema: Schema) -> Field {
+            Field(name, schema, isRequired: false)
+        }
     }
 }
 
 /// What a text looks like.
-struct TextForm: Sendable, Hashable {
+package struct TextForm: Sendable, Hashable {
     /// A regular expression (ECMA-262) for the whole text; nil for any.
-    var pattern: String?
-    var format: String?
+    package var pattern: String?
+    package var format: String?
     /// Characters at least.
     var lengthMin: Int?
     /// Characters at most.
-    var lengthMax: Int?
+    package var lengthMax: Int?
     /// Bytes of UTF-8 at most. JSON Schema can not say this: it is told as so many characters, which no longer text
     /// can hold, and beside it in words and as `x-bytes-max`.
-    var bytesMax: Int?
+    package var bytesMax: Int?
+
+    package init(
+        pattern: String? = nil, format: String? = nil, lengthMin: Int? = nil, lengthMax: Int? = nil,
+        bytesMax: Int? = nil
+    ) {
+        self.pattern = pattern
+        self.format = format
+        self.lengthMin = lengthMin
+        self.lengthMax = lengthMax
+        self.bytesMax = bytesMax
+    }
 }
 
 extension Schema {
-    static func text(pattern: String) -> Schema { .string(TextForm(pattern: pattern)) }
-    static func text(bytesMax: Int) -> Schema { .string(TextForm(bytesMax: bytesMax)) }
-    static func text(_ bytes: ClosedRange<Int>) -> Schema {
+    package static func text(pattern: String) -> Schema { .string(TextForm(pattern: pattern)) }
+    package static func text(bytesMax: Int) -> Schema { .string(TextForm(bytesMax: bytesMax)) }
+    package static func text(_ bytes: ClosedRange<Int>) -> Schema {
         .string(TextForm(lengthMin: bytes.lowerBound, bytesMax: bytes.upperBound))
     }
-    static let text = Schema.string()
-    static let uri = Schema.string(TextForm(format: "uri"))
+    package static let text = Schema.string()
+    package static let uri = Schema.string(TextForm(format: "uri"))
 
     /// How many of something there are, or a sequence number: whole and not negative.
-    static let count = Schema.integer(0...Int64.max)
+    package static let count = Schema.integer(0...Int64.max)
 
-    static func choice<Value: CaseIterable>(_ name: (Value) -> String) -> Schema { .choice(Value.allCases.map(name)) }
+    package static func choice<Value: CaseIterable>(_ name: (Value) -> String) -> Schema {
+        .choice(Value.allCases.map(name))
+    }
 }

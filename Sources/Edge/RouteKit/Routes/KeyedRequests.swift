@@ -14,13 +14,13 @@ import UseCases
 // Requests that may come twice under one `Idempotency-Key`, on whatever nodes: the caller's shard remembers the key, and
 // the answer once there is one.
 
-extension RestService {
+extension RouteDispatcher {
     /// Every signed-in request passes here.
     ///
     /// The first request of a key is carried out and its answer kept, errors of the caller's included. One that comes
     /// while the first is under way, or after it was cut off, is carried out too: what it makes has the same ids. What
     /// is wrong with such a repetition is not kept: the first may have been carried out, and have an answer of its own.
-    func carryOut(_ call: RestCall, by route: RestRoute) async throws -> RestAnswer {
+    package func carryOut(_ call: RestCall, by route: RestRoute) async throws -> RestAnswer {
         guard route.keying == .byGateway, let text = try call.idempotencyKey() else {
             return try await route.handler(call)
         }
@@ -28,7 +28,7 @@ extension RestService {
         var request = call.request
         request.body = .init(buffer: body)
         let (key, claim) = try await self.claim(text, for: call, body)
-        if claim == .known(isComplete: true), let stored = try await self.answer(GetStoredAnswer(key)) {
+        if claim == .known(isComplete: true), let stored = try await self.actions.answer(GetStoredAnswer(key)) {
             return RestAnswer(stored, requestID: call.context.requestID)
         }
         let isRepetition = claim != .claimed
@@ -58,13 +58,13 @@ extension RestService {
         }
         let bytes = String(buffer: body)
         let exact = key(bytes)
-        guard self.chat.directory.registry.activeVersion >= .second, let meaning = RestBody.meaning(of: body),
+        guard self.actions.chat.directory.registry.activeVersion >= .second, let meaning = RestBody.meaning(of: body),
             meaning != bytes
-        else { return (exact, try await self.performRepeatedly(ClaimKey(exact))) }
+        else { return (exact, try await self.actions.performRepeatedly(ClaimKey(exact))) }
         do {
-            return (key(meaning), try await self.performRepeatedly(ClaimKey(key(meaning))))
+            return (key(meaning), try await self.actions.performRepeatedly(ClaimKey(key(meaning))))
         } catch let problem as Problem where problem.code == .idempotencyKeyReused {
-            return (exact, try await self.performRepeatedly(ClaimKey(exact)))
+            return (exact, try await self.actions.performRepeatedly(ClaimKey(exact)))
         }
     }
 
@@ -72,27 +72,29 @@ extension RestService {
     private func keep(_ answer: RestAnswer, under key: IdempotencyKey, _ call: RestCall) async {
         guard let stored = StoredAnswer(answer) else { return }
         do {
-            try await self.perform(CompleteKey(key, stored))
+            try await self.actions.perform(CompleteKey(key, stored))
         } catch {
             call.context.logger.debug(
                 "Cannot store the response for idempotent retries", metadata: ["error": "\(error)"])
         }
     }
+}
 
-    /// For a command that the log is to recognise in all repetitions of a request. That they ask for the same has been
-    /// found when the key was claimed.
-    func commandKey(of call: RestCall) throws -> IdempotencyKey? {
-        try call.idempotencyKey().map { IdempotencyKey(user: try call.actor.user, key: $0, fingerprint: 0) }
-    }
-
+extension ChatActions {
     /// The id of what a request makes: the same for every repetition under its key.
-    func newID<ID: PrefixedID>(_ type: ID.Type = ID.self, for call: RestCall) throws -> ID {
-        guard let text = try call.idempotencyKey() else { return self.actions.newID() }
+    package func newID<ID: PrefixedID>(_ type: ID.Type = ID.self, for call: RestCall) throws -> ID {
+        guard let text = try call.idempotencyKey() else { return self.newID() }
         return try self.secrets().derivedID(user: try call.actor.user, idempotencyKey: text)
     }
 }
 
 extension RestCall {
+    /// For a command that the log is to recognise in all repetitions of a request. That they ask for the same has been
+    /// found when the key was claimed.
+    package func commandKey() throws -> IdempotencyKey? {
+        try self.idempotencyKey().map { IdempotencyKey(user: try self.actor.user, key: $0, fingerprint: 0) }
+    }
+
     /// A hash of what the request asks for.
     fileprivate func fingerprint(of body: String) -> UInt64 {
         var fingerprint = RequestFingerprint()

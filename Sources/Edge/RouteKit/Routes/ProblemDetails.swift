@@ -5,20 +5,20 @@ import ClientProtocol
 ///
 /// A detail depends only on the route and the code, never on stored state. A private channel that exists and one that
 /// does not therefore get the same response.
-struct ProblemDetails: Sendable, Hashable {
+package struct ProblemDetails: Sendable, Hashable {
     /// What the route looks up, such as "channel or thread".
-    let subject: String?
+    package let subject: String?
     private let forbidden: String?
     private let quota: String?
 
-    init(subject: String? = nil, forbidden: String? = nil, quota: String? = nil) {
+    package init(subject: String? = nil, forbidden: String? = nil, quota: String? = nil) {
         self.subject = subject
         self.forbidden = forbidden
         self.quota = quota
     }
 
     /// Returns the problem unchanged if it already has a detail, or if there is none for its code.
-    func explain(_ problem: Problem) -> Problem {
+    package func explain(_ problem: Problem) -> Problem {
         guard problem.detail == nil else { return problem }
         var problem = problem
         switch problem.code {
@@ -33,16 +33,16 @@ struct ProblemDetails: Sendable, Hashable {
 
 // Shared by a route and the socket frame that does the same.
 extension ProblemDetails {
-    static let editMessage = ProblemDetails(
+    package static let editMessage = ProblemDetails(
         subject: "message", forbidden: "You can edit only your own messages, in channels that you belong to.",
         quota: "A message can be edited at most \(CountLimits.editsPerMessage) times. Post a new message "
             + "instead.")
-    static let deleteMessage = ProblemDetails(
+    package static let deleteMessage = ProblemDetails(
         subject: "message", forbidden: "Only the author and the channel's owners and moderators can delete a message.")
-    static let addReaction = ProblemDetails(
+    package static let addReaction = ProblemDetails(
         subject: "message or emoji", forbidden: "You must be a member of the channel to react to its messages.",
         quota: "A message can have at most \(CountLimits.emojiPerMessage) different emoji and "
             + "\(CountLimits.reactionsPerMessage) reactions.")
-    static let removeReaction = ProblemDetails(
+    package static let removeReaction = ProblemDetails(
         subject: "message or emoji", forbidden: "You must be a member of the channel to remove a reaction.")
 }

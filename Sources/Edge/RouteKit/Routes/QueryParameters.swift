@@ -1,18 +1,18 @@
 /// The fields of a query or of a form (`application/x-www-form-urlencoded`), decoded.
-struct QueryParameters: Sendable, Equatable {
-    struct Item: Sendable, Equatable {
-        let name: String
-        let value: String
+package struct QueryParameters: Sendable, Equatable {
+    package struct Item: Sendable, Equatable {
+        package let name: String
+        package let value: String
     }
 
-    let items: [Item]
+    package let items: [Item]
 
-    static let empty = QueryParameters(items: [])
+    package static let empty = QueryParameters(items: [])
 
     private init(items: [Item]) { self.items = items }
 
     /// - Returns: nil for a broken escape and for what is not UTF-8 when decoded.
-    init?(parsing text: String) {
+    package init?(parsing text: String) {
         var items: [Item] = []
         for part in text.utf8.split(separator: UInt8(ascii: "&")) {
             let equals = part.firstIndex(of: UInt8(ascii: "=")) ?? part.endIndex
@@ -24,7 +24,7 @@ struct QueryParameters: Sendable, Equatable {
     }
 
     /// The first value of `name`.
-    subscript(name: String) -> String? { self.items.first { $0.name == name }?.value }
+    package subscript(name: String) -> String? { self.items.first { $0.name == name }?.value }
 
     private static func decode(_ bytes: Substring.UTF8View) -> String? {
         var plain: [UInt8] = []

@@ -4,13 +4,13 @@ import Hummingbird
 import NIOCore
 
 /// Reads bodies from strangers: bounded in bytes and in time, JSON objects only.
-enum RestBody {
-    static let bytesMax = 1 << 20
-    static let tooLarge = Problem(.tooLarge, detail: "The request body must be at most \(Self.bytesMax) bytes.")
-    static let timeout = Duration.seconds(30)
+package enum RestBody {
+    package static let bytesMax = 1 << 20
+    package static let tooLarge = Problem(.tooLarge, detail: "The request body must be at most \(Self.bytesMax) bytes.")
+    package static let timeout = Duration.seconds(30)
 
     /// The JSON object of a body that must be there.
-    static func object(_ request: Request, _ limits: JSONLimits = .standard) async throws -> JSONObject {
+    package static func object(_ request: Request, _ limits: JSONLimits = .standard) async throws -> JSONObject {
         guard Self.isJSON(request.headers[.contentType]) else {
             throw Problem(.unsupportedMediaType, detail: "The body must be application/json.")
         }
@@ -18,7 +18,7 @@ enum RestBody {
     }
 
     /// As `object`, where no body at all means an empty object.
-    static func optionalObject(_ request: Request) async throws -> JSONObject {
+    package static func optionalObject(_ request: Request) async throws -> JSONObject {
         guard request.headers[.contentType] != nil else {
             guard try await Self.collect(request).readableBytes == 0 else {
                 throw Problem(.unsupportedMediaType, detail: "The body must be application/json.")
@@ -29,7 +29,7 @@ enum RestBody {
     }
 
     /// The fields of a form or of a JSON object (RFC 7662 asks for the form).
-    static func formOrObject(_ request: Request) async throws -> JSONObject {
+    package static func formOrObject(_ request: Request) async throws -> JSONObject {
         let type = request.headers[.contentType].map(Self.mediaType)
         guard type == "application/x-www-form-urlencoded" else { return try await Self.object(request) }
         let body = try await Self.collect(request)
@@ -79,7 +79,7 @@ enum RestBody {
     }
 
     /// The whole body. Refuses what declares to be too large or encoded without reading it.
-    static func collect(_ request: Request) async throws -> ByteBuffer {
+    package static func collect(_ request: Request) async throws -> ByteBuffer {
         if let encoding = request.headers[.contentEncoding], encoding.lowercased() != "identity" {
             throw Problem(
                 .unsupportedMediaType, detail: "Content-Encoding is not supported. Send the body uncompressed.")
@@ -105,7 +105,7 @@ enum RestBody {
 
 extension Substring {
     /// Without the spaces and tabs that HTTP allows around a value.
-    var trimmingSpaces: Substring {
+    package var trimmingSpaces: Substring {
         var text = self
         while text.first == " " || text.first == "\t" { text.removeFirst() }
         while text.last == " " || text.last == "\t" { text.removeLast() }

@@ -7,18 +7,18 @@ import Hummingbird
 import UseCases
 
 /// One request as a route's handler sees it.
-struct RestCall: Sendable {
-    let request: Request
-    let context: RestContext
-    let query: QueryParameters
+package struct RestCall: Sendable {
+    package let request: Request
+    package let context: RestContext
+    package let query: QueryParameters
     private let authenticatedActor: Principal?
     /// Whether a request under the same key came before this one, and nobody knows what became of it: it may have been
     /// carried out. What finds its work done answers as the first would have.
-    let isRepetition: Bool
+    package let isRepetition: Bool
     /// False for a token without the scope `read`. Its responses show only what its request contained or created.
-    let mayRead: Bool
+    package let mayRead: Bool
 
-    init(request: Request, context: RestContext, actor: Principal?, mayRead: Bool, isRepetition: Bool = false)
+    package init(request: Request, context: RestContext, actor: Principal?, mayRead: Bool, isRepetition: Bool = false)
         throws(Problem)
     {
         self.mayRead = mayRead
@@ -37,32 +37,32 @@ struct RestCall: Sendable {
     }
 
     /// Who asks. Routes that are not open have one.
-    var actor: Principal {
+    package var actor: Principal {
         get throws(Problem) {
             guard let actor = self.authenticatedActor else { throw Problem(.unauthenticated) }
             return actor
         }
     }
 
-    func object() async throws -> JSONObject { try await RestBody.object(self.request) }
+    package func object() async throws -> JSONObject { try await RestBody.object(self.request) }
 
-    var client: SignInClient {
+    package var client: SignInClient {
         SignInClient(
             address: self.context.source.address, userAgent: self.request.headers[.userAgent] ?? "",
             logger: self.context.logger)
     }
 
-    var consistency: Consistency { self.query["consistency"] == "local" ? .local : .linearizable }
+    package var consistency: Consistency { self.query["consistency"] == "local" ? .local : .linearizable }
 
     // MARK: Ids
 
     /// The id in the path. What is no id names nothing: 404, as every other thing that is not there.
-    func pathID<ID: PrefixedID>(_ name: String = "id") throws(Problem) -> ID {
+    package func pathID<ID: PrefixedID>(_ name: String = "id") throws(Problem) -> ID {
         guard let text = self.context.parameters.get(name), let id = ID(text) else { throw Problem(.notFound) }
         return id
     }
 
-    func pathMessageID() throws(Problem) -> MessageID {
+    package func pathMessageID() throws(Problem) -> MessageID {
         guard let text = self.context.parameters.get("id"), let id = MessageID(text) else { throw Problem(.notFound) }
         return id
     }
@@ -73,12 +73,14 @@ struct RestCall: Sendable {
     static let limitDefault: UInt64 = 50
 
     /// `?limit=`, 1–200, 50 when absent.
-    func limit() throws(Problem) -> UInt32 {
+    package func limit() throws(Problem) -> UInt32 {
         UInt32(try self.number("limit", in: Self.limitRange) ?? Self.limitDefault)
     }
 
     /// A whole number without sign, nil when absent.
-    func number(_ name: String, in range: ClosedRange<UInt64> = 0...UInt64(Int64.max)) throws(Problem) -> UInt64? {
+    package func number(_ name: String, in range: ClosedRange<UInt64> = 0...UInt64(Int64.max)) throws(Problem)
+        -> UInt64?
+    {
         guard let text = self.query[name] else { return nil }
         guard !text.isEmpty, text.utf8.allSatisfy({ (0x30...0x39).contains($0) }), let number = UInt64(text),
             range.contains(number)
@@ -90,7 +92,7 @@ struct RestCall: Sendable {
     }
 
     /// `true` or `false`, false when absent.
-    func flag(_ name: String) throws(Problem) -> Bool {
+    package func flag(_ name: String) throws(Problem) -> Bool {
         switch self.query[name] {
         case nil, "false": return false
         case "true": return true
@@ -99,7 +101,7 @@ struct RestCall: Sendable {
     }
 
     /// `Idempotency-Key`, nil when absent.
-    func idempotencyKey() throws(Problem) -> String? {
+    package func idempotencyKey() throws(Problem) -> String? {
         guard let key = self.request.headers[.idempotencyKey] else { return nil }
         if let complaint = TextRule.idempotencyKey.complaint(about: key) {
             throw Problem([FieldError(field: "Idempotency-Key", detail: complaint)])

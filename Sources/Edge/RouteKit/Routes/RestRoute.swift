@@ -2,10 +2,10 @@ import ChatModel
 import HTTPTypes
 
 /// One route of the REST API: what it states about itself, and its handler.
-struct RestRoute: Sendable {
+package struct RestRoute: Sendable {
     /// Who may call a route, and the scopes that their token needs. A person's token has all scopes, and a bot's never
     /// has `account`.
-    enum Access: Sendable, Hashable {
+    package enum Access: Sendable, Hashable {
         /// Needs no token.
         case open
         /// Any valid token.
@@ -14,7 +14,7 @@ struct RestRoute: Sendable {
         case moderator(Scopes)
         case admin(Scopes)
 
-        var scopes: Scopes {
+        package var scopes: Scopes {
             switch self {
             case .open: []
             case .bearer(let scopes), .moderator(let scopes), .admin(let scopes): scopes
@@ -33,7 +33,7 @@ struct RestRoute: Sendable {
     }
 
     /// What recognizes a retry by its `Idempotency-Key`.
-    enum Keying: Sendable, Hashable {
+    package enum Keying: Sendable, Hashable {
         /// The header is ignored. Use this for a response that holds a secret, which must not be stored.
         case ignored
         /// The command that the request becomes.
@@ -43,48 +43,43 @@ struct RestRoute: Sendable {
     }
 
     /// Exceptions to the rules that apply to every route.
-    struct Traits: OptionSet, Sendable, Hashable {
-        let rawValue: UInt8
-        init(rawValue: UInt8) { self.rawValue = rawValue }
+    package struct Traits: OptionSet, Sendable, Hashable {
+        package let rawValue: UInt8
+        package init(rawValue: UInt8) { self.rawValue = rawValue }
 
         /// A session may call it without the second factor that the workspace requires: to enrol, or to sign out.
-        static let worksWithoutSecondFactor = Traits(rawValue: 1)
+        package static let worksWithoutSecondFactor = Traits(rawValue: 1)
         /// The node's own copy of the caller's role counts while the directory is unavailable. Only for routes that
         /// change nothing, and that an operator needs during an outage.
-        static let worksWithoutDirectory = Traits(rawValue: 2)
+        package static let worksWithoutDirectory = Traits(rawValue: 2)
         /// It does not count against an administrator's rate limit.
-        static let unlimitedForAdministrators = Traits(rawValue: 4)
+        package static let unlimitedForAdministrators = Traits(rawValue: 4)
         /// A write whose response shows what was stored before. A token without `read` gets 204 instead.
-        static let respondsWithStoredData = Traits(rawValue: 8)
+        package static let respondsWithStoredData = Traits(rawValue: 8)
     }
 
-    typealias Handler = @Sendable (RestCall) async throws -> RestAnswer
+    package typealias Handler = @Sendable (RestCall) async throws -> RestAnswer
 
-    let operation: RouteOperation
-    let handler: Handler
+    package let operation: RouteOperation
+    package let handler: Handler
 
-    var method: HTTPRequest.Method { self.operation.method }
-    var path: String { self.operation.path }
-    var access: Access { self.operation.access }
-    var keying: Keying { self.operation.keying }
-    var traits: Traits { self.operation.traits }
+    package var method: HTTPRequest.Method { self.operation.method }
+    package var path: String { self.operation.path }
+    package var access: Access { self.operation.access }
+    package var keying: Keying { self.operation.keying }
+    package var traits: Traits { self.operation.traits }
 
     /// - Parameters:
     ///   - path: as clients see it, with `:name` for a part that varies.
     ///   - keying: by default, the gateway stores the response to a POST with a token.
-    init(
+    package init(
         _ method: HTTPRequest.Method, _ path: String, _ access: Access, keying: Keying? = nil, traits: Traits = [],
         doc: RouteDoc, _ handler: @escaping Handler
     ) {
-        self.init(
-            RouteOperation(
-                method: method, path: path, access: access,
-                keying: keying ?? (method == .post && access != .open ? .byGateway : .ignored), traits: traits, doc: doc
-            ),
-            handler)
+        self.init(RouteOperation(method, path, access, keying: keying, traits: traits, doc: doc), handler)
     }
 
-    init(_ operation: RouteOperation, _ handler: @escaping Handler) {
+    package init(_ operation: RouteOperation, _ handler: @escaping Handler) {
         self.operation = operation
         self.handler = handler
     }

@@ -8,69 +8,23 @@ import Identity
 import Telemetry
 import UseCases
 
-/// The REST side of a node as a router that a listener serves.
-///
-/// - Parameters:
-///   - requests: the budget of each user; give the sockets the same one and they share it.
-///   - now: the wall clock, for tokens and limits.
-package func buildRouter(
-    service: any ChatService, authenticator: Authenticator, passwords: PasswordHasher,
-    settings: RestSettings = RestSettings(), metrics: Metrics = .shared,
-    requests: RateLimiter<UserID> = RateLimiter(.requests), now: @escaping @Sendable () -> Timestamp
-) -> Router<RestContext> {
-    let rest = RestService(
-        chat: service, authenticator: authenticator, passwords: passwords, settings: settings, metrics: metrics,
-        requests: requests, now: now)
-    let router = Router(context: RestContext.self, options: .autoGenerateHeadEndpoints)
-    let nodes: @Sendable () -> NodeOrigins = { NodeOrigins(service.directory.registry) }
-    router.add(
-        middleware: RestEnvelope(
-            meter: RestMeter(metrics), nodes: nodes, proxies: settings.trustedProxies, accessLog: settings.accessLog))
-    for route in rest.routes {
-        router.on(RouterPath(route.path), method: route.method) { request, context in
-            try await rest.respond(to: request, context, by: route)
-        }
-    }
-    addObjects(rest, to: router)
-    addSCIM(rest, to: router)
-    addMCP(rest, to: router)
-    addPage(settings.page, nodes: nodes, to: router)
-    router.add(middleware: MethodRefusals(for: router))
-    return router
-}
+/// Applies what a route states about itself, then calls its handler.
+package struct RouteDispatcher: Sendable {
+    package let actions: ChatActions
+    package let authenticator: Authenticator
+    package let limits: RateLimits
 
-extension RestService {
-    /// All routes, and the one that tells of them. A path stands here exactly as clients see it, with `:name` for a
-    /// part that varies.
-    var routes: [RestRoute] {
-        let routes = [
-            self.openRoutes, self.doorRoutes, self.sessionRoutes, self.sessionListRoutes, self.passwordRoutes,
-            self.secondFactorRoutes, self.passkeyRoutes, self.signOnRoutes, self.identityRoutes,
-            self.inviteRoutes, self.mailRoutes,
-            self.userRoutes, self.profileRoutes, self.ownSettingsRoutes, self.notificationRoutes, self.draftRoutes,
-            self.scheduledRoutes, self.reminderRoutes, self.savedRoutes, self.presenceRoutes,
-            PushRoutes(self.actions, settings: self.settings).routes,
-            self.sidebarRoutes, self.userGroupRoutes, self.scimTokenRoutes,
-            self.channelRoutes, self.memberRoutes, self.channelChangeRoutes, self.directRoutes, self.readRoutes,
-            self.messageRoutes, self.messageChangeRoutes, self.reactionRoutes, self.pinRoutes, self.threadRoutes,
-            self.followedThreadRoutes, self.flaggingRoutes, self.searchRoutes, self.linkRoutes, self.markdownRoutes,
-            self.fileRoutes, self.fileListRoutes, self.fileUsageRoutes, self.mediaRoutes,
-            self.hookRoutes, self.hookEntrance, self.outgoingHookRoutes, self.deliveryRoutes, self.appDeliveryRoutes,
-            self.botRoutes,
-            self.botCommandRoutes, self.interactionRoutes, self.socketModeRoutes, self.slackRoutes,
-            self.appSettingsRoutes,
-            self.accountRoutes, self.workspaceRoutes, self.auditRoutes, self.flagQueueRoutes, self.emojiRoutes,
-            self.importRoutes,
-            self.exportRoutes,
-            self.clusterRoutes, BackupRoutes(backups: self.settings.backups).routes,
-        ].flatMap(\.self)
-        return routes + [self.contractRoute(beside: routes)]
+    package init(actions: ChatActions, authenticator: Authenticator, limits: RateLimits) {
+        self.actions = actions
+        self.authenticator = authenticator
+        self.limits = limits
     }
 
-    func respond(to request: Request, _ context: RestContext, by route: RestRoute) async throws -> Response {
+    package func respond(to request: Request, _ context: RestContext, by route: RestRoute) async throws -> Response {
         let (actor, scopes) = try await self.caller(of: request, context, for: route)
-        if let actor, self.chat.directory.lacksSecondFactor(actor), !route.traits.contains(.worksWithoutSecondFactor),
-            try await self.chat.lacksSecondFactor(actor)
+        if let actor, self.actions.chat.directory.lacksSecondFactor(actor),
+            !route.traits.contains(.worksWithoutSecondFactor),
+            try await self.actions.chat.lacksSecondFactor(actor)
         {
             throw Problem(ProblemCode.secondFactorRequired)
         }
@@ -109,7 +63,7 @@ extension RestService {
             let (actor, scopes) = try await self.authenticate(request, context, for: route.operation)
             let account: AccountRecord
             do {
-                account = try await self.account(actor.user)
+                account = try await self.actions.account(actor.user)
             } catch ServiceError.unavailable where route.traits.contains(.worksWithoutDirectory) {
                 return (actor, scopes)
             }
@@ -130,19 +84,10 @@ extension RestService {
         case .success(let authenticated):
             context.caller?.identify(as: authenticated.actor.user)
             if !operation.traits.contains(.unlimitedForAdministrators) || authenticated.actor.role != .admin {
-                try self.spend(authenticated.actor.user, context)
+                try self.limits.requests.spend(authenticated.actor.user, context)
             }
             if let problem = Problem(of: authenticated.scopes, without: operation.access.scopes) { throw problem }
             return (authenticated.actor, authenticated.scopes)
-        }
-    }
-
-    func spend(_ user: UserID, _ context: RestContext) throws(Problem) {
-        guard self.settings.rateLimits else { return }
-        let allowance = self.requests.take(user, at: self.now())
-        context.allowance.set(allowance)
-        guard allowance.isAllowed else {
-            throw Problem(.rateLimited, retryAfterSeconds: Int(allowance.retryAfterSeconds))
         }
     }
 }

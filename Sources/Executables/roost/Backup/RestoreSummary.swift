@@ -1,9 +1,9 @@
+import AppsAPI
 import BackupRestore
 import ChatMachine
 import ChatModel
 import ClientProtocol
 import ClusterModel
-import Gateway
 import ObjectProtocol
 
 /// The output of `roost backup restore`.

@@ -1,6 +1,7 @@
 import Foundation
 import Gateway
 import Logging
+import RouteKit
 import Synchronization
 
 /// The destination of `--access-log`. It follows its path: when log rotation moves or deletes the file, it makes a new one.

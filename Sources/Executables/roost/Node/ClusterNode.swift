@@ -1,3 +1,4 @@
+import AppsAPI
 import BackupWriter
 import BotRights
 import ChatMachine

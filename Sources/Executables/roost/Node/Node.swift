@@ -1,4 +1,8 @@
+import AdminAPI
+import AppsAPI
+import AuthAPI
 import BackupWriter
+import ChatAPI
 import ChatMachine
 import ChatService
 import ClusterActors
@@ -6,6 +10,7 @@ import ClusterModel
 import Deliveries
 import Descriptors
 import FileInspection
+import FilesAPI
 import Foundation
 import Founding
 import Gateway
@@ -22,6 +27,7 @@ import PeerTransport
 import Placement
 import Push
 import Replication
+import RouteKit
 import Routing
 import SCIM
 import SignOn
@@ -160,26 +166,31 @@ final class Node: Sendable {
             directory: { service.directory }, now: now)
         let apps = AppSender(chat: service, settings: postSettings, group: group, logger: Logger(label: "roost.apps"))
         let passwords = PasswordHasher(threadCount: max(System.coreCount - 1, 1))
-        var restSettings = RestSettings(
-            rateLimits: settings.rateLimits, servesMetrics: settings.metricsListen == nil,
-            page: settings.webFolder.map { PageSource.folder($0) } ?? .program, posts: posts, links: links,
-            chunks: service)
+        let actions = ChatActions(service, now: now)
+        let dispatcher = RouteDispatcher(
+            actions: actions, authenticator: authenticator,
+            limits: RateLimits(areEnforced: settings.rateLimits, now: now))
+        var fileSettings = FileSettings()
+        fileSettings.fileSizeMax = settings.fileSizeMax.bytes
+        fileSettings.userQuota = settings.fileQuota?.bytes
+        fileSettings.workspaceQuota = settings.workspaceFileQuota?.bytes
+        let storage = FileStorage(actions, store: service, settings: fileSettings)
+        let mail = MailAccess(actions, service: mailer)
+        let table = RouteTable(joining: [
+            .auth(dispatcher, passwords: passwords, signOn: signOn, mail: mail),
+            .chat(dispatcher, push: push, links: links),
+            .files(dispatcher, storage: storage),
+            .apps(
+                dispatcher, storage: storage, posts: posts, webhooks: service, apps: apps, socketMode: apps.socketMode,
+                version: RoostVersion.text),
+            .admin(dispatcher, storage: storage, signOn: signOn, mail: mail, scim: scim, backups: service),
+        ])
+        var restSettings = RestSettings()
+        restSettings.servesMetrics = settings.metricsListen == nil
+        restSettings.page = settings.webFolder.map { PageSource.folder($0) } ?? .program
         restSettings.trustedProxies = settings.trustedProxies
         restSettings.accessLog = accessLog
-        restSettings.version = RoostVersion.text
-        restSettings.webhooks = service
-        restSettings.apps = apps
-        restSettings.socketMode = apps.socketMode
-        restSettings.backups = service
-        restSettings.scim = scim
-        restSettings.mail = mailer
-        restSettings.push = push
-        restSettings.signOn = signOn
-        restSettings.fileSizeMax = settings.fileSizeMax.bytes
-        restSettings.fileQuota = settings.fileQuota?.bytes
-        restSettings.workspaceFileQuota = settings.workspaceFileQuota?.bytes
-        let router = buildRouter(
-            service: service, authenticator: authenticator, passwords: passwords, settings: restSettings, now: now)
+        let router = buildRouter(serving: table, through: dispatcher, settings: restSettings)
         var gatewaySettings = GatewaySettings(
             host: settings.listen.host, port: Int(settings.listen.port),
             tls: settings.tls.map { .init(certificate: $0.certificate, key: $0.key) },

@@ -1,3 +1,4 @@
+import AdminAPI
 import ChatService
 import ClientProtocol
 import Foundation

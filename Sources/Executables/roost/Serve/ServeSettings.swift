@@ -11,6 +11,7 @@ import Logging
 import Mail
 import Placement
 import Push
+import RouteKit
 import SignOn
 
 /// What a node runs with: command line, then environment, then file, then default; all of it checked.

@@ -6,6 +6,7 @@ import NIOCore
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct PageTests {
     static let version = BuiltInPage.shared.version

@@ -5,6 +5,7 @@ import Telemetry
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct AccessLogTests {
     private let metrics = Metrics()

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import FilesAPI
 import HTTPTypes
 import Testing
 
@@ -14,7 +15,7 @@ import Testing
     }
 
     @Test func `a person's files of all shards count together`() async throws {
-        let world = try await FileWorld { $0.fileQuota = 1_000 }
+        let world = try await FileWorld { $0.files.userQuota = 1_000 }
         _ = try await world.create(size: 600)
         #expect(try await self.avatar(300, of: world.ada.access, in: world).status == 201)
         let refused = try await self.avatar(101, of: world.ada.access, in: world)
@@ -27,7 +28,7 @@ import Testing
     }
 
     @Test func `the files of everybody count for the workspace`() async throws {
-        let world = try await FileWorld { $0.workspaceFileQuota = 1_000 }
+        let world = try await FileWorld { $0.files.workspaceQuota = 1_000 }
         let upload = try await world.create(size: 600)
         #expect(try await self.avatar(400, of: world.ben.access, in: world).status == 201)
         let refused = try await self.avatar(1, of: world.ben.access, in: world)
@@ -39,7 +40,7 @@ import Testing
     }
 
     @Test func `a repeated request finds its file when there is no room left`() async throws {
-        let world = try await FileWorld { $0.fileQuota = 1_000 }
+        let world = try await FileWorld { $0.files.userQuota = 1_000 }
         let name = try #require(HTTPField.Name("Idempotency-Key"))
         let body = #"{"name":"a.txt","size":900,"channel_id":"\#(world.channel)"}"#
         var ids: [String?] = []
@@ -53,8 +54,8 @@ import Testing
 
     @Test func `people see their own use, and administrators that of all`() async throws {
         let world = try await FileWorld {
-            $0.fileQuota = 1_000
-            $0.workspaceFileQuota = 5_000
+            $0.files.userQuota = 1_000
+            $0.files.workspaceQuota = 5_000
         }
         _ = try await world.create(size: 600)
         _ = try await self.avatar(50, of: world.ben.access, in: world)

@@ -11,6 +11,7 @@ import ObjectProtocol
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 /// Two people in a channel, and their files.
 struct FileWorld: Sendable {
@@ -19,7 +20,7 @@ struct FileWorld: Sendable {
     let ben: (access: String, refresh: String, id: String)
     let channel: String
 
-    init(rateLimits: Bool = false, _ change: (inout RestSettings) -> Void = { _ in }) async throws {
+    init(rateLimits: Bool = false, _ change: (inout RestNode.Settings) -> Void = { _ in }) async throws {
         let node = RestNode(rateLimits: rateLimits, change)
         node.service.apply(SetActiveVersion(.third))
         self.node = node

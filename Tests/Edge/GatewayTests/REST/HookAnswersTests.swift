@@ -3,6 +3,7 @@ import ChatService
 import ClusterModel
 import Testing
 
+@testable import AppsAPI
 @testable import Gateway
 
 @Suite struct HookAnswersTests {

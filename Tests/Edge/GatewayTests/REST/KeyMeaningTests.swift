@@ -1,5 +1,6 @@
 import ClientProtocol
 import HTTPTypes
+import RouteKit
 import Testing
 
 @testable import Gateway

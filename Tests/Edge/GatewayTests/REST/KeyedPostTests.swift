@@ -6,6 +6,7 @@ import HTTPTypes
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 /// Every POST that takes an `Idempotency-Key`: one object and one answer, however often it comes, wherever, and wherever
 /// the first one was cut off.

@@ -8,7 +8,9 @@ import NIOCore
 import ObjectProtocol
 import Testing
 
+@testable import FilesAPI
 @testable import Gateway
+@testable import RouteKit
 
 /// The bytes of files as a client of S3 sends and loads them.
 @Suite struct ObjectRouteTests {

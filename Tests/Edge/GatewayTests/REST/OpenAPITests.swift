@@ -4,6 +4,7 @@ import HTTPTypes
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct OpenAPITests {
     /// The document as a client gets it.
@@ -74,8 +75,9 @@ import Testing
             let parameters = try Self.operation(route, in: document)["parameters"]?.asArray ?? []
             let references = parameters.compactMap { $0.asObject?["$ref"]?.asString }
             let isKeyed =
-                route.method == .post && route.access != .open
-                && !route.operation.isImport && !Self.repeatable.union(Self.idempotent).contains(route.path)
+                route.method == .post && route.access != .open && !route.path.hasPrefix("/auth/")
+                && !route.path.hasPrefix("/v1/admin/import/")
+                && !Self.repeatable.union(Self.idempotent).contains(route.path)
             #expect(references == (isKeyed ? ["#/components/parameters/IdempotencyKey"] : []), "\(route.path)")
         }
     }

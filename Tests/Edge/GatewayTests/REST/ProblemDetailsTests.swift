@@ -5,6 +5,7 @@ import HTTPTypes
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct ProblemDetailsTests {
     @Test func `every authenticated route that can answer 404 names what it looks up`() {

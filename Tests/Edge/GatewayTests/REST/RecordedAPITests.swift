@@ -5,6 +5,7 @@ import HTTPTypes
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 /// A change to a route's rights or to the OpenAPI document must show in a diff of `Tests/Edge/recorded`.
 @Suite struct RecordedAPITests {

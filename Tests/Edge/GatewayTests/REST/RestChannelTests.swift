@@ -6,6 +6,7 @@ import HTTPTypes
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct RestChannelTests {
     @Test func `a channel is created once for one key and its name is unique`() async throws {

@@ -1,20 +1,34 @@
+import AdminAPI
+import AppsAPI
+import AuthAPI
+import ChatAPI
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import FilesAPI
 import HTTPTypes
 import Hummingbird
 import Identity
 import Logging
 import NIOCore
 import NIOEmbedded
+import SignOn
 import Synchronization
 import Telemetry
 import Testing
+import UseCases
 
 @testable import Gateway
+@testable import RouteKit
 
 /// A node's REST side without a listener: requests go straight into the router.
 final class RestNode: Sendable {
+    struct Settings {
+        var rest = RestSettings()
+        var files = FileSettings()
+    }
+
+    let routes: [RestRoute]
     let service: MachineService
     let authenticator: Authenticator
     private let responder: RouterResponder<RestContext>
@@ -24,32 +38,37 @@ final class RestNode: Sendable {
         threadCount: 1, cost: ScryptCost(logRounds: 1, blockSize: 1, parallelism: 1))
 
     convenience init(
-        registration: Registration = .open, rateLimits: Bool = false, _ change: (inout RestSettings) -> Void = { _ in }
+        registration: Registration = .open, rateLimits: Bool = false, _ change: (inout Settings) -> Void = { _ in }
     ) {
         self.init(MachineService(registration: registration), rateLimits: rateLimits, change)
     }
 
     /// One of several nodes of one cluster.
     init(
-        _ service: MachineService, rateLimits: Bool = false, _ change: (inout RestSettings) -> Void = { _ in }
+        _ service: MachineService, rateLimits: Bool = false, _ change: (inout Settings) -> Void = { _ in }
     ) {
-        var settings = RestSettings(rateLimits: rateLimits, chunks: service.chunks)
+        var settings = Settings()
         change(&settings)
+        let now: @Sendable () -> Timestamp = { service.now }
+        let actions = ChatActions(service, now: now)
         self.service = service
-        self.authenticator = Authenticator(directory: { service.directory }, now: { service.now })
-        self.responder = buildRouter(
-            service: service, authenticator: self.authenticator, passwords: Self.passwords,
-            settings: settings, metrics: Metrics(),
-            now: { service.now }
-        ).buildResponder()
-    }
-
-    /// The table of routes.
-    var routes: [RestRoute] {
-        RestService(
-            chat: self.service, authenticator: self.authenticator, passwords: Self.passwords, settings: RestSettings(),
-            metrics: Metrics(), requests: RateLimiter(.requests), now: { .zero }
-        ).routes
+        self.authenticator = Authenticator(directory: { service.directory }, now: now)
+        let dispatcher = RouteDispatcher(
+            actions: actions, authenticator: self.authenticator, limits: RateLimits(areEnforced: rateLimits, now: now))
+        let storage = FileStorage(actions, store: service.chunks, settings: settings.files)
+        let (signOn, mail) = (SignOnActions(actions, providers: ProviderSet()), MailAccess(actions, service: nil))
+        let table = RouteTable(joining: [
+            .auth(dispatcher, passwords: Self.passwords, signOn: signOn, mail: mail),
+            .chat(dispatcher, push: nil, links: nil),
+            .files(dispatcher, storage: storage),
+            .apps(dispatcher, storage: storage, posts: nil, webhooks: nil, apps: nil, socketMode: nil, version: "test"),
+            .admin(dispatcher, storage: storage, signOn: signOn, mail: mail, scim: nil, backups: nil),
+        ])
+        let metrics = Metrics()
+        self.routes = NodeRoutes(actions: actions, authenticator: self.authenticator, metrics: metrics)
+            .surrounding(table.routes)
+        self.responder = buildRouter(serving: table, through: dispatcher, settings: settings.rest, metrics: metrics)
+            .buildResponder()
     }
 
     func send(

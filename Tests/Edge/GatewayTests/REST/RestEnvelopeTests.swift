@@ -7,6 +7,7 @@ import NIOCore
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct RestEnvelopeTests {
     @Test(arguments: ["/health", "/nothing/here", "/v1/users/me", "/.well-known/jwks.json"])

@@ -5,6 +5,7 @@ import HTTPTypes
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct RestFileTests {
     @Test func `a file is announced, sent, completed, checked and loaded`() async throws {

@@ -3,7 +3,9 @@ import ClientProtocol
 import HTTPTypes
 import Testing
 
+@testable import AppsAPI
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct RestHookTests {
     private func hook(on node: RestNode) async throws -> String {

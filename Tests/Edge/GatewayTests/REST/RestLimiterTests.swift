@@ -3,6 +3,7 @@ import Identity
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 @testable import UseCases
 
 @Suite struct RestLimiterTests {

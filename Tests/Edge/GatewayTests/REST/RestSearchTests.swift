@@ -6,6 +6,7 @@ import Synchronization
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 /// What a search over REST asks for, and what it shows.
 @Suite struct RestSearchTests {

@@ -8,6 +8,7 @@ import NIOCore
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 @testable import UseCases
 
 @Suite struct RestSessionTests {

@@ -3,6 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct RouteTableTests {
     @Test(

@@ -4,7 +4,9 @@ import Hummingbird
 import NIOCore
 import Testing
 
+@testable import AuthAPI
 @testable import Gateway
+@testable import RouteKit
 
 /// The cookie of a session where nodes have addresses of their own.
 @Suite struct SessionCookieTests {

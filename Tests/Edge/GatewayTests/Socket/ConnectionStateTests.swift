@@ -5,6 +5,7 @@ import Identity
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct ConnectionStateTests {
     private static let anna = Principal(

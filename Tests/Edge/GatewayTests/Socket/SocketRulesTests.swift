@@ -6,6 +6,7 @@ import NIOCore
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct SocketRulesTests {
     @Test func `the accept value is that of the standard's example`() {

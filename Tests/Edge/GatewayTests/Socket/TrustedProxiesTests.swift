@@ -2,6 +2,7 @@ import Identity
 import Testing
 
 @testable import Gateway
+@testable import RouteKit
 
 @Suite struct TrustedProxiesTests {
     private static func proxies(_ networks: String...) throws -> TrustedProxies {

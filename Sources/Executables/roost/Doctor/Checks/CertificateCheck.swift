@@ -5,6 +5,7 @@ import Gateway
 import NIOCore
 import NIOPosix
 import NIOSSL
+import RouteKit
 
 /// The certificate for clients: the one in the files, and the one that the node serves.
 struct CertificateCheck: DoctorCheck {

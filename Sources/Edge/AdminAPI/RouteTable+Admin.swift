@@ -1,0 +1,33 @@
+import AuthAPI
+import ChatService
+import FilesAPI
+import RouteKit
+import SignOn
+import UseCases
+
+extension RouteTable {
+    /// What moderators, administrators and operators do.
+    package static func admin(
+        _ dispatcher: RouteDispatcher, storage: FileStorage, signOn: SignOnActions, mail mailAccess: MailAccess,
+        scim: (any SCIMService)?, backups: (any BackupOperations)?
+    ) -> RouteTable {
+        let (actions, limits) = (dispatcher.actions, dispatcher.limits)
+        let provisioning = SCIMRoutes(actions: actions, scim: scim)
+        return RouteTable(
+            [
+                InviteRoutes(actions: actions, limits: limits, mailAccess: mailAccess).routes,
+                provisioning.routes,
+                AccountRoutes(actions: actions).routes,
+                AccountAccessRoutes(actions: actions, signOn: signOn).routes,
+                WorkspaceRoutes(actions: actions).routes,
+                AuditRoutes(actions: actions).routes,
+                FlagQueueRoutes(actions: actions).routes,
+                EmojiRoutes(actions: actions).routes,
+                ImportRoutes(actions: actions, storage: storage).routes,
+                ExportRoutes(actions: actions, storage: storage).routes,
+                ClusterRoutes(actions: actions).routes,
+                SearchIndexRoutes(actions: actions).routes,
+                BackupRoutes(backups: backups).routes,
+            ], protocolRoutes: provisioning.protocolRoutes)
+    }
+}

@@ -1,0 +1,32 @@
+import ChatService
+import FilesAPI
+import RouteKit
+import SlackApps
+import UseCases
+
+extension RouteTable {
+    /// Webhooks, bots, Slack apps and MCP.
+    package static func apps(
+        _ dispatcher: RouteDispatcher, storage: FileStorage, posts: (any OutgoingPosts)?,
+        webhooks: (any WebhookOperations)?, apps: (any AppTransport)?, socketMode: SocketMode?, version: String
+    ) -> RouteTable {
+        let (actions, authenticator, limits) = (dispatcher.actions, dispatcher.authenticator, dispatcher.limits)
+        let hooks = OutgoingHookRoutes(actions: actions, posts: posts, webhooks: webhooks)
+        let interactions = InteractionRoutes(actions: actions, limits: limits, apps: apps)
+        return RouteTable(
+            [
+                HookRoutes(actions: actions).routes,
+                HookEntranceRoutes(actions: actions, budget: limits.makeBudget(HookEntrance.policy)).routes,
+                hooks.routes,
+                DeliveryRoutes(actions: actions, webhooks: webhooks, hooks: hooks).routes,
+                AppDeliveryRoutes(actions: actions).routes,
+                BotRoutes(actions: actions, authenticator: authenticator).routes,
+                BotCommandRoutes(actions: actions, interactions: interactions).routes,
+                interactions.routes,
+                SocketModeRoutes(actions: actions, authenticator: authenticator, limits: limits, socketMode: socketMode)
+                    .routes,
+                SlackRoutes(actions: actions, authenticator: authenticator, limits: limits, storage: storage).routes,
+                AppRoutes(actions: actions, posts: posts, apps: apps).routes,
+            ], protocolRoutes: MCPRoutes(dispatcher: dispatcher, version: version).routes)
+    }
+}

@@ -1,0 +1,32 @@
+import Identity
+import RouteKit
+import SignOn
+import UseCases
+
+extension RouteTable {
+    /// Signing up, signing in and what protects an account.
+    package static func auth(
+        _ dispatcher: RouteDispatcher, passwords: PasswordHasher, signOn: SignOnActions, mail mailAccess: MailAccess
+    ) -> RouteTable {
+        let (actions, authenticator, limits) = (dispatcher.actions, dispatcher.authenticator, dispatcher.limits)
+        let signIn = SignInActions(
+            actions, authenticator: authenticator, passwords: passwords, limitsAttempts: limits.areEnforced,
+            directories: signOn)
+        return RouteTable(
+            [
+                SignInOptionsRoutes(actions: actions, signOn: signOn, mailAccess: mailAccess).routes,
+                SessionRoutes(
+                    actions: actions, authenticator: authenticator, signIn: signIn, signOn: signOn, limits: limits
+                ).routes,
+                SessionListRoutes(actions: actions).routes,
+                PasswordRoutes(actions: actions, signIn: signIn).routes,
+                SecondFactorRoutes(actions: actions, signIn: signIn).routes,
+                PasskeyRoutes(actions: actions, signIn: signIn, signOn: signOn).routes,
+                SignOnRoutes(actions: actions, signOn: signOn, budget: limits.makeBudget(.signOns)).routes,
+                IdentityRoutes(actions: actions, signIn: signIn, signOn: signOn).routes,
+                MailRoutes(
+                    actions: actions, signIn: signIn, mailAccess: mailAccess, budget: limits.makeBudget(.resetRequests)
+                ).routes,
+            ])
+    }
+}

@@ -1,0 +1,49 @@
+import ChatModel
+import ClientProtocol
+import ClusterModel
+import Identity
+
+/// A node's rate limits for HTTP requests: the budgets that several subjects share, and the source of all others.
+package struct RateLimits: Sendable {
+    /// Off lifts all limits, those on signing in too.
+    package let areEnforced: Bool
+    package let requests: RequestBudget<UserID>
+    /// A search asks every shard, so fewer are allowed than of other requests.
+    package let searches: RequestBudget<UserID>
+    package let registrations: RequestBudget<ClientAddress.LimitKey>
+    private let now: @Sendable () -> Timestamp
+
+    package init(areEnforced: Bool, now: @escaping @Sendable () -> Timestamp) {
+        self.areEnforced = areEnforced
+        self.requests = RequestBudget(areEnforced ? .requests : nil, now: now)
+        self.searches = RequestBudget(areEnforced ? .searches : nil, now: now)
+        self.registrations = RequestBudget(areEnforced ? .registrations : nil, now: now)
+        self.now = now
+    }
+
+    package func makeBudget<Key>(_ policy: RatePolicy) -> RequestBudget<Key> {
+        RequestBudget(self.areEnforced ? policy : nil, now: self.now)
+    }
+}
+
+/// How often each user, address or token may do one thing. Copies share their counts.
+package struct RequestBudget<Key: Hashable & Sendable>: Sendable {
+    private let limiter: RateLimiter<Key>?
+    private let now: @Sendable () -> Timestamp
+
+    fileprivate init(_ policy: RatePolicy?, now: @escaping @Sendable () -> Timestamp) {
+        self.limiter = policy.map { RateLimiter($0) }
+        self.now = now
+    }
+
+    /// Counts one request, or throws `rate_limited`.
+    ///
+    /// - Parameter context: its response gets the `RateLimit` headers of this budget.
+    package func spend(_ key: Key, _ context: RestContext? = nil) throws(Problem) {
+        guard let allowance = self.limiter?.take(key, at: self.now()) else { return }
+        context?.allowance.set(allowance)
+        guard allowance.isAllowed else {
+            throw Problem(.rateLimited, retryAfterSeconds: Int(allowance.retryAfterSeconds))
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import ChatModel
+import ClientProtocol
+import Identity
+
+/// One list of one reader: opens and makes its cursors, writes its pages.
+package struct ListPage: Sendable {
+    package let name: String
+    package let reader: UserID
+    package let cursors: SignedCursors
+
+    package init(name: String, reader: UserID, cursors: SignedCursors) {
+        self.name = name
+        self.reader = reader
+        self.cursors = cursors
+    }
+
+    /// Where the page begins; nil at the start.
+    ///
+    /// - Throws: the 422 of a cursor that is not of this list.
+    package func position<Position>(_ cursor: String?, _ read: (String) -> Position?) throws(Problem) -> Position? {
+        guard let cursor else { return nil }
+        guard let text = self.cursors.position(of: cursor, list: self.name, reader: self.reader),
+            let position = read(text)
+        else { throw Problem([FieldError(field: "cursor", detail: "is not a valid cursor for this list")]) }
+        return position
+    }
+
+    /// How a list that goes on without stopped shards says so.
+    package enum Shortfall {
+        case channels([ChannelID])
+        /// A search does not name channels: it cannot know which of them the reader may see.
+        case shards(Bool)
+    }
+
+    /// `{"items":[…],"next_cursor":…}`
+    package func write<Item>(
+        _ items: [Item], next: String?, lacks: Shortfall? = nil, to writer: inout JSONWriter,
+        _ write: (inout JSONWriter, Item) -> Void
+    ) {
+        writer.beginObject()
+        writer.key("items")
+        writer.beginArray()
+        for item in items { write(&writer, item) }
+        writer.endArray()
+        writer.field(
+            "next_cursor", next.map { self.cursors.cursor(at: $0, list: self.name, reader: self.reader) })
+        switch lacks {
+        case .channels(let channels): writer.unavailableChannels(channels)
+        case .shards(let lacksSome): writer.field("complete", !lacksSome)
+        case nil: break
+        }
+        writer.endObject()
+    }
+}

@@ -1,0 +1,61 @@
+import ClientProtocol
+import HTTPTypes
+import Hummingbird
+import NIOCore
+
+/// An answer before it is HTTP: what the handlers of routes return.
+package struct RestAnswer: Sendable {
+    package var status: HTTPResponse.Status
+    package var contentType: String?
+    package var body: [UInt8]
+    package var headers = HTTPFields()
+    /// What is sent instead of `body`, where that would be too much to hold.
+    package var stream: ResponseBody?
+
+    package init(status: HTTPResponse.Status, contentType: String?, body: [UInt8]) {
+        self.status = status
+        self.contentType = contentType
+        self.body = body
+    }
+
+    package static func json(_ status: HTTPResponse.Status = .ok, _ body: [UInt8]) -> RestAnswer {
+        RestAnswer(status: status, contentType: "application/json", body: body)
+    }
+
+    package static func json(_ status: HTTPResponse.Status = .ok, _ write: (inout JSONWriter) -> Void) -> RestAnswer {
+        var writer = JSONWriter(reservingCapacity: 1_024)
+        write(&writer)
+        return .json(status, writer.bytes)
+    }
+
+    /// An answer with messages in it.
+    ///
+    /// - Parameter texts: about how many bytes they have. What takes milliseconds to parse and write is not written on the
+    ///   connection's event loop, where others would wait for it.
+    package static func json(texts: Int, _ write: @Sendable (inout JSONWriter) -> Void) async -> RestAnswer {
+        guard texts > Self.textBytesOnLoopMax else { return .json(.ok, write) }
+        return await withTaskExecutorPreference(globalConcurrentExecutor) { .json(.ok, write) }
+    }
+
+    private static let textBytesOnLoopMax = 64 << 10
+
+    package static let noContent = RestAnswer(status: .noContent, contentType: nil, body: [])
+
+    package static func problem(_ problem: Problem, requestID: String) -> RestAnswer {
+        var answer = RestAnswer(
+            status: HTTPResponse.Status(code: problem.code.status), contentType: "application/problem+json",
+            body: problem.body(requestID: requestID))
+        if let seconds = problem.retryAfterSeconds { answer.headers[.retryAfter] = "\(seconds)" }
+        if problem.code.status == 401 { answer.headers[.wwwAuthenticate] = "Bearer realm=\"roost\"" }
+        return answer
+    }
+
+    package var response: Response {
+        var headers = self.headers
+        if let contentType { headers[.contentType] = contentType }
+        if let stream { return Response(status: self.status, headers: headers, body: stream) }
+        guard !self.body.isEmpty else { return Response(status: self.status, headers: headers) }
+        return Response(
+            status: self.status, headers: headers, body: ResponseBody(byteBuffer: ByteBuffer(bytes: self.body)))
+    }
+}
