@@ -26,10 +26,15 @@ struct ClusterRoutes: Sendable {
             RestRoute(.post, "/v1/cluster/nodes/:id/undrain", .admin(.account), keying: .ignored, doc: .undrainNode) {
                 try await self.undrainNode($0)
             },
-            RestRoute(.get, "/v1/cluster/can-stop", .admin(.account), doc: .canStopNodes) {
+            RestRoute(
+                .get, "/v1/cluster/can-stop", .admin(.account), traits: .worksWithoutDirectory, doc: .canStopNodes
+            ) {
                 try await self.canStop($0)
             },
-            RestRoute(.post, "/v1/cluster/nodes/:id/remove", .admin(.account), doc: .removeNode) {
+            RestRoute(
+                .post, "/v1/cluster/nodes/:id/remove", .admin(.account), traits: .worksWithoutDirectory,
+                doc: .removeNode
+            ) {
                 try await self.removeNode($0)
             },
             RestRoute(.post, "/v1/cluster/upgrade/finalize", .admin(.account), doc: .finalizeUpgrade) {
@@ -121,6 +126,9 @@ struct ClusterRoutes: Sendable {
                     'roost node recover' on a surviving node.
                     """)
         }
+        // The refusals above work during an outage. The removal itself needs the caller's current role.
+        let account: AccountRecord = try await self.actions.account(try call.actor.user)
+        guard account.role == .admin, account.deactivatedAt == nil else { throw Problem(.forbidden) }
         return try await self.operate(RemoveNode(id), on: id, "node.remove", until: [.removed], call)
     }
 

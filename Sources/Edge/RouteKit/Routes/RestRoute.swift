@@ -49,8 +49,8 @@ package struct RestRoute: Sendable {
 
         /// A session may call it without the second factor that the workspace requires: to enrol, or to sign out.
         package static let worksWithoutSecondFactor = Traits(rawValue: 1)
-        /// The node's own copy of the caller's role counts while the directory is unavailable. Only for routes that
-        /// change nothing, and that an operator needs during an outage.
+        /// The node's own copy of the caller's role counts while the directory is unavailable. Only for what an
+        /// operator needs during an outage. A route that then changes something must check the role again.
         package static let worksWithoutDirectory = Traits(rawValue: 2)
         /// It does not count against an administrator's rate limit.
         package static let unlimitedForAdministrators = Traits(rawValue: 4)
