@@ -2,7 +2,7 @@
 // English. The English phrases that only views loaded on demand use are in `all-phrases.js`.
 
 import english from "../languages/en.js"
-import { reloadPage } from "./log/nodes.js"
+import { reloadPage } from "./state/nodes.js"
 
 const place = "roost.language"
 const fallback = "en"

@@ -1,32 +1,32 @@
 // The page from its beginning: sign in, connect, show the place that the address names.
 
-import { refreshAbout, refreshAboutIfOld } from "./log/about.js"
-import { attention } from "./log/attention.js"
-import { watch } from "./log/changes.js"
-import { channels, counts } from "./log/channel.js"
-import { takeRestoreNews } from "./log/cluster.js"
-import { customEmoji } from "./log/custom-emoji.js"
-import { inbox } from "./log/inbox.js"
-import { people } from "./log/people.js"
-import { forgetLog, isAtHome, recall } from "./log/keeping.js"
-import { reloadPage } from "./log/nodes.js"
-import { readEnd } from "./log/pages.js"
-import { accessToken, isSignedIn } from "./log/session.js"
-import { connection } from "./log/socket.js"
-import { enter } from "./log/workspace.js"
-import { watchInbox } from "./page/alerts.js"
-import "./page/back-closes.js" // After a reload, Back must still skip the history entry of a dialog.
-import { element } from "./page/element.js"
-import { openFrame } from "./page/frame.js"
-import { cacheModules, keepFiles } from "./page/install.js"
-import { listenToKeys } from "./page/keyboard.js"
-import { say } from "./page/notice.js"
-import { isOpenPage, showOpenPage } from "./page/open-pages.js"
-import { perch } from "./page/perch.js"
-import { startPush } from "./page/push-start.js"
-import { route } from "./page/route.js"
-import "./page/theme.js"
-import { setTitle } from "./page/title.js"
+import { refreshAbout, refreshAboutIfOld } from "./state/about.js"
+import { attention } from "./state/attention.js"
+import { watch } from "./state/changes.js"
+import { channels, counts } from "./state/channel.js"
+import { takeRestoreNews } from "./state/cluster.js"
+import { customEmoji } from "./state/custom-emoji.js"
+import { inbox } from "./state/inbox.js"
+import { people } from "./state/people.js"
+import { forgetLog, isAtHome, recall } from "./state/keeping.js"
+import { reloadPage } from "./state/nodes.js"
+import { readEnd } from "./state/pages.js"
+import { accessToken, isSignedIn } from "./state/session.js"
+import { connection } from "./state/socket.js"
+import { enter } from "./state/workspace.js"
+import { watchInbox } from "./ui/notifications/alerts.js"
+import "./ui/widgets/back-closes.js" // After a reload, Back must still skip the history entry of a dialog.
+import { element } from "./ui/widgets/element.js"
+import { openFrame } from "./ui/shell/frame.js"
+import { cacheModules, keepFiles } from "./ui/shell/install.js"
+import { listenToKeys } from "./ui/shell/keyboard.js"
+import { say } from "./ui/widgets/notice.js"
+import { isOpenPage, showOpenPage } from "./ui/shell/open-pages.js"
+import { perch } from "./ui/sidebar/perch.js"
+import { startPush } from "./ui/notifications/push-start.js"
+import { route } from "./ui/shell/route.js"
+import "./ui/shell/theme.js"
+import { setTitle } from "./ui/shell/title.js"
 import { phrases } from "./phrases.js"
 
 if (isOpenPage()) await showOpenPage()
@@ -34,7 +34,7 @@ if (isOpenPage()) await showOpenPage()
 // The page reloads when the socket is refused for a missing second factor, so that nothing of the workspace stays open.
 const factorNote = "roost.lacksFactor"
 if (sessionStorage.getItem(factorNote)) {
-  const { secondFactorPage } = await import("./page/factors/required-page.js")
+  const { secondFactorPage } = await import("./ui/factors/required-page.js")
   await secondFactorPage()
   sessionStorage.removeItem(factorNote)
 }
@@ -44,7 +44,7 @@ let isKnown = isSignedIn() && (await arrive())
 if (!isKnown) {
   await accessToken().catch(() => {}) // A session that is over is forgotten by asking.
   if (!isSignedIn()) {
-    const { signInPage } = await import("./page/sign-in.js")
+    const { signInPage } = await import("./ui/sign-in/sign-in.js")
     await signInPage()
     isKnown = await arrive()
   }

@@ -217,7 +217,7 @@ def test_the_web_client_offers_every_event(admin):
     document = cleartext.get(f"{admin.node.http}/openapi.json").json()
     body = document["paths"]["/v1/apps"]["post"]["requestBody"]["content"]["application/json"]["schema"]
     names = re.findall(r'"([a-z_.]+)"', re.search(r'"enum": \[(.*?)\]', json.dumps(body["properties"]["events"]))[1])
-    offered = re.findall(r'"([a-z_.]+)"', (ROOT / "Web/source/page/app-settings/event-names.js").read_text())
+    offered = re.findall(r'"([a-z_.]+)"', (ROOT / "Web/source/ui/app-settings/event-names.js").read_text())
     assert sorted(offered) == sorted(names)
 
 

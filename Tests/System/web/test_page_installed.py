@@ -18,7 +18,7 @@ POLICY = ("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'sel
 # The page keeps its files once somebody is signed in: here it is told to.
 KEEP = """
 const done = arguments[1]
-import(`/page/${arguments[0]}/source/page/install.js`).then((module) => module.keepFiles()).then(async () => {
+import(`/page/${arguments[0]}/source/ui/shell/install.js`).then((module) => module.keepFiles()).then(async () => {
   const { installing, waiting, active } = await navigator.serviceWorker.getRegistration()
   const worker = installing ?? waiting ?? active
   const tell = () => worker.state !== "installing" && done(worker.state)
@@ -31,7 +31,7 @@ navigator.serviceWorker.getRegistration()
   .then(({ active }) => arguments[0](active.state === "activated" && active.scriptURL.split("/").at(-2)))
 """
 HANDLES = """
-Promise.all([import(`/page/${arguments[0]}/source/page/install.js`), navigator.serviceWorker.ready])
+Promise.all([import(`/page/${arguments[0]}/source/ui/shell/install.js`), navigator.serviceWorker.ready])
   .then(([module, registration]) => module.handlesNotifications(registration)).then(arguments[1])
 """
 

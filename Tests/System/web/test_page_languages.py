@@ -88,7 +88,7 @@ def test_no_module_reads_a_phrase_that_is_not_loaded():
         if not re.search(r'^import { phrases } from "[./]+all-phrases\.js"', text, re.M):
             assert set(re.findall(r"\bphrases\.(\w+)", text)) & later == set(), f"{path.name} needs all-phrases.js"
     # Roles and emoji groups are looked up by a computed name.
-    groups = re.findall(r"^  (emoji\w+):", (WEB / "source" / "log" / "emoji-table.js").read_text(), re.M)
+    groups = re.findall(r"^  (emoji\w+):", (WEB / "source" / "state" / "emoji-table.js").read_text(), re.M)
     assert groups and later.isdisjoint(["guest", "member", "moderator", "admin", *groups])
 
 

@@ -19,18 +19,18 @@ def imports(pattern):
 
 def test_no_import_cycle_including_dynamic_imports():
     graph = imports(r"(?:from |^import |import\()")
-    assert "page/channel-menu.js" in graph["page/later.js"]
+    assert "ui/channels/channel-menu.js" in graph["ui/shell/later.js"]
     # Raises CycleError, which lists the modules of the cycle.
     assert set(graphlib.TopologicalSorter(graph).static_order()) >= set(graph)
 
 
 def test_the_emoji_table_is_only_imported_on_demand():
-    assert [name for name, targets in imports("(?:from |^import )").items() if "log/emoji-table.js" in targets] == []
+    assert [name for name, targets in imports("(?:from |^import )").items() if "state/emoji-table.js" in targets] == []
 
 
 def test_the_first_view_and_signing_in_do_not_load_the_later_phrases():
     graph = imports("(?:from |^import )")
-    loaded, pending = set(), ["start.js", "page/sign-in.js"]
+    loaded, pending = set(), ["start.js", "ui/sign-in/sign-in.js"]
     while pending:
         loaded.add(name := pending.pop())
         pending += graph.get(name, set()) - loaded

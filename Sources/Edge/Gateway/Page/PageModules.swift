@@ -42,7 +42,7 @@ enum PageModules {
         return lines
     }
 
-    /// `../log/socket.js` from `source/page/perch.js` is `source/log/socket.js`.
+    /// `../../state/socket.js` from `source/ui/sidebar/perch.js` is `source/state/socket.js`.
     static func path(_ address: Substring, from name: String) -> String {
         var path = name.split(separator: "/").dropLast()
         for part in address.split(separator: "/") where part != "." {

@@ -29,7 +29,7 @@ import Testing
         // Administration waits until somebody goes there.
         #expect(
             reply.text.contains(
-                "<link rel=\"later\" href=\"page/\(PageTests.version)/source/page/admin/admin-page.js\" />"))
+                "<link rel=\"later\" href=\"page/\(PageTests.version)/source/ui/admin/admin-page.js\" />"))
         let policy = try #require(reply.headers[.contentSecurityPolicy])
         #expect(policy.contains("require-trusted-types-for 'script'") && !policy.contains("unsafe"))
         #expect(reply.headers[.xContentTypeOptions] == "nosniff")
@@ -57,44 +57,44 @@ import Testing
 
     @Test func `modules are found through their imports`() {
         let texts = [
-            "source/start.js": "import { a } from \"./page/a.js\"\nconst b = await import(\"./page/b.js\")\n",
-            "source/page/a.js": "import {\n  c,\n} from \"../log/c.js\"\nimport \"./a.js\"\n",
+            "source/start.js": "import { a } from \"./ui/a.js\"\nconst b = await import(\"./ui/b.js\")\n",
+            "source/ui/a.js": "import {\n  c,\n} from \"../state/c.js\"\nimport \"./a.js\"\n",
         ]
-        #expect(PageModules.needed { texts[$0] } == ["source/log/c.js", "source/page/a.js", "source/start.js"])
+        #expect(PageModules.needed { texts[$0] } == ["source/state/c.js", "source/ui/a.js", "source/start.js"])
     }
 
     @Test func `the modules of the start are one file, from which the others take what they import`() {
         let texts = [
             "source/start.js": """
-            import { a, b as c } from "./page/a.js"
-            import "./log/d.js"
+            import { a, b as c } from "./ui/a.js"
+            import "./state/d.js"
             await import("./later.js")
             """,
-            "source/page/a.js": """
+            "source/ui/a.js": """
             import words from "../../languages/en.js"
             export const a = words.a
             export async function b() {
               return await import("../later.js")
             }
             """,
-            "source/log/d.js": "import { g as h } from \"./g.js\"\nh()",
-            "source/log/g.js": "export const g = () => {}",
+            "source/state/d.js": "import { g as h } from \"./g.js\"\nh()",
+            "source/state/g.js": "export const g = () => {}",
             "languages/en.js": "export default {",
             "source/later.js": """
             import {
               a,
               b as e,
-            } from "./page/a.js"
-            import { f } from "./page/f.js"
+            } from "./ui/a.js"
+            import { f } from "./ui/f.js"
             export class G {}
             """,
         ]
-        let scripts = ["log/g", "start"].map { "<script type=\"module\" src=\"page/source/\($0).js\"></script>" }
+        let scripts = ["state/g", "start"].map { "<script type=\"module\" src=\"page/source/\($0).js\"></script>" }
         let modules = JoinedModules(document: scripts.joined()) { texts[$0] }
         #expect(
             modules.file == """
-                import * as $0 from "../source/log/g.js"
-                globalThis.$page = { "source/log/g.js": $0 }
+                import * as $0 from "../source/state/g.js"
+                globalThis.$page = { "source/state/g.js": $0 }
                 {
                 const $default = {
                 $page["languages/en.js"] = { default: $default }
@@ -105,14 +105,14 @@ import Testing
                 async function b() {
                   return await import("../source/later.js")
                 }
-                $page["source/page/a.js"] = { a, b }
+                $page["source/ui/a.js"] = { a, b }
                 }
                 {
-                const { g: h } = $page["source/log/g.js"]
+                const { g: h } = $page["source/state/g.js"]
                 h()
                 }
                 {
-                const { a, b: c } = $page["source/page/a.js"]
+                const { a, b: c } = $page["source/ui/a.js"]
 
                 await import("../source/later.js")
                 }
@@ -120,15 +120,15 @@ import Testing
                 """)
         #expect(
             modules.later("source/later.js") == """
-                const {  a,  b: e,} = $page["source/page/a.js"]
-                import { f } from "../source/page/f.js"
+                const {  a,  b: e,} = $page["source/ui/a.js"]
+                import { f } from "../source/ui/f.js"
                 export class G {}
                 """)
     }
 
     @Test func `a method named import is not rewritten`() {
         let lines = ["this.#import()", "async #import() {", "archive.import(\"./a.zip\")"]
-        let texts = ["source/start.js": "import \"./page/a.js\"", "source/page/a.js": lines.joined(separator: "\n")]
+        let texts = ["source/start.js": "import \"./ui/a.js\"", "source/ui/a.js": lines.joined(separator: "\n")]
         let modules = JoinedModules(document: "") { texts[$0] }
         #expect(modules.file.contains(lines.joined(separator: "\n")))
     }

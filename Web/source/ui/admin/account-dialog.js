@@ -1,16 +1,16 @@
 // One account's username, email address and identities at providers.
 
-import { me } from "../../log/people.js"
-import { get, put, remove } from "../../log/rest.js"
-import { signUpOptions } from "../../log/session.js"
+import { me } from "../../state/people.js"
+import { get, put, remove } from "../../state/rest.js"
+import { signUpOptions } from "../../state/session.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt } from "../actions.js"
-import { confirm } from "../confirm.js"
-import { openDialog } from "../dialog.js"
-import { element, named } from "../element.js"
-import { openForm } from "../form-dialog.js"
-import { field } from "../form.js"
-import { dateOf } from "../times.js"
+import { attempt } from "../messages/actions.js"
+import { confirm } from "../widgets/confirm.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element, named } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field } from "../widgets/form.js"
+import { dateOf } from "../widgets/times.js"
 import { notLoaded } from "./paged-list.js"
 
 const texts = phrases.accountAdmin

@@ -1,12 +1,12 @@
 // What administrators and moderators see: one part at a time, named in the address (`#/admin/invites`).
 
-import { me } from "../../log/people.js"
+import { me } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
-import { backButton } from "../back-button.js"
-import { emojiSection } from "../custom-emoji.js"
-import { element } from "../element.js"
+import { backButton } from "../shell/back-button.js"
+import { emojiSection } from "../emoji/custom-emoji.js"
+import { element } from "../widgets/element.js"
 import { hasOutgoing, outgoingSection } from "../hooks/outgoing.js"
-import { route } from "../route.js"
+import { route } from "../shell/route.js"
 import { auditPart } from "./audit.js"
 import { clusterPart } from "./cluster.js"
 import { invitesPart } from "./invites.js"

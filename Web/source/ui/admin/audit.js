@@ -1,10 +1,10 @@
 // The audit log as sentences, newest first.
 
-import { people } from "../../log/people.js"
+import { people } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
-import { element, named } from "../element.js"
+import { element, named } from "../widgets/element.js"
 import { channelName } from "../hooks/channel-name.js"
-import { briefTime, dateOf, fullTime } from "../times.js"
+import { briefTime, dateOf, fullTime } from "../widgets/times.js"
 import { pagedList } from "./paged-list.js"
 import { roles } from "./roles.js"
 import { durationText, settingChoices, settingNames } from "./setting-names.js"

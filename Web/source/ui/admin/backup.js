@@ -1,13 +1,13 @@
 // The backup's part of the cluster page: the age of the last restore point, or why there is none.
 
-import { exchange } from "../../log/http.js"
-import { get } from "../../log/rest.js"
-import { accessToken } from "../../log/session.js"
+import { exchange } from "../../state/http.js"
+import { get } from "../../state/rest.js"
+import { accessToken } from "../../state/session.js"
 import { phrases } from "../../all-phrases.js"
 import { locale } from "../../phrases.js"
-import { element } from "../element.js"
-import { form } from "../form.js"
-import { exactTime } from "../times.js"
+import { element } from "../widgets/element.js"
+import { form } from "../widgets/form.js"
+import { exactTime } from "../widgets/times.js"
 import { redraw } from "./redraw.js"
 
 const texts = phrases.backup

@@ -1,13 +1,13 @@
 // The nodes on the cluster page, grouped by zone, and what an administrator can do to them.
 
-import { nodes } from "../../log/nodes.js"
-import { post } from "../../log/rest.js"
+import { nodes } from "../../state/nodes.js"
+import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { locale } from "../../phrases.js"
-import { confirm } from "../confirm.js"
-import { arrange, element, named } from "../element.js"
+import { confirm } from "../widgets/confirm.js"
+import { arrange, element, named } from "../widgets/element.js"
 import { sizeOf } from "../files/naming.js"
-import { say } from "../notice.js"
+import { say } from "../widgets/notice.js"
 import { conditionOf, isDown } from "./cluster-health.js"
 import { shortList } from "./cluster-shards.js"
 import { redraw } from "./redraw.js"

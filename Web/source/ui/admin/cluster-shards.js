@@ -2,7 +2,7 @@
 
 import { phrases } from "../../all-phrases.js"
 import { locale } from "../../phrases.js"
-import { element } from "../element.js"
+import { element } from "../widgets/element.js"
 import { redraw } from "./redraw.js"
 
 const texts = phrases.clusterPage

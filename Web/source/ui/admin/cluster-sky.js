@@ -1,7 +1,7 @@
 // A small cluster as a picture: a post for each node, and a bird on the wires for each shard that the node leads. When a node
 // is drained or dies, its birds fly to others.
 
-import { drawn, markPaths } from "../icons.js"
+import { drawn, markPaths } from "../widgets/icons.js"
 import { conditionOf, isDown } from "./cluster-health.js"
 
 const width = 1000

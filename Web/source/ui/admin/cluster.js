@@ -1,8 +1,8 @@
 // The cluster page: what the cluster would survive, what is wrong, its shards and its nodes.
 
-import { get } from "../../log/rest.js"
+import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { element } from "../element.js"
+import { element } from "../widgets/element.js"
 import { backupPart } from "./backup.js"
 import { copiesOfEach, judgeShards, troubles } from "./cluster-health.js"
 import { byZone, nodesPart } from "./cluster-nodes.js"

@@ -1,10 +1,10 @@
 // The part of the cluster page about damage and scrubs.
 
-import { post } from "../../log/rest.js"
+import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { element } from "../element.js"
-import { form } from "../form.js"
-import { exactTime } from "../times.js"
+import { element } from "../widgets/element.js"
+import { form } from "../widgets/form.js"
+import { exactTime } from "../widgets/times.js"
 import { redraw } from "./redraw.js"
 
 const texts = phrases.integrity

@@ -1,12 +1,12 @@
 // Links by which people sign up.
 
-import { me, people } from "../../log/people.js"
-import { remove } from "../../log/rest.js"
+import { me, people } from "../../state/people.js"
+import { remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { copy } from "../actions.js"
-import { confirm } from "../confirm.js"
-import { element } from "../element.js"
-import { dateOf } from "../times.js"
+import { copy } from "../messages/actions.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
+import { dateOf } from "../widgets/times.js"
 import { openInviteDialog } from "./invite-dialog.js"
 import { pagedList } from "./paged-list.js"
 import { roles } from "./roles.js"

@@ -1,13 +1,13 @@
 // The state of mail, and a test mail.
 
-import { exchange } from "../../log/http.js"
-import { me } from "../../log/people.js"
-import { get } from "../../log/rest.js"
-import { accessToken } from "../../log/session.js"
+import { exchange } from "../../state/http.js"
+import { me } from "../../state/people.js"
+import { get } from "../../state/rest.js"
+import { accessToken } from "../../state/session.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt } from "../actions.js"
-import { element } from "../element.js"
-import { field, form } from "../form.js"
+import { attempt } from "../messages/actions.js"
+import { element } from "../widgets/element.js"
+import { field, form } from "../widgets/form.js"
 import { isDelayed } from "./invites.js"
 import { notLoaded } from "./paged-list.js"
 

@@ -1,13 +1,13 @@
 // A list that the server gives in pages.
 
-import { watch } from "../../log/changes.js"
-import { unavailable } from "../../log/channel.js"
-import { people } from "../../log/people.js"
-import { get } from "../../log/rest.js"
+import { watch } from "../../state/changes.js"
+import { unavailable } from "../../state/channel.js"
+import { people } from "../../state/people.js"
+import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt } from "../actions.js"
-import { arrange, element } from "../element.js"
-import { keepPosition, keptPosition, restorePosition } from "../list-position.js"
+import { attempt } from "../messages/actions.js"
+import { arrange, element } from "../widgets/element.js"
+import { keepPosition, keptPosition, restorePosition } from "../widgets/list-position.js"
 
 /** Stands in a list that could not be read. */
 export const notLoaded = (again) =>

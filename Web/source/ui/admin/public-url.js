@@ -1,8 +1,8 @@
 // The setting `public_url`, and what an administrator should know about it.
 
 import { phrases } from "../../all-phrases.js"
-import { element } from "../element.js"
-import { field } from "../form.js"
+import { element } from "../widgets/element.js"
+import { field } from "../widgets/form.js"
 
 /** The URL under which this browser has the client. */
 export const ownURL = () => new URL(".", location.href).href.replace(/\/$/, "")

@@ -1,13 +1,13 @@
 // Messages that somebody has reported. The first decision stays.
 
-import { people } from "../../log/people.js"
-import { post } from "../../log/rest.js"
+import { people } from "../../state/people.js"
+import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt } from "../actions.js"
-import { avatar } from "../avatar.js"
-import { confirm } from "../confirm.js"
-import { element, named } from "../element.js"
-import { briefTime } from "../times.js"
+import { attempt } from "../messages/actions.js"
+import { avatar } from "../people/avatar.js"
+import { confirm } from "../widgets/confirm.js"
+import { element, named } from "../widgets/element.js"
+import { briefTime } from "../widgets/times.js"
 import { pagedList } from "./paged-list.js"
 
 export function reportsPart() {

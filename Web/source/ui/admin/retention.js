@@ -1,9 +1,9 @@
 // The number of days after which messages are deleted, for the workspace or for one channel.
 
 import { phrases } from "../../all-phrases.js"
-import { confirm } from "../confirm.js"
-import { element } from "../element.js"
-import { field } from "../form.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
+import { field } from "../widgets/form.js"
 
 export const retentionField = (value, placeholder) =>
   field(

@@ -1,6 +1,6 @@
 // A choice among a few named values.
 
-import { element } from "../element.js"
+import { element } from "../widgets/element.js"
 
 /** `options` gives the text of each value. */
 export function select(options, value, properties = {}) {

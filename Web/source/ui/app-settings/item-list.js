@@ -1,7 +1,7 @@
 // A list of small forms within a form, such as an app's commands.
 
 import { phrases } from "../../all-phrases.js"
-import { element, iconButton } from "../element.js"
+import { element, iconButton } from "../widgets/element.js"
 
 /**
  * `fieldsOf` makes the fields of an item, whose controls have its keys as `data-key`. They are named as the server names them

@@ -1,9 +1,9 @@
 // The field into which a Slack app manifest is pasted. The node translates it.
 
-import { post } from "../../log/rest.js"
+import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { element, named } from "../element.js"
-import { field, showFieldError } from "../form.js"
+import { element, named } from "../widgets/element.js"
+import { field, showFieldError } from "../widgets/form.js"
 
 const texts = phrases.appSettings
 const typingPause = 300

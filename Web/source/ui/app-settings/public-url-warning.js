@@ -1,10 +1,10 @@
 // Without a public URL, the addresses that an app is sent are those of single nodes.
 
-import { me } from "../../log/people.js"
-import { signUpOptions } from "../../log/session.js"
+import { me } from "../../state/people.js"
+import { signUpOptions } from "../../state/session.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt } from "../actions.js"
-import { element } from "../element.js"
+import { attempt } from "../messages/actions.js"
+import { element } from "../widgets/element.js"
 
 /** Hidden unless `public_url` is unset. */
 export function publicURLWarning() {

@@ -1,22 +1,22 @@
 // The places where apps appear in the first view. All of Block Kit (`blocks/`) loads when it is first needed.
 
-import { appViews } from "../log/app-views.js"
-import { apps } from "../log/apps.js"
-import { watch } from "../log/changes.js"
-import { phrases } from "../phrases.js"
-import { attempt } from "./actions.js"
-import { openConversation } from "./conversations.js"
-import { element, iconButton } from "./element.js"
-import { say } from "./notice.js"
-import { onDemand } from "./on-demand.js"
+import { appViews } from "../../state/app-views.js"
+import { apps } from "../../state/apps.js"
+import { watch } from "../../state/changes.js"
+import { phrases } from "../../phrases.js"
+import { attempt } from "../messages/actions.js"
+import { openConversation } from "../channels/conversations.js"
+import { element, iconButton } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+import { onDemand } from "../widgets/on-demand.js"
 
-const openAppsMenu = onDemand(() => import("./blocks/shortcuts.js"), "openAppsMenu")
+const openAppsMenu = onDemand(() => import("../blocks/shortcuts.js"), "openAppsMenu")
 const sayNotLoaded = () => say(phrases.notLoaded, { isRefusal: true })
 
 let Surface = null
 
 watch(appViews, document.body, () => {
-  if (appViews.stacks.length) import("./blocks/modal.js").then(({ showModals }) => showModals(), sayNotLoaded)
+  if (appViews.stacks.length) import("../blocks/modal.js").then(({ showModals }) => showModals(), sayNotLoaded)
 })
 
 /**
@@ -31,7 +31,7 @@ export function appBlocks({ id, ephemeral_id, user_id, blocks }, oldRow, asText)
   }
   if (Surface) return draw(oldRow?.querySelector(".surface")?.surface)
   const standIn = element("div", {}, asText())
-  import("./blocks/surface.js").then(
+  import("../blocks/surface.js").then(
     (module) => ((Surface = module.Surface), standIn.replaceWith(draw())),
     () => standIn.append(element("p.refusal", {}, phrases.notLoaded)),
   )

@@ -1,11 +1,11 @@
 // Draws the attachments and blocks of an app's message. Its `layout` attachment names their spans in the text.
 
-import { phrases } from "../phrases.js"
-import { element } from "./element.js"
-import { foreignPicture } from "./foreign-picture.js"
-import { entitiesOf } from "./references.js"
-import { richPieces } from "./rich-text.js"
-import { clockTime, dateOf, fullTime, isSameDay } from "./times.js"
+import { phrases } from "../../phrases.js"
+import { element } from "../widgets/element.js"
+import { foreignPicture } from "../text/foreign-picture.js"
+import { entitiesOf } from "../text/references.js"
+import { richPieces } from "../text/rich-text.js"
+import { clockTime, dateOf, fullTime, isSameDay } from "../widgets/times.js"
 
 const namedColours = { good: "var(--good)", warning: "#e2a336", danger: "#d9453c" }
 /** Kinds whose own text only separates their parts. */

@@ -1,18 +1,18 @@
 // The bots of a person: accounts for programs, which sign in with a token. An administrator sees everybody's.
 
-import { me, people } from "../log/people.js"
-import { get, post, remove } from "../log/rest.js"
-import { phrases } from "../all-phrases.js"
-import { attempt } from "./actions.js"
-import { pagedList } from "./admin/paged-list.js"
-import { avatar } from "./avatar.js"
-import { confirm } from "./confirm.js"
-import { element, named } from "./element.js"
-import { openForm } from "./form-dialog.js"
-import { field } from "./form.js"
-import { showOnce } from "./once.js"
-import { signed } from "./signed.js"
-import { dateOf } from "./times.js"
+import { me, people } from "../../state/people.js"
+import { get, post, remove } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { attempt } from "../messages/actions.js"
+import { pagedList } from "../admin/paged-list.js"
+import { avatar } from "../people/avatar.js"
+import { confirm } from "../widgets/confirm.js"
+import { element, named } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field } from "../widgets/form.js"
+import { showOnce } from "../widgets/once.js"
+import { signed } from "../people/signed.js"
+import { dateOf } from "../widgets/times.js"
 
 const path = "/v1/bots"
 const scopes = { read: phrases.mayRead, write: phrases.mayWrite, manage: phrases.mayManage }
@@ -102,7 +102,7 @@ function create(done) {
 }
 
 async function createApp(done) {
-  const { openAppForm, showSecrets } = await import("./app-settings/app-form.js")
+  const { openAppForm, showSecrets } = await import("../app-settings/app-form.js")
   const save = async (fields) => {
     showSecrets(await post("/v1/apps", fields))
     done()
@@ -112,7 +112,7 @@ async function createApp(done) {
 
 function row({ user, scopes: allowed, has_app }, reload) {
   const { id, username, owner_id, created_at } = user
-  const rotate = () => attempt(import("./app-settings/app-form.js").then(({ askForSecrets }) => askForSecrets(id)))
+  const rotate = () => attempt(import("../app-settings/app-form.js").then(({ askForSecrets }) => askForSecrets(id)))
   const end = () =>
     confirm({
       title: phrases.endNamed(username),

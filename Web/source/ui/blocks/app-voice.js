@@ -1,11 +1,11 @@
 // Says which app speaks, and why a request to it failed.
 
 import { phrases } from "../../all-phrases.js"
-import { botRefusal } from "../../log/apps.js"
-import { people } from "../../log/people.js"
-import { avatar } from "../avatar.js"
-import { element } from "../element.js"
-import { signed } from "../signed.js"
+import { botRefusal } from "../../state/apps.js"
+import { people } from "../../state/people.js"
+import { avatar } from "../people/avatar.js"
+import { element } from "../widgets/element.js"
+import { signed } from "../people/signed.js"
 
 /** An app chooses its titles, so this line shows its account, which it cannot fake. */
 export function appByline(botId) {

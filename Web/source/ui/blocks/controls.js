@@ -5,8 +5,8 @@
 // `touch()` for any change, and `suggest(text)`.
 
 import { phrases } from "../../all-phrases.js"
-import { element, iconButton } from "../element.js"
-import { openMenu } from "../popover.js"
+import { element, iconButton } from "../widgets/element.js"
+import { openMenu } from "../widgets/popover.js"
 import { dateField, textField } from "./fields.js"
 import { select, selectTypes } from "./select.js"
 import { linkTo, safeUrl, textLine, textString } from "./text.js"

@@ -2,8 +2,8 @@
 
 import { phrases } from "../../all-phrases.js"
 import { numeral } from "../../phrases.js"
-import { element } from "../element.js"
-import { minuteOf } from "../times.js"
+import { element } from "../widgets/element.js"
+import { minuteOf } from "../widgets/times.js"
 import { safeUrl, textString } from "./text.js"
 
 const typingPause = 300

@@ -1,9 +1,9 @@
 // Draws one block. The controls in it come from the surface that it is on.
 
 import { phrases } from "../../all-phrases.js"
-import { appLayout, colourBar } from "../app-layout.js"
-import { element } from "../element.js"
-import { foreignPicture } from "../foreign-picture.js"
+import { appLayout, colourBar } from "../apps/app-layout.js"
+import { element } from "../widgets/element.js"
+import { foreignPicture } from "../text/foreign-picture.js"
 import { linkTo, safeUrl, textBlock, textLine, textPieces, textString } from "./text.js"
 
 /**

@@ -3,13 +3,13 @@
 // A source has `describe(value)`, which returns an option, and `find(text)`, which returns the options known now. After
 // `load(text)` and `prepare(values)`, if it has them, it knows more. An option is `{ key, value, title, note, picture }`.
 
-import { channels } from "../../log/channel.js"
-import { fold, personScore } from "../../log/name-match.js"
-import { me, people } from "../../log/people.js"
-import { get } from "../../log/rest.js"
+import { channels } from "../../state/channel.js"
+import { fold, personScore } from "../../state/name-match.js"
+import { me, people } from "../../state/people.js"
+import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { avatar } from "../avatar.js"
-import { route } from "../route.js"
+import { avatar } from "../people/avatar.js"
+import { route } from "../shell/route.js"
 import { textString } from "./text.js"
 
 const shownMax = 50

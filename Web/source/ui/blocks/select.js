@@ -3,11 +3,11 @@
 // The browser's own `select` cannot search, and would send an action for each option that an arrow key passes.
 
 import { phrases } from "../../all-phrases.js"
-import { standardEmoji } from "../../log/standard-emoji.js"
-import { element, iconButton, named } from "../element.js"
-import { OptionList } from "../option-list.js"
-import { openPopover } from "../popover.js"
-import { isTouch } from "../writing.js"
+import { standardEmoji } from "../../state/standard-emoji.js"
+import { element, iconButton, named } from "../widgets/element.js"
+import { OptionList } from "../widgets/option-list.js"
+import { openPopover } from "../widgets/popover.js"
+import { isTouch } from "../writing/writing.js"
 import { sourceOf } from "./option-sources.js"
 import { namesEmoji, textString } from "./text.js"
 

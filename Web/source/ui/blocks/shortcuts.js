@@ -1,13 +1,13 @@
 // The shortcuts that apps offer in the composer and in a message's menu.
 
 import { phrases } from "../../all-phrases.js"
-import { apps, clientId } from "../../log/apps.js"
-import { people } from "../../log/people.js"
-import { post } from "../../log/rest.js"
-import { element, named } from "../element.js"
-import { say } from "../notice.js"
-import { openMenu } from "../popover.js"
-import { go } from "../route.js"
+import { apps, clientId } from "../../state/apps.js"
+import { people } from "../../state/people.js"
+import { post } from "../../state/rest.js"
+import { element, named } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+import { openMenu } from "../widgets/popover.js"
+import { go } from "../shell/route.js"
 import { explain } from "./app-voice.js"
 
 /** The composer's menu: global shortcuts and home tabs. */

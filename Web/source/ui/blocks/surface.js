@@ -1,12 +1,12 @@
 // The blocks of one message, modal or home tab, with the state of their controls.
 
 import { phrases } from "../../all-phrases.js"
-import { clientId } from "../../log/apps.js"
-import { people } from "../../log/people.js"
-import { post } from "../../log/rest.js"
-import { confirm } from "../confirm.js"
-import { arrange, element } from "../element.js"
-import { say } from "../notice.js"
+import { clientId } from "../../state/apps.js"
+import { people } from "../../state/people.js"
+import { post } from "../../state/rest.js"
+import { confirm } from "../widgets/confirm.js"
+import { arrange, element } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
 import { appByline, explain } from "./app-voice.js"
 import { makeControl } from "./controls.js"
 import { drawAttachment, drawBlock, unsupported } from "./layout.js"

@@ -1,10 +1,10 @@
 // Block Kit's text objects. The node has parsed their formatting, so nothing here reads markup.
 
-import { standardEmoji } from "../../log/standard-emoji.js"
-import { element } from "../element.js"
-import { emojiSign } from "../emoji-sign.js"
-import { entitiesOf } from "../references.js"
-import { richPieces } from "../rich-text.js"
+import { standardEmoji } from "../../state/standard-emoji.js"
+import { element } from "../widgets/element.js"
+import { emojiSign } from "../emoji/emoji-sign.js"
+import { entitiesOf } from "../text/references.js"
+import { richPieces } from "../text/rich-text.js"
 
 const emojiName = /(?<![\p{L}\p{N}]):([a-z0-9_+-]+(?:::skin-tone-[2-6])?):/u
 

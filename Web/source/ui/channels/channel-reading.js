@@ -1,9 +1,9 @@
 // Decides how far an open channel counts as read: as far as the user has seen it, with the window in focus.
 
-import { mentionsMe } from "../log/events.js"
-import { inbox } from "../log/inbox.js"
-import { me } from "../log/people.js"
-import { isHeld, markRead, readTo, reopen } from "../log/reading.js"
+import { mentionsMe } from "../../state/events.js"
+import { inbox } from "../../state/inbox.js"
+import { me } from "../../state/people.js"
+import { isHeld, markRead, readTo, reopen } from "../../state/reading.js"
 
 export class ChannelReading {
   /** The seq up to which the user has seen all messages, or has skipped them by going to the end. */

@@ -1,17 +1,17 @@
 // A channel's topic, and for those who manage it its name, its rules and archiving.
 
-import { patch, post } from "../log/rest.js"
-import { channelPermissions } from "../log/rights.js"
-import { phrases } from "../all-phrases.js"
-import { attempt } from "./actions.js"
-import { allowsRetention, retentionField } from "./admin/retention.js"
-import { select } from "./admin/select.js"
-import { settingChoices } from "./admin/setting-names.js"
-import { confirm } from "./confirm.js"
-import { element } from "./element.js"
-import { openForm } from "./form-dialog.js"
-import { field } from "./form.js"
-import { say } from "./notice.js"
+import { patch, post } from "../../state/rest.js"
+import { channelPermissions } from "../../state/rights.js"
+import { phrases } from "../../all-phrases.js"
+import { attempt } from "../messages/actions.js"
+import { allowsRetention, retentionField } from "../admin/retention.js"
+import { select } from "../admin/select.js"
+import { settingChoices } from "../admin/setting-names.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field } from "../widgets/form.js"
+import { say } from "../widgets/notice.js"
 
 export async function openChannelSettings(channel) {
   const path = `/v1/channels/${channel.id}`

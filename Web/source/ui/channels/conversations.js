@@ -1,16 +1,16 @@
 // Opening and closing direct conversations, and starring any channel.
 
-import { watch } from "../log/changes.js"
-import { channels } from "../log/channel.js"
-import { me } from "../log/people.js"
-import { hasUnseen } from "../log/reading.js"
-import { post } from "../log/rest.js"
-import { favorites, sections } from "../log/sections.js"
-import { tell } from "../log/socket.js"
-import { count } from "../log/workspace.js"
-import { phrases } from "../phrases.js"
-import { iconButton } from "./element.js"
-import { go, route } from "./route.js"
+import { watch } from "../../state/changes.js"
+import { channels } from "../../state/channel.js"
+import { me } from "../../state/people.js"
+import { hasUnseen } from "../../state/reading.js"
+import { post } from "../../state/rest.js"
+import { favorites, sections } from "../../state/sections.js"
+import { tell } from "../../state/socket.js"
+import { count } from "../../state/workspace.js"
+import { phrases } from "../../phrases.js"
+import { iconButton } from "../widgets/element.js"
+import { go, route } from "../shell/route.js"
 
 /** The user's conversation with exactly these people, if there is one. */
 export function conversationWith(userIds) {
@@ -34,7 +34,7 @@ export function openChannel(channel) {
 /** An unread conversation is always shown, so closing also marks it as read, after asking. */
 export async function closeConversation(channel) {
   if (hasUnseen(channel)) {
-    const { confirm } = await import("./confirm.js")
+    const { confirm } = await import("../widgets/confirm.js")
     const text = phrases.closeUnread(channel.unread)
     if (!(await confirm({ title: phrases.closeConversation, text, verb: phrases.markAsRead }))) return
   }

@@ -1,19 +1,19 @@
 // The channels that one can read or join, active or archived, and the dialog for a new one.
 
-import { watch } from "../log/changes.js"
-import { channels } from "../log/channel.js"
-import { me } from "../log/people.js"
-import { post } from "../log/rest.js"
-import { phrases } from "../all-phrases.js"
-import { numeral } from "../phrases.js"
-import { join } from "./actions.js"
-import { pagedList } from "./admin/paged-list.js"
-import { backButton } from "./back-button.js"
-import { element, named } from "./element.js"
-import { openForm } from "./form-dialog.js"
-import { field } from "./form.js"
-import { icon } from "./icons.js"
-import { go } from "./route.js"
+import { watch } from "../../state/changes.js"
+import { channels } from "../../state/channel.js"
+import { me } from "../../state/people.js"
+import { post } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { numeral } from "../../phrases.js"
+import { join } from "../messages/actions.js"
+import { pagedList } from "../admin/paged-list.js"
+import { backButton } from "../shell/back-button.js"
+import { element, named } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field } from "../widgets/form.js"
+import { icon } from "../widgets/icons.js"
+import { go } from "../shell/route.js"
 
 const pollPause = 10_000
 

@@ -1,12 +1,12 @@
 // Starts a conversation with one person or several.
 
-import { phrases } from "../all-phrases.js"
+import { phrases } from "../../all-phrases.js"
 import { openConversation } from "./conversations.js"
-import { openDialog } from "./dialog.js"
-import { element } from "./element.js"
-import { form } from "./form.js"
-import { PeoplePicker } from "./people-picker.js"
-import { typeAhead } from "./type-ahead.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
+import { form } from "../widgets/form.js"
+import { PeoplePicker } from "../people/people-picker.js"
+import { typeAhead } from "../widgets/type-ahead.js"
 
 const othersMax = 8
 

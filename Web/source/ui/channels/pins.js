@@ -1,16 +1,16 @@
 // The messages that are pinned to a channel.
 
-import { messageEdits } from "../log/events.js"
-import { people, peopleIn } from "../log/people.js"
-import { phrases } from "../all-phrases.js"
-import { pagedList } from "./admin/paged-list.js"
-import { faceOf } from "./avatar.js"
-import { openDialog } from "./dialog.js"
-import { element } from "./element.js"
-import { excerpt } from "./excerpt.js"
-import { addressOf } from "./route.js"
-import { signed } from "./signed.js"
-import { briefTime } from "./times.js"
+import { messageEdits } from "../../state/events.js"
+import { people, peopleIn } from "../../state/people.js"
+import { phrases } from "../../all-phrases.js"
+import { pagedList } from "../admin/paged-list.js"
+import { faceOf } from "../people/avatar.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
+import { excerpt } from "../text/excerpt.js"
+import { addressOf } from "../shell/route.js"
+import { signed } from "../people/signed.js"
+import { briefTime } from "../widgets/times.js"
 
 export function openPins(channel) {
   openDialog(phrases.pinnedIn(channel.sign), (close) =>

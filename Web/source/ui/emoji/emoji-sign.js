@@ -1,10 +1,10 @@
 // An emoji as it is shown: a character, or the picture that somebody has given a name.
 
-import { watch } from "../log/changes.js"
-import { customEmoji } from "../log/custom-emoji.js"
-import { here } from "../log/nodes.js"
-import { splitTone, standardEmoji } from "../log/standard-emoji.js"
-import { element } from "./element.js"
+import { watch } from "../../state/changes.js"
+import { customEmoji } from "../../state/custom-emoji.js"
+import { here } from "../../state/nodes.js"
+import { splitTone, standardEmoji } from "../../state/standard-emoji.js"
+import { element } from "../widgets/element.js"
 import { isEmojiName, withoutColons } from "./emoji.js"
 
 /** A text or an element for a character, or for a name without colons. */

@@ -1,7 +1,7 @@
 // The emoji that the user reacts with most, counted in this browser.
 
-import { customEmoji } from "../log/custom-emoji.js"
-import { me } from "../log/people.js"
+import { customEmoji } from "../../state/custom-emoji.js"
+import { me } from "../../state/people.js"
 import { isEmojiName } from "./emoji.js"
 
 const defaults = ["👍", "✅", "👀"]

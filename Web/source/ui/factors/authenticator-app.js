@@ -1,12 +1,12 @@
 // Setting up and removing an authenticator app. Each function resolves when its dialogs have closed.
 
-import { get, post, remove } from "../../log/rest.js"
+import { get, post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { confirm } from "../confirm.js"
-import { openDialog } from "../dialog.js"
-import { element } from "../element.js"
-import { form } from "../form.js"
-import { copyable } from "../once.js"
+import { confirm } from "../widgets/confirm.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
+import { form } from "../widgets/form.js"
+import { copyable } from "../widgets/once.js"
 import { codeField } from "./code-field.js"
 import { qrCode } from "./qr-code.js"
 import { replaceRecoveryCodes, showRecoveryCodes } from "./recovery-codes.js"

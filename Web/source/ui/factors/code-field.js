@@ -1,7 +1,7 @@
 // The field for a code from an authenticator app. The server ignores spaces and hyphens, so a pasted code works as it is.
 
-import { element } from "../element.js"
-import { field } from "../form.js"
+import { element } from "../widgets/element.js"
+import { field } from "../widgets/form.js"
 
 /** `allowsLetters` is for recovery codes, which a phone's numeric keyboard cannot type. */
 export const codeField = (label, name, { allowsLetters = false, autofocus = true } = {}) =>

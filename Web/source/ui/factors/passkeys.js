@@ -1,12 +1,12 @@
 // Adding and removing a passkey. Each function resolves when its dialogs have closed.
 
-import { createCredential } from "../../log/passkeys.js"
-import { get, post, remove } from "../../log/rest.js"
+import { createCredential } from "../../state/passkeys.js"
+import { get, post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { confirm } from "../confirm.js"
-import { element } from "../element.js"
-import { openForm } from "../form-dialog.js"
-import { field } from "../form.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field } from "../widgets/form.js"
 import { deviceOf } from "../settings/sessions.js"
 import { replaceRecoveryCodes, showRecoveryCodes } from "./recovery-codes.js"
 import { withPassword } from "./with-password.js"

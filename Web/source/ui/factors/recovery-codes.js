@@ -1,13 +1,13 @@
 // Recovery codes, which the server shows only once.
 
-import { workspaceName } from "../../log/about.js"
-import { hasPassword } from "../../log/identities.js"
-import { post } from "../../log/rest.js"
+import { workspaceName } from "../../state/about.js"
+import { hasPassword } from "../../state/identities.js"
+import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { copyText } from "../clipboard.js"
-import { confirm } from "../confirm.js"
-import { openDialog } from "../dialog.js"
-import { element } from "../element.js"
+import { copyText } from "../widgets/clipboard.js"
+import { confirm } from "../widgets/confirm.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
 import { askForPassword, withPassword } from "./with-password.js"
 
 /** Resolves when the dialog closes. */

@@ -1,14 +1,14 @@
 // What a session sees while it lacks the second factor that the workspace requires.
 
-import { learnAbout, workspaceName } from "../../log/about.js"
-import { leaveNothing } from "../../log/keeping.js"
-import { reloadPage } from "../../log/nodes.js"
-import { canUsePasskeys } from "../../log/passkeys.js"
-import { get } from "../../log/rest.js"
-import { isSignedIn, signOut, signUpOptions } from "../../log/session.js"
+import { learnAbout, workspaceName } from "../../state/about.js"
+import { leaveNothing } from "../../state/keeping.js"
+import { reloadPage } from "../../state/nodes.js"
+import { canUsePasskeys } from "../../state/passkeys.js"
+import { get } from "../../state/rest.js"
+import { isSignedIn, signOut, signUpOptions } from "../../state/session.js"
 import { phrases } from "../../all-phrases.js"
-import { openDoor } from "../door.js"
-import { element } from "../element.js"
+import { openDoor } from "../sign-in/door.js"
+import { element } from "../widgets/element.js"
 import { setUpApp } from "./authenticator-app.js"
 import { addPasskey } from "./passkeys.js"
 

@@ -1,9 +1,9 @@
 // An administrator removes the second factors of somebody who has lost them.
 
-import { remove } from "../../log/rest.js"
+import { remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { confirm } from "../confirm.js"
-import { element } from "../element.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
 
 /** A button for the list of people, or false for a person without a second factor. */
 export function resetFactorButton({ id, display_name, second_factor }) {

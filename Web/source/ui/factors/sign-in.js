@@ -1,11 +1,11 @@
 // The parts of the sign-in page for a second factor: the step that asks for a code, and the passkey button.
 
-import { exchange } from "../../log/http.js"
-import { canUsePasskeys, getCredential } from "../../log/passkeys.js"
-import { signIn } from "../../log/session.js"
+import { exchange } from "../../state/http.js"
+import { canUsePasskeys, getCredential } from "../../state/passkeys.js"
+import { signIn } from "../../state/session.js"
 import { phrases } from "../../phrases.js"
-import { element } from "../element.js"
-import { clearProblems, form, showProblem } from "../form.js"
+import { element } from "../widgets/element.js"
+import { clearProblems, form, showProblem } from "../widgets/form.js"
 import { codeField } from "./code-field.js"
 
 /** Signs in with a password, and asks for a code if the account needs one. `back` shows the password form again. */

@@ -1,10 +1,10 @@
 // The server wants the password for a change of second factors, unless the user has just signed in.
 
-import { hasPassword } from "../../log/identities.js"
+import { hasPassword } from "../../state/identities.js"
 import { phrases } from "../../all-phrases.js"
-import { element } from "../element.js"
-import { openForm } from "../form-dialog.js"
-import { field } from "../form.js"
+import { element } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field } from "../widgets/form.js"
 import { askToSignInAgain } from "../sign-on/sign-in-again.js"
 
 /** Calls `request` with a body, and again with the password if needed. Resolves with undefined if the user cancels. */

@@ -1,10 +1,10 @@
 // The ways of files into a message: a button, the clipboard, and dropping them on a channel or a thread.
 
-import { uploads } from "../../log/uploads.js"
+import { uploads } from "../../state/uploads.js"
 import { phrases } from "../../phrases.js"
-import { element, iconButton } from "../element.js"
-import { say } from "../notice.js"
-import { minuteOf } from "../times.js"
+import { element, iconButton } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+import { minuteOf } from "../widgets/times.js"
 
 const filesMax = 10 // Of a message.
 

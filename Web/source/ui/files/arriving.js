@@ -1,10 +1,10 @@
 // Files are asked for when they come near the view, and again with pauses while nobody has looked through them yet.
 
-import { addressOfFile, forgetAddress, knownAddress } from "../../log/files.js"
-import { Problem } from "../../log/http.js"
+import { addressOfFile, forgetAddress, knownAddress } from "../../state/files.js"
+import { Problem } from "../../state/http.js"
 import { phrases } from "../../phrases.js"
-import { attempt } from "../actions.js"
-import { element } from "../element.js"
+import { attempt } from "../messages/actions.js"
+import { element } from "../widgets/element.js"
 import { reasonOf } from "./naming.js"
 
 const pauses = [400, 800, 1_500, 3_000, 6_000, 12_000, 30_000]

@@ -1,9 +1,9 @@
 // The files of a message in the log. Each has its place before anything of it is loaded, so nothing moves when it comes.
 
 import { phrases } from "../../phrases.js"
-import { element } from "../element.js"
-import { icon } from "../icons.js"
-import { onDemand } from "../on-demand.js"
+import { element } from "../widgets/element.js"
+import { icon } from "../widgets/icons.js"
+import { onDemand } from "../widgets/on-demand.js"
 import { download, openInTab, whenNear } from "./arriving.js"
 import { badge, formsOf, isPicture, sizeOf } from "./naming.js"
 

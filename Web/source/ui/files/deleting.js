@@ -1,10 +1,10 @@
 // Deletes files one by one. Their message stays.
 
-import { managesChannel } from "../../log/rights.js"
-import { remove } from "../../log/rest.js"
+import { managesChannel } from "../../state/rights.js"
+import { remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { confirm } from "../confirm.js"
-import { element, named } from "../element.js"
+import { confirm } from "../widgets/confirm.js"
+import { element, named } from "../widgets/element.js"
 
 export const remainingFiles = ({ files = [] }) => files.filter(({ deleted }) => !deleted)
 

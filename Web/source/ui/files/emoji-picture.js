@@ -1,6 +1,6 @@
 // Makes a picture as small as an emoji needs.
 
-import { element } from "../element.js"
+import { element } from "../widgets/element.js"
 
 const side = 128 // Pixels, for screens that show two or three for one.
 const bytesMax = 512 * 1024

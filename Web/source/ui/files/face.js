@@ -1,14 +1,14 @@
 // One's own picture: chosen, cut to a square here, and uploaded as that square only.
 
-import { addressOfFile } from "../../log/files.js"
-import { me, people } from "../../log/people.js"
-import { patch } from "../../log/rest.js"
+import { addressOfFile } from "../../state/files.js"
+import { me, people } from "../../state/people.js"
+import { patch } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt } from "../actions.js"
-import { confirm } from "../confirm.js"
-import { openDialog } from "../dialog.js"
-import { element } from "../element.js"
-import { say } from "../notice.js"
+import { attempt } from "../messages/actions.js"
+import { confirm } from "../widgets/confirm.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
 import { sharePicture } from "./shared-picture.js"
 
 const side = 512 // Pixels of what is uploaded.

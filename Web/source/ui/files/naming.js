@@ -1,7 +1,7 @@
 // What a file is, in a few letters and numbers.
 
 import { locale, phrases } from "../../phrases.js"
-import { element } from "../element.js"
+import { element } from "../widgets/element.js"
 
 const units = ["byte", "kilobyte", "megabyte", "gigabyte", "terabyte"]
 const formats = units.map((unit) => {

@@ -1,10 +1,10 @@
 // Pictures that everybody sees: those of people, and custom emoji. They can be used once the node has checked them.
 
-import { get } from "../../log/rest.js"
-import { Upload } from "../../log/upload.js"
+import { get } from "../../state/rest.js"
+import { Upload } from "../../state/upload.js"
 import { phrases } from "../../phrases.js"
-import { attempt } from "../actions.js"
-import { say } from "../notice.js"
+import { attempt } from "../messages/actions.js"
+import { say } from "../widgets/notice.js"
 
 const looksMax = 60
 const pause = 500

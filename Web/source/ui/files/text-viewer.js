@@ -1,10 +1,10 @@
 // Shows the beginning of a text file, always as text.
 
-import { addressOfFile } from "../../log/files.js"
+import { addressOfFile } from "../../state/files.js"
 import { phrases } from "../../all-phrases.js"
-import { codeBlock } from "../code-block.js"
-import { openDialog } from "../dialog.js"
-import { element } from "../element.js"
+import { codeBlock } from "../text/code-block.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
 import { download } from "./arriving.js"
 import { reasonOf, sizeOf } from "./naming.js"
 

@@ -1,10 +1,10 @@
 // The files that go with the next message, above its words: what they are and how far they have come.
 
-import { watch } from "../../log/changes.js"
-import { uploads } from "../../log/uploads.js"
+import { watch } from "../../state/changes.js"
+import { uploads } from "../../state/uploads.js"
 import { numeral, phrases } from "../../phrases.js"
-import { arrange, element, iconButton } from "../element.js"
-import { readOut } from "../notice.js"
+import { arrange, element, iconButton } from "../widgets/element.js"
+import { readOut } from "../widgets/notice.js"
 import { badge, sizeOf } from "./naming.js"
 
 const face = 80 // Pixels of a small picture, twice as many as are seen.

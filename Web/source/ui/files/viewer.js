@@ -1,11 +1,11 @@
 // Pictures in full size, over the page. Arrows go through all pictures of the channel, from the newest to the oldest.
 
-import { seqOf } from "../../log/events.js"
-import { addressOfFile } from "../../log/files.js"
-import { get } from "../../log/rest.js"
+import { seqOf } from "../../state/events.js"
+import { addressOfFile } from "../../state/files.js"
+import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { openDialog } from "../dialog.js"
-import { element, iconButton, named } from "../element.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element, iconButton, named } from "../widgets/element.js"
 import { download } from "./arriving.js"
 import { formsOf, isPicture, reasonOf } from "./naming.js"
 

@@ -1,7 +1,7 @@
-import { channels } from "../../log/channel.js"
-import { get } from "../../log/rest.js"
+import { channels } from "../../state/channel.js"
+import { get } from "../../state/rest.js"
 import { phrases } from "../../phrases.js"
-import { named } from "../element.js"
+import { named } from "../widgets/element.js"
 
 /** An administrator may meet channels that they are not in: their names follow. */
 export function channelName(id) {

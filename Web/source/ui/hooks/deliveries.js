@@ -1,15 +1,15 @@
 // What an outgoing webhook has posted on a day, with what came back.
 
-import { get, post } from "../../log/rest.js"
+import { get, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { numeral } from "../../phrases.js"
-import { attempt } from "../actions.js"
+import { attempt } from "../messages/actions.js"
 import { pagedList } from "../admin/paged-list.js"
 import { select } from "../admin/select.js"
-import { openDialog } from "../dialog.js"
-import { element, iconButton, named } from "../element.js"
-import { say } from "../notice.js"
-import { clockTime, exactTime, fullTime, minuteOf } from "../times.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element, iconButton, named } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+import { clockTime, exactTime, fullTime, minuteOf } from "../widgets/times.js"
 
 const queueRefreshMs = 5_000
 

@@ -1,14 +1,14 @@
 // Addresses under which tools post into a channel.
 
-import { people } from "../../log/people.js"
-import { post, remove } from "../../log/rest.js"
+import { people } from "../../state/people.js"
+import { post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
-import { confirm } from "../confirm.js"
-import { element, named } from "../element.js"
-import { field, form } from "../form.js"
-import { copyable, showOnce } from "../once.js"
-import { dateOf } from "../times.js"
+import { confirm } from "../widgets/confirm.js"
+import { element, named } from "../widgets/element.js"
+import { field, form } from "../widgets/form.js"
+import { copyable, showOnce } from "../widgets/once.js"
+import { dateOf } from "../widgets/times.js"
 import { conditionOf } from "./outgoing.js"
 
 const path = "/v1/webhooks/incoming"

@@ -1,11 +1,11 @@
 // What an outgoing webhook posts, and where to.
 
-import { channels } from "../../log/channel.js"
-import { me } from "../../log/people.js"
+import { channels } from "../../state/channel.js"
+import { me } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
-import { element } from "../element.js"
-import { openForm } from "../form-dialog.js"
-import { field } from "../form.js"
+import { element } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field } from "../widgets/form.js"
 import { channelName } from "./channel-name.js"
 
 const types = [

@@ -1,10 +1,10 @@
 // Where Roost posts what happens in channels.
 
-import { get, post } from "../../log/rest.js"
+import { get, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { element, named } from "../element.js"
-import { say } from "../notice.js"
-import { showOnce } from "../once.js"
+import { element, named } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+import { showOnce } from "../widgets/once.js"
 import { channelName } from "./channel-name.js"
 import { openOutgoingForm } from "./outgoing-form.js"
 

@@ -1,8 +1,8 @@
 // The webhooks of a channel (`#/webhooks/chn_…`), or one that posts to another place (`#/webhooks/whk_…`).
 
 import { phrases } from "../../all-phrases.js"
-import { element, iconButton } from "../element.js"
-import { go, route } from "../route.js"
+import { element, iconButton } from "../widgets/element.js"
+import { go, route } from "../shell/route.js"
 import { channelName } from "./channel-name.js"
 import { incomingSection } from "./incoming.js"
 import { outgoingPart } from "./outgoing-part.js"

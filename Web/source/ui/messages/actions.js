@@ -1,16 +1,16 @@
 // What one can do with a message. Nothing is changed here: the event that follows changes it, for oneself as for others.
 
-import { channels } from "../log/channel.js"
-import { outbox } from "../log/outbox.js"
-import { me } from "../log/people.js"
-import { post, put, remove } from "../log/rest.js"
-import { ask } from "../log/socket.js"
-import { phrases } from "../phrases.js"
-import { copyText } from "./clipboard.js"
-import { rememberEmoji } from "./emoji.js"
-import { say } from "./notice.js"
-import { countReaction } from "./quick-reactions.js"
-import { addressOf, go } from "./route.js"
+import { channels } from "../../state/channel.js"
+import { outbox } from "../../state/outbox.js"
+import { me } from "../../state/people.js"
+import { post, put, remove } from "../../state/rest.js"
+import { ask } from "../../state/socket.js"
+import { phrases } from "../../phrases.js"
+import { copyText } from "../widgets/clipboard.js"
+import { rememberEmoji } from "../emoji/emoji.js"
+import { say } from "../widgets/notice.js"
+import { countReaction } from "../emoji/quick-reactions.js"
+import { addressOf, go } from "../shell/route.js"
 
 export function toggleReaction(message, emoji) {
   const isMine = message.reactions.find((group) => group.emoji === emoji)?.user_ids.includes(me.id)

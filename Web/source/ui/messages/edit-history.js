@@ -1,10 +1,10 @@
 // Every text that a message has had, oldest first, as it was typed.
 
-import { phrases } from "../all-phrases.js"
-import { pagedList } from "./admin/paged-list.js"
-import { openDialog } from "./dialog.js"
-import { element } from "./element.js"
-import { exactTime } from "./times.js"
+import { phrases } from "../../all-phrases.js"
+import { pagedList } from "../admin/paged-list.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
+import { exactTime } from "../widgets/times.js"
 
 export function openEditHistory({ id }) {
   const list = pagedList(`/v1/messages/${id}/history`, { kind: "ol.rows", row, empty: phrases.deletedMessage })

@@ -1,14 +1,14 @@
 // Quoting, forwarding and saving a message.
 
-import { people } from "../log/people.js"
-import { saved } from "../log/saved.js"
-import { phrases } from "../all-phrases.js"
+import { people } from "../../state/people.js"
+import { saved } from "../../state/saved.js"
+import { phrases } from "../../all-phrases.js"
 import { attempt } from "./actions.js"
-import { fileNames } from "./files/naming.js"
-import { say } from "./notice.js"
-import { onDemand } from "./on-demand.js"
-import { quotableText } from "./references.js"
-import { escapeMarkdown, quoted } from "./writing/text.js"
+import { fileNames } from "../files/naming.js"
+import { say } from "../widgets/notice.js"
+import { onDemand } from "../widgets/on-demand.js"
+import { quotableText } from "../text/references.js"
+import { escapeMarkdown, quoted } from "../writing/text.js"
 
 /** Adds the message to the composer next to it. Mentions in a quote notify nobody. */
 export function quote(message) {
@@ -22,7 +22,7 @@ export function quote(message) {
 
 export const forward = onDemand(() => import("./forward.js"), "openForward")
 
-/** Watch `saved` of `log/saved.js` to redraw when this changes. */
+/** Watch `saved` of `state/saved.js` to redraw when this changes. */
 export const isSaved = (message) => saved.ids.has(message.id)
 
 export const toggleSaved = (message) =>

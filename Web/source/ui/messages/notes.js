@@ -1,17 +1,17 @@
 // The commands that the user sent in a conversation, and the messages that only they see.
 
-import { channels } from "../log/channel.js"
-import { commands } from "../log/commands.js"
-import { me, people } from "../log/people.js"
-import { phrases } from "../phrases.js"
-import { appBlocks } from "./app-hooks.js"
-import { appLayout } from "./app-layout.js"
-import { faceOf } from "./avatar.js"
-import { element } from "./element.js"
-import { readOut } from "./notice.js"
-import { plainText, richText } from "./rich-text.js"
-import { signed } from "./signed.js"
-import { clockTime, fullTime } from "./times.js"
+import { channels } from "../../state/channel.js"
+import { commands } from "../../state/commands.js"
+import { me, people } from "../../state/people.js"
+import { phrases } from "../../phrases.js"
+import { appBlocks } from "../apps/app-hooks.js"
+import { appLayout } from "../apps/app-layout.js"
+import { faceOf } from "../people/avatar.js"
+import { element } from "../widgets/element.js"
+import { readOut } from "../widgets/notice.js"
+import { plainText, richText } from "../text/rich-text.js"
+import { signed } from "../people/signed.js"
+import { clockTime, fullTime } from "../widgets/times.js"
 
 const heard = new WeakSet()
 

@@ -1,17 +1,17 @@
 // The messages that the user has saved for later, the last saved first.
 
-import { watch } from "../log/changes.js"
-import { messageEdits } from "../log/events.js"
-import { peopleIn } from "../log/people.js"
-import { saved } from "../log/saved.js"
-import { phrases } from "../all-phrases.js"
+import { watch } from "../../state/changes.js"
+import { messageEdits } from "../../state/events.js"
+import { peopleIn } from "../../state/people.js"
+import { saved } from "../../state/saved.js"
+import { phrases } from "../../all-phrases.js"
 import { attempt } from "./actions.js"
-import { pagedList } from "./admin/paged-list.js"
-import { backButton } from "./back-button.js"
-import { element, iconButton } from "./element.js"
-import { say } from "./notice.js"
-import { plainLine } from "./rich-text.js"
-import { messageLink } from "./signed.js"
+import { pagedList } from "../admin/paged-list.js"
+import { backButton } from "../shell/back-button.js"
+import { element, iconButton } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+import { plainLine } from "../text/rich-text.js"
+import { messageLink } from "../people/signed.js"
 
 export function savedPage() {
   const list = pagedList("/v1/saved", {

@@ -2,8 +2,8 @@
 // sheet is the place of one page, a shelf that of 32 sheets: a log of a hundred thousand messages is a hundred elements, and
 // only shelves near the window have their sheets in the page.
 
-import { pageLength, pageOf } from "../log/pages.js"
-import { element } from "./element.js"
+import { pageLength, pageOf } from "../../state/pages.js"
+import { element } from "../widgets/element.js"
 
 const rowHeight = 40 // A guess for pages that were never drawn; the browser's scroll anchoring hides the difference.
 const shelfLength = 32

@@ -1,7 +1,7 @@
 // Points to unread messages outside the window of a channel or thread, and says when it is kept unread.
 
-import { phrases } from "../phrases.js"
-import { element } from "./element.js"
+import { phrases } from "../../phrases.js"
+import { element } from "../widgets/element.js"
 
 export function unreadBar({ toCall, toFirstNew, markRead }) {
   let hasCalls = false

@@ -1,8 +1,8 @@
 // Every tab hears of a notification, and only one may announce it. Web Locks are missing over plain HTTP, so the tabs
 // compare bids on a BroadcastChannel.
 
-import { owner } from "../log/session.js"
-import { lazy } from "../lazy.js"
+import { owner } from "../../state/session.js"
+import { lazy } from "../../lazy.js"
 
 const biddingTime = 200
 const rememberedMax = 200

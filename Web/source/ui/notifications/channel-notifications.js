@@ -1,10 +1,10 @@
 // The notification level of one channel.
 
-import { notifySettings } from "../log/notify-settings.js"
-import { phrases } from "../all-phrases.js"
-import { attempt } from "./actions.js"
+import { notifySettings } from "../../state/notify-settings.js"
+import { phrases } from "../../all-phrases.js"
+import { attempt } from "../messages/actions.js"
 import { offerNotifications } from "./alerts.js"
-import { openMenu } from "./popover.js"
+import { openMenu } from "../widgets/popover.js"
 
 export async function openNotifyMenu(button, channel) {
   if (!notifySettings.current && (await attempt(notifySettings.fetch())) === undefined) return

@@ -1,9 +1,9 @@
 // Highlights the user's keywords in other people's messages. CSS highlights leave the rows' elements as they are.
 
-import { watch } from "../log/changes.js"
-import { notifySettings } from "../log/notify-settings.js"
-import { me } from "../log/people.js"
-import { element } from "./element.js"
+import { watch } from "../../state/changes.js"
+import { notifySettings } from "../../state/notify-settings.js"
+import { me } from "../../state/people.js"
+import { element } from "../widgets/element.js"
 
 /** A letter or digit of a script that separates its words with spaces. */
 const wordLetter = /(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}])[\p{L}\p{N}]/u

@@ -1,13 +1,13 @@
 // "Do not disturb" for a while.
 
-import { watch } from "../log/changes.js"
-import { me, presence } from "../log/people.js"
-import { get, put } from "../log/rest.js"
-import { phrases } from "../all-phrases.js"
-import { attempt } from "./actions.js"
-import { element } from "./element.js"
-import { openMenu } from "./popover.js"
-import { clockTime, dayName, isSameDay, tomorrowAt } from "./times.js"
+import { watch } from "../../state/changes.js"
+import { me, presence } from "../../state/people.js"
+import { get, put } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { attempt } from "../messages/actions.js"
+import { element } from "../widgets/element.js"
+import { openMenu } from "../widgets/popover.js"
+import { clockTime, dayName, isSameDay, tomorrowAt } from "../widgets/times.js"
 
 const isPaused = () => presence.status.get(me.id) === "dnd"
 const inMinutes = (minutes) => new Date(Date.now() + minutes * 60_000)

@@ -1,9 +1,9 @@
 // The part of push that every visit needs. Subscribing loads only once notifications are allowed.
 
-import { watch } from "../log/changes.js"
-import { deviceKey } from "../log/push.js"
+import { watch } from "../../state/changes.js"
+import { deviceKey } from "../../state/push.js"
 import { offerNotifications, permission } from "./alerts.js"
-import { activation } from "./install.js"
+import { activation } from "../shell/install.js"
 
 // If the module cannot be loaded, the next start tries again.
 const renew = () => import("./push.js").then(({ push }) => push.renew(), () => {})

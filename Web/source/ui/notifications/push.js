@@ -1,11 +1,11 @@
 // This browser's Web Push subscription, and its device on the server.
 
-import { changed } from "../log/changes.js"
-import { deviceKey, unsubscribe } from "../log/push.js"
-import { get, post, remove } from "../log/rest.js"
-import { phrases } from "../phrases.js"
+import { changed } from "../../state/changes.js"
+import { deviceKey, unsubscribe } from "../../state/push.js"
+import { get, post, remove } from "../../state/rest.js"
+import { phrases } from "../../phrases.js"
 import { askForNotifications, desktopAlerts, permission } from "./alerts.js"
-import { handlesNotifications, keepFiles } from "./install.js"
+import { handlesNotifications, keepFiles } from "../shell/install.js"
 
 const off = "off"
 const timeout = 45_000

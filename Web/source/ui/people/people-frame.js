@@ -1,10 +1,10 @@
 // The header and tabs that the people directory and the page of user groups share.
 
-import { me } from "../log/people.js"
-import { phrases } from "../all-phrases.js"
-import { backButton } from "./back-button.js"
-import { element } from "./element.js"
-import { route } from "./route.js"
+import { me } from "../../state/people.js"
+import { phrases } from "../../all-phrases.js"
+import { backButton } from "../shell/back-button.js"
+import { element } from "../widgets/element.js"
+import { route } from "../shell/route.js"
 
 export function peopleFrame(button, ...content) {
   const tab = (page, text) => element("a", { href: `#/${page}`, "aria-current": route.page === page && "page" }, text)

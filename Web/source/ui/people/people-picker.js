@@ -1,12 +1,12 @@
 // A field in which one chooses several people by name.
 
-import { channels } from "../log/channel.js"
-import { personScore } from "../log/name-match.js"
-import { me, people } from "../log/people.js"
-import { phrases } from "../all-phrases.js"
+import { channels } from "../../state/channel.js"
+import { personScore } from "../../state/name-match.js"
+import { me, people } from "../../state/people.js"
+import { phrases } from "../../all-phrases.js"
 import { avatar } from "./avatar.js"
-import { element, iconButton, named } from "./element.js"
-import { Lookup, OptionList } from "./option-list.js"
+import { element, iconButton, named } from "../widgets/element.js"
+import { Lookup, OptionList } from "../widgets/option-list.js"
 
 const shownMax = 6
 const scoreMin = 3 // Letters that only appear in order would choose the wrong person too easily.

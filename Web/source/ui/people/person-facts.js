@@ -1,11 +1,11 @@
 // What lists and cards show of a person, kept current.
 
-import { changed, watch } from "../log/changes.js"
-import { people, presence } from "../log/people.js"
-import { phrases } from "../all-phrases.js"
-import { locale } from "../phrases.js"
+import { changed, watch } from "../../state/changes.js"
+import { people, presence } from "../../state/people.js"
+import { phrases } from "../../all-phrases.js"
+import { locale } from "../../phrases.js"
 import { faceOf } from "./avatar.js"
-import { element, named } from "./element.js"
+import { element, named } from "../widgets/element.js"
 import { signed } from "./signed.js"
 
 const clock = {}

@@ -1,20 +1,20 @@
 // A person's card. The user's own card also has the profile form.
 
-import { apps } from "../log/apps.js"
-import { me, people, presence } from "../log/people.js"
-import { get } from "../log/rest.js"
-import { phrases } from "../all-phrases.js"
-import { attempt } from "./actions.js"
+import { apps } from "../../state/apps.js"
+import { me, people, presence } from "../../state/people.js"
+import { get } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { attempt } from "../messages/actions.js"
 import { faceOf } from "./avatar.js"
-import { conversationWith, openConversation } from "./conversations.js"
-import { openDialog } from "./dialog.js"
-import { element } from "./element.js"
+import { conversationWith, openConversation } from "../channels/conversations.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
 import { followPerson, joined, localTime, presenceText } from "./person-facts.js"
 import { profileForm } from "./profile-form.js"
-import { route } from "./route.js"
+import { route } from "../shell/route.js"
 import { signed } from "./signed.js"
 import { statusLine, statusOf } from "./status.js"
-import { dateOf } from "./times.js"
+import { dateOf } from "../widgets/times.js"
 
 export async function openProfile(id) {
   const isMine = id === "me" || id === me.id

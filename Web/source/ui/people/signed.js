@@ -1,13 +1,13 @@
 // A name, and behind it a small word where no person bears it.
 
-import { channels } from "../log/channel.js"
-import { nameOf, people } from "../log/people.js"
-import { get } from "../log/rest.js"
-import { phrases } from "../phrases.js"
+import { channels } from "../../state/channel.js"
+import { nameOf, people } from "../../state/people.js"
+import { get } from "../../state/rest.js"
+import { phrases } from "../../phrases.js"
 import { faceOf } from "./avatar.js"
-import { element, named } from "./element.js"
-import { addressOf } from "./route.js"
-import { briefTime, fullTime } from "./times.js"
+import { element, named } from "../widgets/element.js"
+import { addressOf } from "../shell/route.js"
+import { briefTime, fullTime } from "../widgets/times.js"
 
 export function signed(person) {
   const { is_bot, is_tool } = person

@@ -1,7 +1,7 @@
 // A person's status, as lists and cards show it.
 
-import { element } from "./element.js"
-import { emojiSign } from "./emoji-sign.js"
+import { element } from "../widgets/element.js"
+import { emojiSign } from "../emoji/emoji-sign.js"
 
 /** The text, unless it has expired. */
 export const statusOf = ({ status_text = "", status_until }) =>

@@ -1,16 +1,16 @@
 // What waits for its time: scheduled messages and reminders.
 
-import { channels } from "../log/channel.js"
-import { get, remove } from "../log/rest.js"
-import { phrases } from "../all-phrases.js"
-import { pagedList } from "./admin/paged-list.js"
-import { backButton } from "./back-button.js"
-import { confirm } from "./confirm.js"
-import { element, named } from "./element.js"
-import { plainLine, plainText } from "./rich-text.js"
-import { addressOf } from "./route.js"
+import { channels } from "../../state/channel.js"
+import { get, remove } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { pagedList } from "../admin/paged-list.js"
+import { backButton } from "../shell/back-button.js"
+import { confirm } from "../widgets/confirm.js"
+import { element, named } from "../widgets/element.js"
+import { plainLine, plainText } from "../text/rich-text.js"
+import { addressOf } from "../shell/route.js"
 import { changeScheduled, newReminder } from "./scheduling.js"
-import { fullTime } from "./times.js"
+import { fullTime } from "../widgets/times.js"
 
 export function scheduledPage() {
   const messages = waitingList("/v1/scheduled", phrases.noScheduled, messageParts)

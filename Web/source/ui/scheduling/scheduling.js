@@ -1,14 +1,14 @@
 // The dialogs that set a time: for a message that is sent later, and for a reminder.
 
-import { drafts } from "../log/drafts.js"
-import { patch, post } from "../log/rest.js"
-import { uploads } from "../log/uploads.js"
-import { phrases } from "../all-phrases.js"
-import { element } from "./element.js"
-import { labelled, openForm } from "./form-dialog.js"
-import { say } from "./notice.js"
-import { fullTime, minuteOf, tomorrowAt } from "./times.js"
-import { writingField } from "./writing.js"
+import { drafts } from "../../state/drafts.js"
+import { patch, post } from "../../state/rest.js"
+import { uploads } from "../../state/uploads.js"
+import { phrases } from "../../all-phrases.js"
+import { element } from "../widgets/element.js"
+import { labelled, openForm } from "../widgets/form-dialog.js"
+import { say } from "../widgets/notice.js"
+import { fullTime, minuteOf, tomorrowAt } from "../widgets/times.js"
+import { writingField } from "../writing/writing.js"
 
 const messageDaysMax = 120
 const reminderDaysMax = 5 * 365

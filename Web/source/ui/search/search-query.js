@@ -1,10 +1,10 @@
 // Translates the filters that name people, conversations and single days into those of the API.
 
-import { fold } from "../log/name-match.js"
-import { me, people } from "../log/people.js"
-import { phrases } from "../all-phrases.js"
-import { conversationWith } from "./conversations.js"
-import { dayOf } from "./times.js"
+import { fold } from "../../state/name-match.js"
+import { me, people } from "../../state/people.js"
+import { phrases } from "../../all-phrases.js"
+import { conversationWith } from "../channels/conversations.js"
+import { dayOf } from "../widgets/times.js"
 
 const nameWordsMax = 4
 const tokens = /(?:"[^"]*"|“[^”]*”|\S)+/g

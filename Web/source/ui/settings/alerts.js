@@ -1,12 +1,18 @@
 // How this browser announces notifications.
 
-import { changed, watch } from "../../log/changes.js"
+import { changed, watch } from "../../state/changes.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt } from "../actions.js"
-import { askForNotifications, desktopAlerts, permission, showNotification, soundAlerts } from "../alerts.js"
-import { chime } from "../chime.js"
-import { element } from "../element.js"
-import { say } from "../notice.js"
+import { attempt } from "../messages/actions.js"
+import {
+  askForNotifications,
+  desktopAlerts,
+  permission,
+  showNotification,
+  soundAlerts,
+} from "../notifications/alerts.js"
+import { chime } from "../notifications/chime.js"
+import { element } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
 
 export function alertsSection() {
   const hint = element("p.field-hint", { id: "desktop-hint", role: "status" })

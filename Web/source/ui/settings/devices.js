@@ -1,17 +1,17 @@
 // The devices that get push notifications.
 
-import { watch } from "../../log/changes.js"
-import { notifySettings } from "../../log/notify-settings.js"
-import { ifRouteIsUnknown } from "../../log/older-nodes.js"
-import { get, post, remove } from "../../log/rest.js"
+import { watch } from "../../state/changes.js"
+import { notifySettings } from "../../state/notify-settings.js"
+import { ifRouteIsUnknown } from "../../state/older-nodes.js"
+import { get, post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt } from "../actions.js"
+import { attempt } from "../messages/actions.js"
 import { notLoaded } from "../admin/paged-list.js"
-import { permission } from "../alerts.js"
-import { element, named } from "../element.js"
-import { say } from "../notice.js"
-import { push } from "../push.js"
-import { briefTime, dateOf } from "../times.js"
+import { permission } from "../notifications/alerts.js"
+import { element, named } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+import { push } from "../notifications/push.js"
+import { briefTime, dateOf } from "../widgets/times.js"
 import { deviceOf } from "./sessions.js"
 
 export function devicesSection() {

@@ -1,21 +1,21 @@
 // The account's email address, its verification, and the switch for digests.
 
-import { about, refreshAbout } from "../../log/about.js"
-import { watch } from "../../log/changes.js"
-import { hasPassword } from "../../log/identities.js"
-import { notifySettings } from "../../log/notify-settings.js"
-import { me, people } from "../../log/people.js"
-import { get, patch, post } from "../../log/rest.js"
+import { about, refreshAbout } from "../../state/about.js"
+import { watch } from "../../state/changes.js"
+import { hasPassword } from "../../state/identities.js"
+import { notifySettings } from "../../state/notify-settings.js"
+import { me, people } from "../../state/people.js"
+import { get, patch, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { chosenLanguage } from "../../phrases.js"
-import { attempt } from "../actions.js"
+import { attempt } from "../messages/actions.js"
 import { notLoaded } from "../admin/paged-list.js"
-import { confirm } from "../confirm.js"
-import { element } from "../element.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
 import { withPassword } from "../factors/with-password.js"
-import { openForm } from "../form-dialog.js"
-import { field } from "../form.js"
-import { say } from "../notice.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field } from "../widgets/form.js"
+import { say } from "../widgets/notice.js"
 
 const texts = phrases.mail
 

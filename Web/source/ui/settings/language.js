@@ -1,11 +1,11 @@
 // The language of the web client.
 
-import { patch } from "../../log/rest.js"
+import { patch } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { chooseLanguage, chosenLanguage, languages } from "../../phrases.js"
-import { attempt } from "../actions.js"
+import { attempt } from "../messages/actions.js"
 import { select } from "../admin/select.js"
-import { element } from "../element.js"
+import { element } from "../widgets/element.js"
 
 /** This browser keeps it, and the account learns it for mails. The page is loaded again, since its words are everywhere. */
 export const languageSection = () =>

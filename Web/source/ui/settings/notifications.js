@@ -1,18 +1,18 @@
 // The notification settings of the account, for all devices.
 
-import { watch } from "../../log/changes.js"
-import { notifySettings } from "../../log/notify-settings.js"
+import { watch } from "../../state/changes.js"
+import { notifySettings } from "../../state/notify-settings.js"
 import { phrases } from "../../all-phrases.js"
 import { locale } from "../../phrases.js"
-import { attempt } from "../actions.js"
+import { attempt } from "../messages/actions.js"
 import { notLoaded } from "../admin/paged-list.js"
 import { select } from "../admin/select.js"
-import { element } from "../element.js"
-import { field, form, showFieldError } from "../form.js"
-import { say } from "../notice.js"
-import { pauseControl } from "../pause.js"
-import { route } from "../route.js"
-import { timeZone } from "../times.js"
+import { element } from "../widgets/element.js"
+import { field, form, showFieldError } from "../widgets/form.js"
+import { say } from "../widgets/notice.js"
+import { pauseControl } from "../notifications/pause.js"
+import { route } from "../shell/route.js"
+import { timeZone } from "../widgets/times.js"
 
 const levels = { all: phrases.notifyAll, mentions: phrases.notifyMentions, none: phrases.notifyNothing }
 const weekdays = new Intl.DateTimeFormat(locale, { weekday: "short" })

@@ -1,13 +1,13 @@
 // Another password: one's own, or for somebody who has forgotten it.
 
-import { allowsPassword } from "../log/about.js"
-import { hasPassword } from "../log/identities.js"
-import { put } from "../log/rest.js"
-import { phrases } from "../all-phrases.js"
-import { element } from "./element.js"
-import { openForm } from "./form-dialog.js"
-import { field, form } from "./form.js"
-import { say } from "./notice.js"
+import { allowsPassword } from "../../state/about.js"
+import { hasPassword } from "../../state/identities.js"
+import { put } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { element } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
+import { field, form } from "../widgets/form.js"
+import { say } from "../widgets/notice.js"
 
 const lengthMin = 8
 

@@ -1,11 +1,11 @@
 // The devices on which the user is signed in.
 
-import { remove } from "../../log/rest.js"
+import { remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
-import { confirm } from "../confirm.js"
-import { element, named } from "../element.js"
-import { briefTime, dateOf } from "../times.js"
+import { confirm } from "../widgets/confirm.js"
+import { element, named } from "../widgets/element.js"
+import { briefTime, dateOf } from "../widgets/times.js"
 
 export function sessionsSection() {
   const list = pagedList("/auth/sessions", { row: (session) => row(session, list), empty: "" })

@@ -1,18 +1,18 @@
 // The user's own settings. Each section is a module.
 
-import { phrases } from "../phrases.js"
-import { backButton } from "./back-button.js"
-import { botsSection } from "./bots.js"
-import { element } from "./element.js"
-import { secondFactorSection } from "./factors/settings-section.js"
+import { phrases } from "../../phrases.js"
+import { backButton } from "../shell/back-button.js"
+import { botsSection } from "../apps/bots.js"
+import { element } from "../widgets/element.js"
+import { secondFactorSection } from "../factors/settings-section.js"
 import { passwordForm } from "./password.js"
-import { alertsSection } from "./settings/alerts.js"
-import { devicesSection } from "./settings/devices.js"
-import { emailSection } from "./settings/email.js"
-import { languageSection } from "./settings/language.js"
-import { notificationsSection } from "./settings/notifications.js"
-import { sessionsSection } from "./settings/sessions.js"
-import { identitiesSection } from "./sign-on/settings-section.js"
+import { alertsSection } from "./alerts.js"
+import { devicesSection } from "./devices.js"
+import { emailSection } from "./email.js"
+import { languageSection } from "./language.js"
+import { notificationsSection } from "./notifications.js"
+import { sessionsSection } from "./sessions.js"
+import { identitiesSection } from "../sign-on/settings-section.js"
 
 /** Functions that return a section's element, or nothing where the section does not apply. */
 const sections = [

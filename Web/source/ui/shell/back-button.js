@@ -1,11 +1,11 @@
 // On a phone, the way back to the sidebar. Its badge counts what is unread there.
 
-import { watch } from "../log/changes.js"
-import { channels, counts } from "../log/channel.js"
-import { inbox, inboxCalls } from "../log/inbox.js"
-import { phrases } from "../phrases.js"
-import { upTo99 } from "./channel-rows.js"
-import { element, iconButton } from "./element.js"
+import { watch } from "../../state/changes.js"
+import { channels, counts } from "../../state/channel.js"
+import { inbox, inboxCalls } from "../../state/inbox.js"
+import { phrases } from "../../phrases.js"
+import { upTo99 } from "../sidebar/channel-rows.js"
+import { element, iconButton } from "../widgets/element.js"
 import { go, route } from "./route.js"
 
 export function backButton() {

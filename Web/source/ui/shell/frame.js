@@ -1,47 +1,47 @@
 // The sidebar, the page that the address names, and a thread beside it. On a phone one of them at a time: `data-page`
 // tells the stylesheet which.
 
-import { unwatch, watch } from "../log/changes.js"
-import { awaited, Channel, channels, unavailable } from "../log/channel.js"
-import { reloadPage } from "../log/nodes.js"
-import { get } from "../log/rest.js"
-import { phrases } from "../phrases.js"
+import { unwatch, watch } from "../../state/changes.js"
+import { awaited, Channel, channels, unavailable } from "../../state/channel.js"
+import { reloadPage } from "../../state/nodes.js"
+import { get } from "../../state/rest.js"
+import { phrases } from "../../phrases.js"
 import { backButton } from "./back-button.js"
-import { channelPage } from "./channel-page.js"
-import { element } from "./element.js"
+import { channelPage } from "../channels/channel-page.js"
+import { element } from "../widgets/element.js"
 import { landing, rememberPlace } from "./landing.js"
 import { openProfile } from "./later.js"
-import { outageBar, say } from "./notice.js"
+import { outageBar, say } from "../widgets/notice.js"
 import { replaceWith, route } from "./route.js"
-import { sidebar } from "./sidebar.js"
+import { sidebar } from "../sidebar/sidebar.js"
 import { setTitle } from "./title.js"
-import { typeAhead } from "./type-ahead.js"
-import { isTouch } from "./writing.js"
+import { typeAhead } from "../widgets/type-ahead.js"
+import { isTouch } from "../writing/writing.js"
 
 // The modules of most pages are asked for when one goes there: the first view waits for nothing that it does not show.
 const pages = {
-  apps: async () => (await import("./blocks/home-page.js")).homePage,
-  browse: async () => (await import("./directory.js")).directoryPage,
-  directory: async () => (await import("./people-page.js")).peoplePage,
-  groups: async () => (await import("./groups-page.js")).groupsPage,
-  inbox: async () => (await import("./inbox-page.js")).inboxPage,
-  threads: async () => (await import("./threads-page.js")).threadsPage,
-  saved: async () => (await import("./saved-page.js")).savedPage,
-  scheduled: async () => (await import("./scheduled-page.js")).scheduledPage,
-  search: async () => (await import("./search-page.js")).searchPage,
-  settings: async () => (await import("./settings-page.js")).settingsPage,
-  admin: async () => (await import("./admin/admin-page.js")).adminPage,
-  setup: async () => (await import("./setup-page.js")).setupPage,
-  emoji: async () => (await import("./custom-emoji.js")).emojiPage,
-  webhooks: async () => (await import("./hooks/webhooks-page.js")).webhooksPage,
-  "app-settings": async () => (await import("./app-settings/app-page.js")).appSettingsPage,
+  apps: async () => (await import("../blocks/home-page.js")).homePage,
+  browse: async () => (await import("../channels/directory.js")).directoryPage,
+  directory: async () => (await import("../people/people-page.js")).peoplePage,
+  groups: async () => (await import("../people/groups-page.js")).groupsPage,
+  inbox: async () => (await import("../notifications/inbox-page.js")).inboxPage,
+  threads: async () => (await import("../threads/threads-page.js")).threadsPage,
+  saved: async () => (await import("../messages/saved-page.js")).savedPage,
+  scheduled: async () => (await import("../scheduling/scheduled-page.js")).scheduledPage,
+  search: async () => (await import("../search/search-page.js")).searchPage,
+  settings: async () => (await import("../settings/settings-page.js")).settingsPage,
+  admin: async () => (await import("../admin/admin-page.js")).adminPage,
+  setup: async () => (await import("../sign-in/setup-page.js")).setupPage,
+  emoji: async () => (await import("../emoji/custom-emoji.js")).emojiPage,
+  webhooks: async () => (await import("../hooks/webhooks-page.js")).webhooksPage,
+  "app-settings": async () => (await import("../app-settings/app-page.js")).appSettingsPage,
 }
 
 let ThreadPanel = null
 
 async function loadThreadPanel() {
   try {
-    ThreadPanel = (await import("./thread-panel.js")).ThreadPanel
+    ThreadPanel = (await import("../threads/thread-panel.js")).ThreadPanel
   } catch {
     if (!route.threadSeq) return
     say(phrases.notLoaded, { isRefusal: true })

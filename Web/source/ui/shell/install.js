@@ -1,7 +1,7 @@
 // Has the browser keep the page's files (`worker.js`), so that it opens without a network.
 
-import { changed } from "../log/changes.js"
-import { nodes } from "../log/nodes.js"
+import { changed } from "../../state/changes.js"
+import { nodes } from "../../state/nodes.js"
 
 const files = new URL("./", document.querySelector("link[rel=icon]").href) // …/page/VERSION/
 const worker = new URL("worker.js", files).href

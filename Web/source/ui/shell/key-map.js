@@ -1,8 +1,8 @@
 // The list of keyboard shortcuts, which Ctrl+/ shows.
 
-import { phrases } from "../all-phrases.js"
-import { openDialog } from "./dialog.js"
-import { element } from "./element.js"
+import { phrases } from "../../all-phrases.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
 
 const keyMap = [
   ["Ctrl K", phrases.keyJump],

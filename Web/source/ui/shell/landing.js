@@ -1,8 +1,8 @@
 // Where a person starts when the URL names no page.
 
-import { about } from "../log/about.js"
-import { channels } from "../log/channel.js"
-import { me } from "../log/people.js"
+import { about } from "../../state/about.js"
+import { channels } from "../../state/channel.js"
+import { me } from "../../state/people.js"
 
 const place = "roost.place"
 

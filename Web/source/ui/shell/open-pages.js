@@ -1,6 +1,6 @@
 // Pages that open with or without a session, such as the targets of links in mails: `#/NAME/TOKEN`.
 
-import { reloadPage } from "../log/nodes.js"
+import { reloadPage } from "../../state/nodes.js"
 import { replaceWith, route } from "./route.js"
 
 /**
@@ -9,11 +9,11 @@ import { replaceWith, route } from "./route.js"
  * at the place that the page resolved with if that is a string.
  */
 const openPages = {
-  verify: async () => (await import("./mail-links.js")).verifyPage,
-  reset: async () => (await import("./mail-links.js")).resetPage,
-  unsubscribe: async () => (await import("./mail-links.js")).unsubscribePage,
-  "sign-on": async () => (await import("./sign-on/return-page.js")).returnPage,
-  terminal: async () => (await import("./sign-on/terminal.js")).terminalPage,
+  verify: async () => (await import("../sign-in/mail-links.js")).verifyPage,
+  reset: async () => (await import("../sign-in/mail-links.js")).resetPage,
+  unsubscribe: async () => (await import("../sign-in/mail-links.js")).unsubscribePage,
+  "sign-on": async () => (await import("../sign-on/return-page.js")).returnPage,
+  terminal: async () => (await import("../sign-on/terminal.js")).terminalPage,
 }
 
 export const isOpenPage = () => Object.hasOwn(openPages, route.page)
@@ -28,7 +28,7 @@ function isUnusable(place) {
 }
 
 export async function showOpenPage() {
-  const [page, { openDoor }] = await Promise.all([openPages[route.page](), import("./door.js")])
+  const [page, { openDoor }] = await Promise.all([openPages[route.page](), import("../sign-in/door.js")])
   const door = openDoor()
   const next = await page(route.token, door)
   door.close()

@@ -12,7 +12,7 @@
 //   #/apps/BOT           an app's home tab
 //   #/app-settings/BOT   the settings of a Slack app
 
-import { changed, drawDue } from "../log/changes.js"
+import { changed, drawDue } from "../../state/changes.js"
 
 export const route = {}
 

@@ -1,7 +1,7 @@
 // The tab's title: "(2) #general · Harbor Labs".
 
-import { about, workspaceName } from "../log/about.js"
-import { watch } from "../log/changes.js"
+import { about, workspaceName } from "../../state/about.js"
+import { watch } from "../../state/changes.js"
 
 const parts = { count: 0, place: "" }
 

@@ -1,16 +1,16 @@
 // The channels in the sidebar, a row each. A windowful is there at once. The others follow while the browser has nothing
 // else to do, and stay: whoever searches the page, tabs through it or has it read out finds all of them.
 
-import { watch } from "../log/changes.js"
-import { channels, unavailable } from "../log/channel.js"
-import { drafts } from "../log/drafts.js"
-import { people, presence } from "../log/people.js"
-import { numeral, phrases } from "../phrases.js"
-import { channelSign } from "./channel-sign.js"
-import { closeConversation } from "./conversations.js"
-import { arrange, element, iconButton, named } from "./element.js"
-import { icon } from "./icons.js"
-import { route } from "./route.js"
+import { watch } from "../../state/changes.js"
+import { channels, unavailable } from "../../state/channel.js"
+import { drafts } from "../../state/drafts.js"
+import { people, presence } from "../../state/people.js"
+import { numeral, phrases } from "../../phrases.js"
+import { channelSign } from "../channels/channel-sign.js"
+import { closeConversation } from "../channels/conversations.js"
+import { arrange, element, iconButton, named } from "../widgets/element.js"
+import { icon } from "../widgets/icons.js"
+import { route } from "../shell/route.js"
 
 const atOnce = 40
 const rowHeight = 30

@@ -1,12 +1,12 @@
 // Which node answers: a wire with a knot for each node, and a bird on one of them. When a node dies the bird goes to the
 // next.
 
-import { watch } from "../log/changes.js"
-import { nodes } from "../log/nodes.js"
-import { connection } from "../log/socket.js"
-import { phrases } from "../phrases.js"
-import { element } from "./element.js"
-import { mark } from "./icons.js"
+import { watch } from "../../state/changes.js"
+import { nodes } from "../../state/nodes.js"
+import { connection } from "../../state/socket.js"
+import { phrases } from "../../phrases.js"
+import { element } from "../widgets/element.js"
+import { mark } from "../widgets/icons.js"
 
 export function perch() {
   const bird = mark()

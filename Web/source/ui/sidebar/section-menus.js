@@ -1,12 +1,12 @@
 // Arranging the sidebar.
 
-import { channels } from "../log/channel.js"
-import { favorites, sections } from "../log/sections.js"
-import { phrases } from "../all-phrases.js"
-import { confirm } from "./confirm.js"
-import { element } from "./element.js"
-import { labelled, openForm } from "./form-dialog.js"
-import { openMenu } from "./popover.js"
+import { channels } from "../../state/channel.js"
+import { favorites, sections } from "../../state/sections.js"
+import { phrases } from "../../all-phrases.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
+import { labelled, openForm } from "../widgets/form-dialog.js"
+import { openMenu } from "../widgets/popover.js"
 
 export function openOrderMenu(button) {
   const orders = { default: phrases.orderUsual, name: phrases.orderByName, activity: phrases.orderByActivity }

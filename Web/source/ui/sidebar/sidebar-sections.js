@@ -1,18 +1,18 @@
 // The sidebar's lists of conversations: favorites, the user's own sections, the other channels, then direct messages.
 
-import { watch } from "../log/changes.js"
-import { channels, counts } from "../log/channel.js"
-import { drafts } from "../log/drafts.js"
-import { me, people, presence } from "../log/people.js"
-import { favorites, sections } from "../log/sections.js"
-import { phrases } from "../phrases.js"
+import { watch } from "../../state/changes.js"
+import { channels, counts } from "../../state/channel.js"
+import { drafts } from "../../state/drafts.js"
+import { me, people, presence } from "../../state/people.js"
+import { favorites, sections } from "../../state/sections.js"
+import { phrases } from "../../phrases.js"
 import { ChannelRows } from "./channel-rows.js"
 import { isBelowEdge, revealInSidebar } from "./direct-dock.js"
-import { arrange, element, iconButton, named } from "./element.js"
-import { icon } from "./icons.js"
-import { newChannel, openNewMessage, openOrderMenu, openSectionMenu } from "./later.js"
-import { say } from "./notice.js"
-import { route } from "./route.js"
+import { arrange, element, iconButton, named } from "../widgets/element.js"
+import { icon } from "../widgets/icons.js"
+import { newChannel, openNewMessage, openOrderMenu, openSectionMenu } from "../shell/later.js"
+import { say } from "../widgets/notice.js"
+import { route } from "../shell/route.js"
 
 const { compare } = new Intl.Collator()
 const orders = {

@@ -1,9 +1,9 @@
 // Markers at the edges of the sidebar for unread conversations that are scrolled out of view.
 
-import { phrases } from "../phrases.js"
+import { phrases } from "../../phrases.js"
 import { revealInSidebar } from "./direct-dock.js"
-import { element } from "./element.js"
-import { icon } from "./icons.js"
+import { element } from "../widgets/element.js"
+import { icon } from "../widgets/icons.js"
 
 const delay = 100 // Measuring forces a layout, so a burst of messages is measured once.
 

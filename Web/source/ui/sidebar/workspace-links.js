@@ -1,13 +1,13 @@
 // The sidebar's parts that belong to the workspace: its name, the settings, and an administrator's first steps.
 
-import { about, workspaceName } from "../log/about.js"
-import { watch } from "../log/changes.js"
-import { me, people } from "../log/people.js"
-import { phrases } from "../phrases.js"
-import { element, named } from "./element.js"
-import { icon } from "./icons.js"
-import { canSetUp } from "./landing.js"
-import { openInviteDialog } from "./later.js"
+import { about, workspaceName } from "../../state/about.js"
+import { watch } from "../../state/changes.js"
+import { me, people } from "../../state/people.js"
+import { phrases } from "../../phrases.js"
+import { element, named } from "../widgets/element.js"
+import { icon } from "../widgets/icons.js"
+import { canSetUp } from "../shell/landing.js"
+import { openInviteDialog } from "../shell/later.js"
 
 export function workspaceHeading() {
   const heading = element("strong.title", { role: "heading", "aria-level": 1 })

@@ -1,7 +1,7 @@
 // The layout of the pages that need no session: a picture, the workspace's name and one form.
 
-import { element } from "./element.js"
-import { mark } from "./icons.js"
+import { element } from "../widgets/element.js"
+import { mark } from "../widgets/icons.js"
 
 /** Adds the page to the document. `show` replaces what is below the name, and `close` removes the page. */
 export function openDoor() {

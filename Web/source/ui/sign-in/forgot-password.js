@@ -1,9 +1,9 @@
 // Asks for a mail with a link that resets the password.
 
-import { exchange } from "../log/http.js"
-import { phrases } from "../phrases.js"
-import { element } from "./element.js"
-import { field, form } from "./form.js"
+import { exchange } from "../../state/http.js"
+import { phrases } from "../../phrases.js"
+import { element } from "../widgets/element.js"
+import { field, form } from "../widgets/form.js"
 
 const texts = phrases.forgotPassword
 

@@ -1,10 +1,10 @@
 // The pages that links in mails lead to. Mail scanners open links and run scripts, so a link is used only after a click.
 
-import { exchange } from "../log/http.js"
-import { isSignedIn, signIn, signOut } from "../log/session.js"
-import { phrases } from "../all-phrases.js"
-import { element } from "./element.js"
-import { field, form } from "./form.js"
+import { exchange } from "../../state/http.js"
+import { isSignedIn, signIn, signOut } from "../../state/session.js"
+import { phrases } from "../../all-phrases.js"
+import { element } from "../widgets/element.js"
+import { field, form } from "../widgets/form.js"
 
 const texts = phrases.mail
 

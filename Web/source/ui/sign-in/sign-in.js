@@ -1,17 +1,17 @@
 // Sign in, or create an account. The cluster says who may create one, and whether it has any yet.
 
-import { allowsPassword, learnAbout, workspaceName } from "../log/about.js"
-import { exchange } from "../log/http.js"
-import { register, signUpOptions, wasSessionEnded } from "../log/session.js"
-import { locale, phrases } from "../phrases.js"
+import { allowsPassword, learnAbout, workspaceName } from "../../state/about.js"
+import { exchange } from "../../state/http.js"
+import { register, signUpOptions, wasSessionEnded } from "../../state/session.js"
+import { locale, phrases } from "../../phrases.js"
 import { openDoor } from "./door.js"
-import { element } from "./element.js"
-import { passkeyButton, signInWithPassword } from "./factors/sign-in.js"
+import { element } from "../widgets/element.js"
+import { passkeyButton, signInWithPassword } from "../factors/sign-in.js"
 import { showForgotPassword } from "./forgot-password.js"
-import { field, form, showProblem } from "./form.js"
-import { replaceWith, route } from "./route.js"
-import { directories, providerButton, redirectProviders } from "./sign-on/buttons.js"
-import { linkChoice, linkingPlace } from "./sign-on/link-choice.js"
+import { field, form, showProblem } from "../widgets/form.js"
+import { replaceWith, route } from "../shell/route.js"
+import { directories, providerButton, redirectProviders } from "../sign-on/buttons.js"
+import { linkChoice, linkingPlace } from "../sign-on/link-choice.js"
 
 const retryMs = 1_000
 

@@ -1,8 +1,8 @@
 // Links that start a sign-in at an OpenID Connect or SAML provider.
 
-import { home } from "../../log/nodes.js"
+import { home } from "../../state/nodes.js"
 import { phrases } from "../../phrases.js"
-import { element } from "../element.js"
+import { element } from "../widgets/element.js"
 
 const flowNote = "roost.signOnFlow"
 const nextLengthMax = 256 // The server refuses more.

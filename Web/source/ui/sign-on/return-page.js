@@ -1,10 +1,10 @@
 // Where a provider sends the browser back to: `#/sign-on/TICKET`, or `#/sign-on?error=CODE`.
 
-import { exchange } from "../../log/http.js"
-import { accessToken, isSignedIn, signIn, signUpOptions } from "../../log/session.js"
+import { exchange } from "../../state/http.js"
+import { accessToken, isSignedIn, signIn, signUpOptions } from "../../state/session.js"
 import { phrases } from "../../phrases.js"
-import { element } from "../element.js"
-import { replaceWith, route } from "../route.js"
+import { element } from "../widgets/element.js"
+import { replaceWith, route } from "../shell/route.js"
 import { lastFlow, providerButton, redirectProviders } from "./buttons.js"
 import { linkChoice, linkingPlace } from "./link-choice.js"
 

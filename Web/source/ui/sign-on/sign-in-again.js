@@ -1,11 +1,11 @@
 // An account without a password confirms a sensitive change with a recent sign-in.
 
-import { readIdentities } from "../../log/identities.js"
-import { reloadPage } from "../../log/nodes.js"
-import { signOut, signUpOptions } from "../../log/session.js"
+import { readIdentities } from "../../state/identities.js"
+import { reloadPage } from "../../state/nodes.js"
+import { signOut, signUpOptions } from "../../state/session.js"
 import { phrases } from "../../all-phrases.js"
-import { openDialog } from "../dialog.js"
-import { element } from "../element.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
 import { providerButton, redirectProviders } from "./buttons.js"
 
 /** Resolves with undefined if the user cancels. Otherwise the page is left, and opens here again after the sign-in. */

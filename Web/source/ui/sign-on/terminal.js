@@ -1,10 +1,10 @@
 // The browser's part of `roost login`: a sign-in whose session goes to the terminal as a code, and is not kept here.
 
-import { exchange } from "../../log/http.js"
-import { signUpOptions } from "../../log/session.js"
+import { exchange } from "../../state/http.js"
+import { signUpOptions } from "../../state/session.js"
 import { phrases } from "../../all-phrases.js"
-import { element } from "../element.js"
-import { copyable } from "../once.js"
+import { element } from "../widgets/element.js"
+import { copyable } from "../widgets/once.js"
 import { directories, providerButton, redirectProviders } from "./buttons.js"
 
 const texts = phrases.identities

@@ -1,8 +1,8 @@
 // A block of code with a copy button. Its colours follow when the highlighter has loaded.
 
-import { phrases } from "../phrases.js"
-import { copy } from "./actions.js"
-import { element, iconButton } from "./element.js"
+import { phrases } from "../../phrases.js"
+import { copy } from "../messages/actions.js"
+import { element, iconButton } from "../widgets/element.js"
 
 let highlighter = null
 

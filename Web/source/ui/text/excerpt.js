@@ -1,6 +1,6 @@
 // A part of a message in one line: its beginning, or the words around what a search found.
 
-import { fileNames } from "./files/naming.js"
+import { fileNames } from "../files/naming.js"
 import { linePieces } from "./plain-line.js"
 
 const before = 60

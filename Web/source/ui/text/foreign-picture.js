@@ -1,7 +1,7 @@
 // A picture on another site. A node fetches it, so the site learns nothing of who reads here.
 
-import { pictureBehind } from "../log/links.js"
-import { element } from "./element.js"
+import { pictureBehind } from "../../state/links.js"
+import { element } from "../widgets/element.js"
 
 /** Empty until the node has the picture. Shows `fallback` if there is none. */
 export function foreignPicture(url, { alt = "", className = "", fallback = null } = {}) {

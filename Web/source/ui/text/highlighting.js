@@ -1,13 +1,13 @@
 // Colours code. Prism runs in a worker, because its regular expressions can take very long on unusual input.
 
-import { element } from "./element.js"
+import { element } from "../widgets/element.js"
 
 const timeLimit = 2_000 // For one block. After it the worker is replaced, and the block stays plain.
 const lengthMax = 100_000
 const tokensMax = 10_000
 const cachedMax = 200
 
-const url = new URL("../../highlighter.js", import.meta.url).href
+const url = new URL("../../../highlighter.js", import.meta.url).href
 const policy = globalThis.trustedTypes?.createPolicy("highlighter", { createScriptURL: () => url })
 
 const cache = new Map() // Language and text → tokens. A redrawn message gets its colours without a flicker.

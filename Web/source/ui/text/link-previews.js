@@ -1,7 +1,7 @@
 // Cards below a message for the pages that it links to.
 
-import { pageBehind } from "../log/links.js"
-import { element, named } from "./element.js"
+import { pageBehind } from "../../state/links.js"
+import { element, named } from "../widgets/element.js"
 import { fetchedPicture } from "./foreign-picture.js"
 import { ownLink } from "./references.js"
 

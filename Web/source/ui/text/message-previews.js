@@ -1,17 +1,17 @@
 // Cards below a message for the messages that it links to.
 
-import { watch } from "../log/changes.js"
-import { channels } from "../log/channel.js"
-import { linkedMessageLifetime, linkedMessages } from "../log/linked-messages.js"
-import { people } from "../log/people.js"
-import { phrases } from "../phrases.js"
-import { faceOf } from "./avatar.js"
-import { element } from "./element.js"
+import { watch } from "../../state/changes.js"
+import { channels } from "../../state/channel.js"
+import { linkedMessageLifetime, linkedMessages } from "../../state/linked-messages.js"
+import { people } from "../../state/people.js"
+import { phrases } from "../../phrases.js"
+import { faceOf } from "../people/avatar.js"
+import { element } from "../widgets/element.js"
 import { excerpt } from "./excerpt.js"
 import { placeOf } from "./references.js"
-import { addressOf } from "./route.js"
-import { byline } from "./signed.js"
-import { briefTime, fullTime } from "./times.js"
+import { addressOf } from "../shell/route.js"
+import { byline } from "../people/signed.js"
+import { briefTime, fullTime } from "../widgets/times.js"
 
 const cardsMax = 3
 

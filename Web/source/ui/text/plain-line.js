@@ -1,7 +1,7 @@
 // A message's text as one line without markup, for lists, previews and notifications.
 
-import { element } from "./element.js"
-import { emojiSign } from "./emoji-sign.js"
+import { element } from "../widgets/element.js"
+import { emojiSign } from "../emoji/emoji-sign.js"
 import { entitiesOf, labelOf } from "./references.js"
 
 /** Strings and elements for a part of the text. `matches` are spans to wrap in `<mark>`. */

@@ -1,11 +1,11 @@
 // What the mentions and links of a text refer to, and how they are labelled.
 
-import { channels } from "../log/channel.js"
-import { groups } from "../log/groups.js"
-import { nodes } from "../log/nodes.js"
-import { people } from "../log/people.js"
-import { phrases } from "../phrases.js"
-import { escapeMarkdown } from "./writing/text.js"
+import { channels } from "../../state/channel.js"
+import { groups } from "../../state/groups.js"
+import { nodes } from "../../state/nodes.js"
+import { people } from "../../state/people.js"
+import { phrases } from "../../phrases.js"
+import { escapeMarkdown } from "../writing/text.js"
 
 const channelHash = /^#\/c\/(chn_\w{26})(?:\/t\/(\d+))?(?:\/(\d+))?$/
 

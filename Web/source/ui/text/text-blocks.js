@@ -1,7 +1,7 @@
 // The server describes quotes, lists and tables line by line. This joins the lines into blocks.
 
-import { phrases } from "../phrases.js"
-import { element } from "./element.js"
+import { phrases } from "../../phrases.js"
+import { element } from "../widgets/element.js"
 
 export function listItem({ number, depth = 0 }, pieces) {
   const isTask = pieces[0]?.matches?.(".task-box")

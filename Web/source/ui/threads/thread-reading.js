@@ -1,13 +1,13 @@
 // Decides how far an open thread counts as read. Going to the end skips replies, but none that is for the user.
 
-import { mentionsMe } from "../log/events.js"
-import { inbox } from "../log/inbox.js"
-import { notifySettings } from "../log/notify-settings.js"
-import { isHeld, mayReadThread, release } from "../log/reading.js"
-import { get } from "../log/rest.js"
-import { threads } from "../log/threads.js"
-import { isFromOthers } from "./channel-reading.js"
-import { hasKeyword } from "./keywords.js"
+import { mentionsMe } from "../../state/events.js"
+import { inbox } from "../../state/inbox.js"
+import { notifySettings } from "../../state/notify-settings.js"
+import { isHeld, mayReadThread, release } from "../../state/reading.js"
+import { get } from "../../state/rest.js"
+import { threads } from "../../state/threads.js"
+import { isFromOthers } from "../channels/channel-reading.js"
+import { hasKeyword } from "../notifications/keywords.js"
 
 export class ThreadReading {
   #seen = new Set()

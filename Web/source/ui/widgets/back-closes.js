@@ -3,8 +3,8 @@
 // Such a dialog adds a history entry with the same URL. The entry stays when the dialog is closed in another way, because
 // `history.back()` would race with a navigation that follows. The next dialog reuses it, and Back and Forward skip it.
 
-import { listen } from "../log/changes.js"
-import { route } from "./route.js"
+import { listen } from "../../state/changes.js"
+import { route } from "../shell/route.js"
 
 const dialogs = new Set()
 let last = position()

@@ -1,6 +1,6 @@
 // Asks before an action that cannot be undone.
 
-import { phrases } from "../phrases.js"
+import { phrases } from "../../phrases.js"
 import { openDialog } from "./dialog.js"
 import { element } from "./element.js"
 import { form } from "./form.js"

@@ -1,6 +1,6 @@
 // A dialog that is one form with one button.
 
-import { phrases } from "../all-phrases.js"
+import { phrases } from "../../all-phrases.js"
 import { askOnEscape } from "./confirm.js"
 import { openDialog } from "./dialog.js"
 import { element } from "./element.js"

@@ -1,6 +1,6 @@
 // Forms that state a field's rule below it, and show each error beside its field.
 
-import { phrases } from "../phrases.js"
+import { phrases } from "../../phrases.js"
 import { element } from "./element.js"
 
 let lastId = 0

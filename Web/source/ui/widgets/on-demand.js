@@ -1,6 +1,6 @@
 // Calls a function of a module that is loaded when it is first needed, so that the first view does not wait for it.
 
-import { phrases } from "../phrases.js"
+import { phrases } from "../../phrases.js"
 import { say } from "./notice.js"
 import { typeAhead } from "./type-ahead.js"
 

@@ -1,6 +1,6 @@
 // What is shown only once, and text that can be copied.
 
-import { phrases } from "../all-phrases.js"
+import { phrases } from "../../all-phrases.js"
 import { copyText } from "./clipboard.js"
 import { askOnEscape } from "./confirm.js"
 import { openDialog } from "./dialog.js"

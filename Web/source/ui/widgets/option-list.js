@@ -1,6 +1,6 @@
 // A text field with a list of options below it, as the switcher and the people picker have.
 
-import { isComposing } from "./composing.js"
+import { isComposing } from "../writing/composing.js"
 import { element, named } from "./element.js"
 
 let lastId = 0

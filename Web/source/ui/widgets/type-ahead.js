@@ -1,7 +1,7 @@
 // Keeps what the user types while a page or dialog is still loading, and passes it on to the field that then has the focus.
 
-import { isComposing } from "./composing.js"
-import { catchUp } from "./route.js"
+import { isComposing } from "../writing/composing.js"
+import { catchUp } from "../shell/route.js"
 
 const waitMax = 3_000
 const waits = new Set()

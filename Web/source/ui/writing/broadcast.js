@@ -1,11 +1,11 @@
 // The question before a message notifies a large channel with `@channel`, `@all` or `@here`.
 
-import { me } from "../log/people.js"
-import { get, post } from "../log/rest.js"
-import { managesChannel } from "../log/rights.js"
-import { phrases } from "../all-phrases.js"
-import { confirm } from "./confirm.js"
-import { element } from "./element.js"
+import { me } from "../../state/people.js"
+import { get, post } from "../../state/rest.js"
+import { managesChannel } from "../../state/rights.js"
+import { phrases } from "../../all-phrases.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
 
 const hereMax = 1_000 // The server notifies no more for `@here`.
 

@@ -1,10 +1,10 @@
 // Stands in for the composer where the user cannot write. A draft stays there to be copied.
 
-import { watch } from "../log/changes.js"
-import { drafts } from "../log/drafts.js"
-import { phrases } from "../phrases.js"
-import { copy } from "./actions.js"
-import { element } from "./element.js"
+import { watch } from "../../state/changes.js"
+import { drafts } from "../../state/drafts.js"
+import { phrases } from "../../phrases.js"
+import { copy } from "../messages/actions.js"
+import { element } from "../widgets/element.js"
 
 export function closedComposer(channelId, threadId, ...explanation) {
   const text = element("textarea", { readonly: true, rows: 3, dir: "auto", "aria-label": phrases.draft })

@@ -1,13 +1,13 @@
 // Completes @people, #channels, :emoji: and /commands. The focus stays in the field, and screen readers follow
 // `aria-activedescendant`.
 
-import { lazy } from "../lazy.js"
-import { watch } from "../log/changes.js"
-import { channels } from "../log/channel.js"
-import { groups } from "../log/groups.js"
-import { phrases } from "../phrases.js"
-import { element, named } from "./element.js"
-import { isInCode, replaceRange } from "./writing/text.js"
+import { lazy } from "../../lazy.js"
+import { watch } from "../../state/changes.js"
+import { channels } from "../../state/channel.js"
+import { groups } from "../../state/groups.js"
+import { phrases } from "../../phrases.js"
+import { element, named } from "../widgets/element.js"
+import { isInCode, replaceRange } from "./text.js"
 
 // Japanese has no space before a name, and its input methods type full-width signs.
 const trigger = lazy(() =>
@@ -18,7 +18,7 @@ const commandTrigger = /^(\/)([a-z0-9_-]{0,32})$/i
 let lists = 0
 let sources = null
 
-const loadSources = async () => (sources ??= (await import("./writing/suggestions.js")).sources)
+const loadSources = async () => (sources ??= (await import("./suggestions.js")).sources)
 
 export function complete(field, { withCommands = false, channel } = {}) {
   const list = element("ul.completion", {

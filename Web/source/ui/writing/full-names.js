@@ -1,8 +1,8 @@
 // Mentions are shown with full names, so people also type them that way. The server knows only usernames: it would take
 // "@Sam Diaz" for a mention of the user `sam`.
 
-import { fold } from "../../log/name-match.js"
-import { people } from "../../log/people.js"
+import { fold } from "../../state/name-match.js"
+import { people } from "../../state/people.js"
 
 const codeOrQuote = /(```[^]*?(?:```|$)|`[^`\n]*`|(?<![^\n]) *>.*)/
 const mention =

@@ -1,12 +1,12 @@
 // Tells the sender about mentioned people who are not in the channel, and offers to add them.
 
-import { newKey } from "../log/http.js"
-import { outbox } from "../log/outbox.js"
-import { me, people } from "../log/people.js"
-import { get, post, put } from "../log/rest.js"
-import { locale, phrases } from "../phrases.js"
-import { attempt } from "./actions.js"
-import { offer, say } from "./notice.js"
+import { newKey } from "../../state/http.js"
+import { outbox } from "../../state/outbox.js"
+import { me, people } from "../../state/people.js"
+import { get, post, put } from "../../state/rest.js"
+import { locale, phrases } from "../../phrases.js"
+import { attempt } from "../messages/actions.js"
+import { offer, say } from "../widgets/notice.js"
 
 const pageSize = 200
 const requestsMax = 50

@@ -1,7 +1,7 @@
 // Turns pasted links, rich text and spreadsheet ranges into Markdown.
 
 import { phrases } from "../../phrases.js"
-import { say } from "../notice.js"
+import { say } from "../widgets/notice.js"
 import { isInCode, isUrl, markdownLink, replaceRange, typeInto } from "./text.js"
 
 const htmlLengthMax = 2_000_000

@@ -1,11 +1,11 @@
 // Shows a message as it will look, and help on the syntax.
 
-import { people } from "../../log/people.js"
-import { post } from "../../log/rest.js"
+import { people } from "../../state/people.js"
+import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { openDialog } from "../dialog.js"
-import { element } from "../element.js"
-import { richText } from "../rich-text.js"
+import { openDialog } from "../widgets/dialog.js"
+import { element } from "../widgets/element.js"
+import { richText } from "../text/rich-text.js"
 import { formats, shortcutOf } from "./formats.js"
 import { isTooLong } from "./text.js"
 

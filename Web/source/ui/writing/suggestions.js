@@ -1,19 +1,19 @@
 // What completion offers after `@`, `#`, `:` and `/`. For each sign, `find` ranks what is known here, and `lookUp` returns a
 // promise while more is being loaded.
 
-import { channels } from "../../log/channel.js"
-import { commands } from "../../log/commands.js"
-import { groups } from "../../log/groups.js"
-import { fold } from "../../log/name-match.js"
-import { me, people } from "../../log/people.js"
-import { get } from "../../log/rest.js"
-import { standardEmoji } from "../../log/standard-emoji.js"
+import { channels } from "../../state/channel.js"
+import { commands } from "../../state/commands.js"
+import { groups } from "../../state/groups.js"
+import { fold } from "../../state/name-match.js"
+import { me, people } from "../../state/people.js"
+import { get } from "../../state/rest.js"
+import { standardEmoji } from "../../state/standard-emoji.js"
 import { phrases } from "../../phrases.js"
-import { avatar } from "../avatar.js"
-import { element } from "../element.js"
-import { emojiText, findEmoji } from "../emoji.js"
-import { emojiSign } from "../emoji-sign.js"
-import { icon } from "../icons.js"
+import { avatar } from "../people/avatar.js"
+import { element } from "../widgets/element.js"
+import { emojiText, findEmoji } from "../emoji/emoji.js"
+import { emojiSign } from "../emoji/emoji-sign.js"
+import { icon } from "../widgets/icons.js"
 
 const shownMax = 8
 const answerLasts = 30_000

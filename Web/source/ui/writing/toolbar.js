@@ -1,7 +1,7 @@
 // The formatting buttons of a text field. They are one stop for the Tab key, and the arrow keys move between them.
 
 import { phrases } from "../../phrases.js"
-import { element, iconButton } from "../element.js"
+import { element, iconButton } from "../widgets/element.js"
 import { formats, shortcutOf } from "./formats.js"
 
 export function toolbar(field, ...others) {
