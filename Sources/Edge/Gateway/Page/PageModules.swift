@@ -2,6 +2,8 @@
 enum PageModules {
     /// What the document names.
     static let start = "source/start.js"
+    /// Sent in place of a module that only another version has.
+    static let outdated = "source/outdated.js"
 
     /// `start` and what it imports, each after what it imports itself. A browser would find them level by level, a round trip
     /// for each. Modules that are imported while the page runs are not among them.

@@ -19,9 +19,14 @@ func addPage(
     router.get("/page/:version/**") { request, context in
         let files = source.files
         let name = context.parameters.getCatchAll().joined(separator: "/")
-        guard let file = files.file(name) else { throw Problem(.notFound) }
+        let isCurrent = context.parameters.get("version") == files.version
+        // A tab from before an upgrade may ask for a module that has moved. It gets one that reloads the tab.
+        let isOutdated = !isCurrent && name.hasPrefix("source/") && name.hasSuffix(".js")
+        guard let file = files.file(name) ?? (isOutdated ? files.file(PageModules.outdated) : nil) else {
+            throw Problem(.notFound)
+        }
         // While nodes are upgraded, one may be asked for the version of another. It gives what it has, not to be kept.
-        let isLasting = source == .program && context.parameters.get("version") == files.version
+        let isLasting = source == .program && isCurrent
         var response = file.response(
             to: request.headers, cacheControl: isLasting ? "public, max-age=31536000, immutable" : "no-cache")
         // It keeps the document at `/`, which is above its own address. Whoever works on the page wants no copy kept.

@@ -174,6 +174,14 @@ import Testing
         #expect(reply.headers[.contentType] == "text/javascript; charset=utf-8")
     }
 
+    @Test func `a module that only another version has reloads the tab`() async throws {
+        let node = RestNode()
+        let reply = try await node.send(.get, "/page/other/source/page/thread-panel.js")
+        #expect(reply.status == 200 && reply.text.contains("location.reload()"))
+        #expect(reply.headers[.cacheControl] == "no-cache")
+        #expect(try await node.send(.get, "/page/\(Self.version)/source/page/thread-panel.js").status == 404)
+    }
+
     @Test(arguments: ["/", "/page/\(PageTests.version)/source/start.js", "/page/\(PageTests.version)/mark.svg"])
     func `whoever has a file is told so, in each of its forms`(path: String) async throws {
         let node = RestNode()
