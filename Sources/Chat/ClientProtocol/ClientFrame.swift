@@ -110,7 +110,7 @@ package enum ClientFrame: Sendable, Hashable {
         var fields = FieldReader(object)
         let frame: ClientFrame?
         guard let type = object["type"]?.asString else {
-            return .refused(Problem([FieldError(field: "type", detail: "must be a string")]), ref)
+            return .refused(Problem([FieldError(field: "type", .wrongType("a string"))]), ref)
         }
         // Comparing strings takes quadratic time where they are full of combining marks.
         guard type.utf8.count <= Self.typeBytesMax else { return .refused(Problem(.unknownType), ref) }
@@ -148,14 +148,14 @@ package enum ClientFrame: Sendable, Hashable {
                 // Too large for an integer is beyond every head.
                 case .number(let number): seq = number < 0 ? -1 : Int64(exactly: number.rounded(.down)) ?? .max
                 default:
-                    fields.refuse("resume", "must map channel ids to sequence numbers")
+                    fields.refuse("resume", .invalidFormat("must map channel ids to sequence numbers"))
                     continue
                 }
                 // An id that is none is a channel that one is not in: ignored.
                 guard let channel = ChannelID(frameText: point.name) else { continue }
                 resume.append(ResumePoint(channel: channel, seq: seq))
             }
-        default: fields.refuse("resume", "must be an object")
+        default: fields.refuse("resume", .wrongType("an object"))
         }
         let threshold = fields.integer("summarize_members_above", in: 0...Int64(Int32.max), default: -1) ?? -1
         return .auth(
@@ -213,18 +213,18 @@ package enum ClientFrame: Sendable, Hashable {
 
     private static func texts(_ field: String, atMost countMax: Int, _ fields: inout FieldReader) -> [String]? {
         guard let values = fields.object[field]?.asArray else {
-            fields.refuse(field, "must be an array")
+            fields.refuse(field, .wrongType("an array"))
             return nil
         }
         guard values.count <= countMax else {
-            fields.refuse(field, "must have at most \(countMax) items")
+            fields.refuse(field, .tooMany(max: countMax))
             return nil
         }
         var texts: [String] = []
         texts.reserveCapacity(values.count)
         for value in values {
             guard case .string(let text) = value else {
-                fields.refuse(field, "must contain only strings")
+                fields.refuse(field, .wrongItemType("strings"))
                 return nil
             }
             texts.append(text)
@@ -238,9 +238,13 @@ extension PresenceChoice {
     package init?(_ fields: inout FieldReader) {
         let name = fields.string("status")
         let status = name.flatMap(PresenceStatus.init(name:))
-        if name != nil, status == nil { fields.refuse("status", "must be 'online', 'away', 'dnd' or 'offline'") }
+        if name != nil, status == nil {
+            fields.refuse("status", .notAllowedValue("must be 'online', 'away', 'dnd' or 'offline'"))
+        }
         let until = fields.optionalTime("until")
-        if until != nil, status != .dnd { fields.refuse("until", "is allowed only with the status 'dnd'") }
+        if until != nil, status != .dnd {
+            fields.refuse("until", .requiresField("is allowed only with the status 'dnd'"))
+        }
         guard let status else { return nil }
         self.init(status: status, until: until)
     }

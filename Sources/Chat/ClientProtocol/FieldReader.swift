@@ -19,9 +19,9 @@ package struct FieldReader: Sendable {
         return self.namesNothing ? Problem(.notFound) : nil
     }
 
-    package mutating func refuse(_ field: String, _ detail: String) {
+    package mutating func refuse(_ field: String, _ violation: Violation) {
         guard self.errors.count < 32 else { return }
-        self.errors.append(FieldError(field: field, detail: detail))
+        self.errors.append(FieldError(field: field, violation))
     }
 
     private func value(_ field: String) -> JSONValue? {
@@ -33,8 +33,8 @@ package struct FieldReader: Sendable {
     package mutating func string(_ field: String) -> String? {
         switch self.value(field) {
         case .string(let text): return text
-        case nil: self.refuse(field, "is required")
-        default: self.refuse(field, "must be a string")
+        case nil: self.refuse(field, .required)
+        default: self.refuse(field, .wrongType("a string"))
         }
         return nil
     }
@@ -45,7 +45,7 @@ package struct FieldReader: Sendable {
         case .string(let text): return text
         case nil: return nil
         default:
-            self.refuse(field, "must be a string")
+            self.refuse(field, .wrongType("a string"))
             return nil
         }
     }
@@ -71,11 +71,11 @@ package struct FieldReader: Sendable {
     package mutating func integer(_ field: String, in range: ClosedRange<Int64>, default: Int64) -> Int64? {
         guard let value = self.value(field) else { return `default` }
         guard let integer = value.asInteger else {
-            self.refuse(field, "must be an integer")
+            self.refuse(field, .wrongType("an integer"))
             return nil
         }
         guard range.contains(integer) else {
-            self.refuse(field, "must be from \(range.lowerBound) to \(range.upperBound)")
+            self.refuse(field, .outOfRange(range))
             return nil
         }
         return integer
@@ -83,7 +83,7 @@ package struct FieldReader: Sendable {
 
     package mutating func requiredInteger(_ field: String, in range: ClosedRange<Int64>) -> Int64? {
         guard self.value(field) != nil else {
-            self.refuse(field, "is required")
+            self.refuse(field, .required)
             return nil
         }
         return self.integer(field, in: range, default: range.lowerBound)
@@ -95,7 +95,7 @@ package struct FieldReader: Sendable {
         case .bool(let flag): return flag
         case nil: return nil
         default:
-            self.refuse(field, "must be true or false")
+            self.refuse(field, .wrongType("true or false"))
             return nil
         }
     }
@@ -104,13 +104,13 @@ package struct FieldReader: Sendable {
     package mutating func optionalStrings(_ field: String) -> [String]? {
         guard let value = self.value(field) else { return nil }
         guard case .array(let items) = value else {
-            self.refuse(field, "must be a list of strings")
+            self.refuse(field, .wrongType("a list of strings"))
             return nil
         }
         var texts: [String] = []
         for item in items {
             guard case .string(let text) = item else {
-                self.refuse(field, "must be a list of strings")
+                self.refuse(field, .wrongType("a list of strings"))
                 return nil
             }
             texts.append(text)
@@ -121,7 +121,7 @@ package struct FieldReader: Sendable {
     package mutating func optionalTime(_ field: String) -> Timestamp? {
         guard let text = self.optionalString(field) else { return nil }
         guard let time = CalendarTime(text) else {
-            self.refuse(field, "must be an RFC 3339 timestamp")
+            self.refuse(field, .invalidTimestamp)
             return nil
         }
         return time.timestamp

@@ -2,8 +2,6 @@
 ///
 /// Accounts may hold other addresses, since `TextRule.emailAddress` accepts more. Those get no mail.
 package struct MailAddress: Sendable, Hashable, CustomStringConvertible {
-    package static let complaint = "must be an email address such as name@example.org"
-
     package let local: String
     package let domain: String
 
@@ -43,7 +41,7 @@ extension FieldReader {
     package mutating func mailAddress(_ field: String, isRequired: Bool) -> MailAddress? {
         guard let text = isRequired ? self.string(field) : self.optionalString(field) else { return nil }
         let address = MailAddress(text)
-        if address == nil { self.refuse(field, MailAddress.complaint) }
+        if address == nil { self.refuse(field, .undeliverableEmail) }
         return address
     }
 }

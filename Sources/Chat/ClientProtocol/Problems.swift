@@ -167,11 +167,11 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     /// What a 422 names where nobody has said more: none goes out without `errors`.
     fileprivate var fieldErrorDefault: FieldError? {
         switch self {
-        case .invalid: FieldError(field: "", detail: self.title)
+        case .invalid: FieldError(field: "", .invalid(self.title))
         case .idempotencyKeyReused:
             FieldError(
-                field: "Idempotency-Key", detail: "was already used for a different request in the last 24 hours")
-        case .unknownType: FieldError(field: "type", detail: "is not a known frame type")
+                field: "Idempotency-Key", .alreadyUsed("was already used for a different request in the last 24 hours"))
+        case .unknownType: FieldError(field: "type", .notAllowedValue("is not a known frame type"))
         default: nil
         }
     }
@@ -217,17 +217,6 @@ extension ProblemCode {
     }
 }
 
-/// One field that is wrong, for a 422.
-package struct FieldError: Sendable, Hashable {
-    package let field: String
-    package let detail: String
-
-    package init(field: String, detail: String) {
-        self.field = field
-        self.detail = detail
-    }
-}
-
 /// An answer that says no.
 package struct Problem: Error, Sendable, Hashable {
     package var code: ProblemCode
@@ -248,14 +237,15 @@ package struct Problem: Error, Sendable, Hashable {
 
     package init(_ refusal: Refusal) {
         guard refusal != .unusableFile else {
-            let detail = "the file must be one that you uploaded and completed for this purpose"
-            self.init([FieldError(field: "", detail: detail)])
+            let violation = Violation.invalidReference(
+                "the file must be one that you uploaded and completed for this purpose")
+            self.init([FieldError(field: "", violation)])
             return
         }
         if refusal == .tooManyCodes {
             self.init(.rateLimited, detail: "Too many wrong codes. Try again later.", retryAfterSeconds: 300)
         } else if refusal == .challengeSpent {
-            self.init([FieldError(field: "credential", detail: "was refused: the challenge was already used")])
+            self.init([FieldError(field: "credential", .refusedPasskey("the challenge was already used"))])
         } else {
             self.init(ProblemCode(refusal))
         }
@@ -295,23 +285,8 @@ package struct Problem: Error, Sendable, Hashable {
             if let reason = self.reason { writer.field("reason", reason.rawValue) }
             writer.field("detail", self.text)
             writer.field("request_id", requestID)
-            guard !self.errors.isEmpty else { return }
-            writer.key("errors")
-            writer.beginArray()
-            for error in self.errors {
-                writer.beginObject()
-                writer.field("field", error.field)
-                writer.field("detail", error.detail)
-                writer.endObject()
-            }
-            writer.endArray()
+            writer.fieldErrors(self.errors)
         }
-    }
-}
-
-extension FieldError {
-    package static func outsideOfTime(_ field: String, daysMax: Int64) -> FieldError {
-        FieldError(field: field, detail: "must be in the future, by at most \(daysMax) days")
     }
 }
 

@@ -51,7 +51,7 @@ package struct LoginRequest: Sendable, Hashable {
         let code = fields.optionalString("totp")
         for (name, text) in [("password", password), ("username", username), ("totp", code)] {
             guard let text, text.utf8.count > Self.bytesMax else { continue }
-            fields.refuse(name, "must have at most \(Self.bytesMax) bytes")
+            fields.refuse(name, .tooLong(max: Self.bytesMax, .bytes))
         }
         if let problem = fields.problem { throw problem }
         guard let username, let password else { throw Problem(.invalid) }
@@ -84,7 +84,7 @@ package struct PasswordRequest: Sendable, Hashable {
         let current = fields.string("current_password")
         let new = fields.string("new_password", .password)
         if let current, current.utf8.count > LoginRequest.bytesMax {
-            fields.refuse("current_password", "must have at most \(LoginRequest.bytesMax) bytes")
+            fields.refuse("current_password", .tooLong(max: LoginRequest.bytesMax, .bytes))
         }
         if let problem = fields.problem { throw problem }
         guard let current, let new else { throw Problem(.invalid) }

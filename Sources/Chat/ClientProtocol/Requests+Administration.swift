@@ -107,7 +107,7 @@ package struct ResolveRequest: Sendable, Hashable {
         let action = fields.choice("action", isRequired: true) { FlagAction(name: $0) }
         let note = fields.optionalString("note") ?? ""
         if note.utf8.count > FormLimits.noteBytesMax {
-            fields.refuse("note", "must have at most \(FormLimits.noteBytesMax) bytes")
+            fields.refuse("note", .tooLong(max: FormLimits.noteBytesMax, .bytes))
         }
         if let problem = fields.problem { throw problem }
         guard let action else { throw Problem(.invalid) }
@@ -129,12 +129,12 @@ package struct EmojiRequest: Sendable, Hashable {
         let name = fields.string("name")
         let file = fields.optionalString("file_id")
         let alias = file ?? fields.string("alias", .emoji)
-        if let file, FileID(file) == nil { fields.refuse("file_id", "must be a file that you uploaded") }
+        if let file, FileID(file) == nil { fields.refuse("file_id", .notOwnFile) }
         if file != nil, object["alias"].map({ $0 != .null }) == true {
-            fields.refuse("alias", "cannot be combined with file_id")
+            fields.refuse("alias", .conflictsWith("file_id"))
         }
         if let name, !Self.isName(name) {
-            fields.refuse("name", "must be 1 to 64 characters from a-z, 0-9, '_', '+' and '-'")
+            fields.refuse("name", .invalidFormat("must be 1 to 64 characters from a-z, 0-9, '_', '+' and '-'"))
         }
         if let problem = fields.problem { throw problem }
         guard let name, let alias else { throw Problem(.invalid) }
@@ -175,7 +175,7 @@ extension FieldReader {
     ) -> Value? {
         guard let text = isRequired ? self.string(field) : self.optionalString(field) else { return nil }
         guard let value = read(text) else {
-            self.refuse(field, "is not an allowed value")
+            self.refuse(field, .notAllowedValue("is not an allowed value"))
             return nil
         }
         return value
@@ -207,7 +207,7 @@ extension FieldReader {
         guard let texts = self.optionalStrings(field) else { return nil }
         let channels = texts.compactMap { ChannelID($0) }
         guard channels.count == texts.count, WorkspaceOption.defaultChannels(channels).isWellFormed else {
-            self.refuse(field, "must be a list of at most \(WorkspaceOption.defaultChannelsMax) different channel ids")
+            self.refuse(field, .invalidList(max: WorkspaceOption.defaultChannelsMax, "different channel ids"))
             return nil
         }
         return channels
@@ -217,13 +217,13 @@ extension FieldReader {
     fileprivate mutating func origins(_ field: String) -> [String]? {
         guard let value = self.object[field], value != .null else { return nil }
         guard let values = value.asArray, values.count <= FormLimits.originsMax else {
-            self.refuse(field, "must be a list of at most \(FormLimits.originsMax) origins")
+            self.refuse(field, .invalidList(max: FormLimits.originsMax, "origins"))
             return nil
         }
         var origins: [String] = []
         for value in values {
             guard let text = value.asString, WebAddress.isOrigin(text) else {
-                self.refuse(field, "must contain only origins, such as https://chat.example:8443")
+                self.refuse(field, .invalidOrigin)
                 return nil
             }
             origins.append(text)
@@ -238,7 +238,7 @@ extension FieldReader {
         case .some:
             guard let text = self.string(field) else { return .keep }
             guard WebAddress.isBase(text) else {
-                self.refuse(field, "must be a URL such as https://chat.example")
+                self.refuse(field, .invalidURL)
                 return .keep
             }
             return .set(text)

@@ -7,17 +7,18 @@ package struct BotCommandsRequest: Sendable, Hashable {
     package init(_ object: JSONObject) throws(Problem) {
         guard let values = object["commands"]?.asArray, values.count <= BotCommand.countMax else {
             throw Problem([
-                FieldError(field: "commands", detail: "must be an array of at most \(BotCommand.countMax) commands")
+                FieldError(
+                    field: "commands", .invalidList(max: BotCommand.countMax, "commands", lead: "must be an array of"))
             ])
         }
         var commands: [BotCommand] = []
         for value in values {
             guard let item = value.asObject else {
-                throw Problem([FieldError(field: "commands", detail: "must contain only objects")])
+                throw Problem([FieldError(field: "commands", .wrongItemType("objects"))])
             }
             var fields = FieldReader(item)
             let command = fields.botCommand()
-            if commands.contains(where: { $0.name == command.name }) { fields.refuse("name", "must be unique") }
+            if commands.contains(where: { $0.name == command.name }) { fields.refuse("name", .notUnique) }
             if let problem = fields.problem { throw problem }
             commands.append(command)
         }
@@ -54,10 +55,10 @@ package struct InvokeRequest: Sendable, Hashable {
         let threadText = fields.optionalString("thread_id")
         let thread = threadText.flatMap { MessageID($0) }
         if threadText != nil, thread == nil || channel != nil && thread?.channel != channel {
-            fields.refuse("thread_id", "must be a message in this channel")
+            fields.refuse("thread_id", .notMessageOfChannel)
         }
         if let text, !text.hasPrefix("/") || text.dropFirst().first.map(\.isWhitespace) ?? true {
-            fields.refuse("text", "must start with a slash and a command name")
+            fields.refuse("text", .invalidFormat("must start with a slash and a command name"))
         }
         if let problem = fields.problem { throw problem }
         guard let channel, let text else { throw Problem(.invalid) }
@@ -102,7 +103,8 @@ extension FieldReader {
         let hint = self.shortText("hint", BotCommand.hintBytesMax)
         let about = self.shortText("about", BotCommand.aboutBytesMax)
         if name.map(BotCommandsRequest.isName) == false {
-            self.refuse("name", "must be 1 to \(BotCommand.nameBytesMax) characters from a-z, 0-9, '-' and '_'")
+            self.refuse(
+                "name", .invalidFormat("must be 1 to \(BotCommand.nameBytesMax) characters from a-z, 0-9, '-' and '_'"))
             name = nil
         }
         return BotCommand(name: name ?? "", hint: hint, about: about)
@@ -111,7 +113,7 @@ extension FieldReader {
     /// A line; empty when absent.
     fileprivate mutating func shortText(_ field: String, _ bytesMax: Int) -> String {
         guard let text = self.optionalString(field, .topic) else { return "" }
-        if text.utf8.count > bytesMax { self.refuse(field, "must have at most \(bytesMax) bytes") }
+        if text.utf8.count > bytesMax { self.refuse(field, .tooLong(max: bytesMax, .bytes)) }
         return text
     }
 }

@@ -32,12 +32,12 @@ extension FieldReader {
         var scopes: Scopes = []
         for name in value.asArray ?? [] {
             guard let scope = name.asString.flatMap(Scopes.init(name:)), scope.fitBot else {
-                self.refuse(field, "must contain only \(Scopes.ofBots.names.joined(separator: ", "))")
+                self.refuse(field, .notAllowedValue("must contain only \(Scopes.ofBots.names.joined(separator: ", "))"))
                 return []
             }
             scopes.insert(scope)
         }
-        if scopes.isEmpty { self.refuse(field, "must be an array with at least one scope") }
+        if scopes.isEmpty { self.refuse(field, .tooFew("scope", lead: "must be an array with")) }
         return scopes
     }
 }

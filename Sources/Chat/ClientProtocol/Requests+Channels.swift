@@ -15,7 +15,7 @@ package struct CreateChannelRequest: Sendable, Hashable {
         let topic = fields.optionalString("topic", .topic)
         let type = typeName.flatMap(ChannelType.init(name:))
         if typeName != nil, type != .public, type != .private {
-            fields.refuse("type", "must be 'public' or 'private'")
+            fields.refuse("type", .notAllowedValue("must be 'public' or 'private'"))
         }
         if let problem = fields.problem { throw problem }
         guard let name, let type else { throw Problem(.invalid) }
@@ -46,12 +46,12 @@ package struct ChangeChannelRequest: Sendable, Hashable {
         let typeName = fields.optionalString("type")
         let type = typeName.flatMap(ChannelType.init(name:))
         if typeName != nil, type != .public, type != .private {
-            fields.refuse("type", "must be 'public' or 'private'")
+            fields.refuse("type", .notAllowedValue("must be 'public' or 'private'"))
         }
         let rightName = fields.optionalString("mention_right")
         let right = rightName.flatMap(BroadcastRight.init(name:))
         if rightName != nil, right == nil {
-            fields.refuse("mention_right", "must be 'everyone', 'owners' or 'nobody'")
+            fields.refuse("mention_right", .notAllowedValue("must be 'everyone', 'owners' or 'nobody'"))
         }
         var days = Change<UInt32>.keep
         if object["retention_days"] == .null {
@@ -78,19 +78,20 @@ package struct OpenDirectRequest: Sendable, Hashable {
     package init(_ object: JSONObject) throws(Problem) {
         var fields = FieldReader(object)
         guard case .array(let items)? = object["user_ids"], !items.isEmpty else {
-            fields.refuse("user_ids", "must be a list of at least one user id")
+            fields.refuse("user_ids", .tooFew("user id", lead: "must be a list of"))
             throw fields.problem ?? Problem(.invalid)
         }
         // The caller is among them at most once.
         guard items.count <= FormLimits.directPeopleMax else {
-            fields.refuse("user_ids", "must contain at most \(FormLimits.directPeopleMax - 1) other users")
+            fields.refuse(
+                "user_ids", .tooMany(max: FormLimits.directPeopleMax - 1, "other users", lead: "must contain"))
             throw fields.problem ?? Problem(.invalid)
         }
         var users: [UserID] = []
         var namesNothing = false
         for item in items {
             guard case .string(let text) = item else {
-                fields.refuse("user_ids", "must contain only strings")
+                fields.refuse("user_ids", .wrongItemType("strings"))
                 break
             }
             if let user = UserID(text) { users.append(user) } else { namesNothing = true }
@@ -121,7 +122,7 @@ package struct MemberRequest: Sendable, Hashable {
         var fields = FieldReader(object)
         let name = fields.optionalString("role")
         let role = name.flatMap(ChannelRole.init(name:))
-        if name != nil, role == nil { fields.refuse("role", "must be 'member' or 'owner'") }
+        if name != nil, role == nil { fields.refuse("role", .notAllowedValue("must be 'member' or 'owner'")) }
         if let problem = fields.problem { throw problem }
         self.role = role
     }

@@ -9,22 +9,22 @@ extension FieldReader {
         let field = "notifications.keywords"
         guard let value, value != .null else { return [] }
         guard case .array(let items) = value, items.allSatisfy({ $0.asString != nil }) else {
-            self.refuse(field, "must be a list of strings")
+            self.refuse(field, .wrongType("a list of strings"))
             return []
         }
         guard items.count <= UserSettings.keywordsMax else {
-            self.refuse(field, "must have at most \(UserSettings.keywordsMax) keywords")
+            self.refuse(field, .tooMany(max: UserSettings.keywordsMax, "keywords"))
             return []
         }
         var keywords: [String] = []
         for text in items.compactMap(\.asString) {
             let keyword = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
             guard keyword.utf8.count <= UserSettings.keywordBytesMax else {
-                self.refuse(field, "must have at most \(UserSettings.keywordBytesMax) bytes in each keyword")
+                self.refuse(field, .itemTooLong(bytesMax: UserSettings.keywordBytesMax, item: "keyword"))
                 return []
             }
             guard search_words_count(keyword, Int32(keyword.utf8.count), 1) > 0 else {
-                self.refuse(field, "must have a letter, digit or emoji in each keyword")
+                self.refuse(field, .invalidFormat("must have a letter, digit or emoji in each keyword"))
                 return []
             }
             if !keywords.contains(keyword) { keywords.append(keyword) }
@@ -35,7 +35,7 @@ extension FieldReader {
     /// Reads a boolean that is true by default.
     mutating func deliverySwitch(_ name: String, in notifications: JSONObject) -> Bool {
         guard let value = notifications[name], value != .null else { return true }
-        if value.asBool == nil { self.refuse("notifications.\(name)", "must be a boolean") }
+        if value.asBool == nil { self.refuse("notifications.\(name)", .wrongType("a boolean")) }
         return value.asBool ?? true
     }
 }

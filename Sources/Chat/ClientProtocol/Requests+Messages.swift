@@ -16,7 +16,7 @@ extension MessageDraft {
         if let threadText {
             thread = MessageID(threadText)
             if thread == nil || (channel != nil && thread?.channel != channel) {
-                fields.refuse("thread_id", "must be a message in this channel")
+                fields.refuse("thread_id", .notMessageOfChannel)
             }
         }
         self.init(&fields, in: channel, thread: thread)
@@ -33,7 +33,7 @@ extension MessageDraft {
         let clientID = fields.optionalString("client_id", .idempotencyKey)
         let attachments = fields.attachments("attachments")
         let isAlsoInChannel = fields.optionalFlag("also_in_channel") ?? false
-        if isAlsoInChannel, thread == nil { fields.refuse("also_in_channel", "requires 'thread_id'") }
+        if isAlsoInChannel, thread == nil { fields.refuse("also_in_channel", .requiresField("requires 'thread_id'")) }
         guard let channel, let text, fields.problem == nil else { return nil }
         self.init(
             channel: channel,
@@ -49,12 +49,12 @@ extension FieldReader {
         guard let value = self.object[field], value != .null else { return [] }
         var files: [FileID] = []
         guard case .array(let items) = value, items.count <= MessageContent.filesMax else {
-            self.refuse(field, "must be an array of at most \(MessageContent.filesMax) file ids")
+            self.refuse(field, .invalidList(max: MessageContent.filesMax, "file ids", lead: "must be an array of"))
             return []
         }
         for item in items {
             guard case .string(let text) = item, let file = FileID(text), !files.contains(file) else {
-                self.refuse(field, "must contain only file ids, without duplicates")
+                self.refuse(field, .invalidFormat("must contain only file ids, without duplicates"))
                 return []
             }
             files.append(file)
@@ -72,14 +72,15 @@ extension FieldReader {
     fileprivate mutating func attachments(_ field: String) -> String? {
         guard let value = self.object[field], value != .null else { return nil }
         guard case .array(let items) = value, items.count <= MessageContent.attachmentsMax else {
-            self.refuse(field, "must be an array of at most \(MessageContent.attachmentsMax) attachments")
+            self.refuse(
+                field, .invalidList(max: MessageContent.attachmentsMax, "attachments", lead: "must be an array of"))
             return nil
         }
         guard !items.isEmpty else { return nil }
         var writer = JSONWriter(reservingCapacity: 1024)
         writer.value(value)
         guard writer.bytes.count <= MessageContent.attachmentsBytesMax else {
-            self.refuse(field, "must have at most \(MessageContent.attachmentsBytesMax) bytes")
+            self.refuse(field, .tooLong(max: MessageContent.attachmentsBytesMax, .bytes))
             return nil
         }
         return String(decoding: writer.bytes, as: UTF8.self)
@@ -89,7 +90,7 @@ extension FieldReader {
     mutating func emoji(_ field: String) -> String? {
         guard let text = self.string(field) else { return nil }
         guard let emoji = EmojiRule.normal(text) else {
-            self.refuse(field, "must be an emoji or an emoji name of 1 to 64 bytes")
+            self.refuse(field, .invalidFormat("must be an emoji or an emoji name of 1 to 64 bytes"))
             return nil
         }
         return EmojiSpelling.shown(emoji)
@@ -99,7 +100,7 @@ extension FieldReader {
     mutating func addableEmoji(_ field: String) -> String? {
         guard let emoji = self.emoji(field) else { return nil }
         guard EmojiRule.isAddable(emoji) else {
-            self.refuse(field, "must be an emoji or an emoji name")
+            self.refuse(field, .invalidFormat("must be an emoji or an emoji name"))
             return nil
         }
         return emoji
@@ -117,7 +118,7 @@ extension FieldReader {
     package mutating func reason() -> String? {
         guard let reason = self.string("reason") else { return nil }
         guard (1...FormLimits.reasonBytesMax).contains(reason.utf8.count) else {
-            self.refuse("reason", "must have 1 to \(FormLimits.reasonBytesMax) bytes")
+            self.refuse("reason", .length(reason.utf8.count, outside: 1...FormLimits.reasonBytesMax, .bytes))
             return nil
         }
         return reason

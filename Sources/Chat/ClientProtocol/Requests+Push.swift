@@ -10,7 +10,7 @@ package struct DeviceRequest: Sendable, Hashable {
 
     package init(_ object: JSONObject) throws(Problem) {
         guard let platform = object["platform"]?.asString.flatMap(PushPlatform.init(name:)) else {
-            throw Problem([FieldError(field: "platform", detail: "must be webpush, apns or fcm")])
+            throw Problem([FieldError(field: "platform", .notAllowedValue("must be webpush, apns or fcm"))])
         }
         switch platform {
         case .webPush: self.address = try Self.subscription(object["subscription"]?.asObject)
@@ -20,21 +20,22 @@ package struct DeviceRequest: Sendable, Hashable {
 
     private static func subscription(_ object: JSONObject?) throws(Problem) -> PushAddress {
         guard let object else {
-            throw Problem([FieldError(field: "subscription", detail: "must be an object with endpoint and keys")])
+            throw Problem([FieldError(field: "subscription", .wrongType("an object with endpoint and keys"))])
         }
         var errors: [FieldError] = []
         func key(_ name: String, bytes: Int) -> [UInt8] {
             let key = object["keys"]?.asObject?[name]?.asString.flatMap(Self.decode) ?? []
             if key.count != bytes {
                 errors.append(
-                    FieldError(field: "subscription.keys.\(name)", detail: "must be \(bytes) bytes in base64url"))
+                    FieldError(
+                        field: "subscription.keys.\(name)", .invalidFormat("must be \(bytes) bytes in base64url")))
             }
             return key
         }
         let endpoint = object["endpoint"]?.asString ?? ""
         if !(1...PushAddress.targetBytesMax).contains(endpoint.utf8.count) {
-            let detail = "must be a URL of at most \(PushAddress.targetBytesMax) bytes"
-            errors.append(FieldError(field: Self.endpointField, detail: detail))
+            let violation = Violation.invalidURL(bytesMax: PushAddress.targetBytesMax)
+            errors.append(FieldError(field: Self.endpointField, violation))
         }
         let address = PushAddress(
             platform: .webPush, target: endpoint, publicKey: key("p256dh", bytes: PushAddress.publicKeyBytes),
@@ -55,8 +56,9 @@ package struct DeviceRequest: Sendable, Hashable {
         guard let text, (1...PushAddress.targetBytesMax).contains(text.utf8.count),
             text.utf8.allSatisfy({ MarkdownText.isLetterOrDigit($0) || symbols.utf8.contains($0) })
         else {
-            let detail = "must be 1 to \(PushAddress.targetBytesMax) letters, digits or characters of \(symbols)"
-            throw Problem([FieldError(field: "token", detail: detail)])
+            let violation = Violation.invalidFormat(
+                "must be 1 to \(PushAddress.targetBytesMax) letters, digits or characters of \(symbols)")
+            throw Problem([FieldError(field: "token", violation)])
         }
         return PushAddress(platform: platform, target: text)
     }

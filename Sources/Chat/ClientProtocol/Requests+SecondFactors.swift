@@ -11,7 +11,7 @@ package struct ConfirmationRequest: Sendable, Hashable {
         var fields = FieldReader(object)
         self.password = fields.optionalString("password")
         if let password = self.password, password.utf8.count > LoginRequest.bytesMax {
-            fields.refuse("password", "must have at most \(LoginRequest.bytesMax) bytes")
+            fields.refuse("password", .tooLong(max: LoginRequest.bytesMax, .bytes))
         }
         if let problem = fields.problem { throw problem }
     }
@@ -26,7 +26,9 @@ package struct CodeRequest: Sendable, Hashable {
     package init(_ object: JSONObject) throws(Problem) {
         var fields = FieldReader(object)
         let code = fields.string("code")
-        if let code, !code.fits(1...Self.bytesMax) { fields.refuse("code", "must have 1 to \(Self.bytesMax) bytes") }
+        if let code, !code.fits(1...Self.bytesMax) {
+            fields.refuse("code", .length(code.utf8.count, outside: 1...Self.bytesMax, .bytes))
+        }
         if let problem = fields.problem { throw problem }
         guard let code else { throw Problem(.invalid) }
         self.code = code
@@ -88,14 +90,14 @@ private struct CredentialReader {
 
     init(_ request: JSONObject, _ field: String) throws(Problem) {
         guard let credential = request[field]?.asObject, let response = credential["response"]?.asObject else {
-            throw Problem([FieldError(field: field, detail: "must be a WebAuthn credential with a response")])
+            throw Problem([FieldError(field: field, .wrongType("a WebAuthn credential with a response"))])
         }
         guard credential["type"]?.asString?.utf8.elementsEqual("public-key".utf8) == true else {
-            throw Problem([FieldError(field: "\(field).type", detail: "must be 'public-key'")])
+            throw Problem([FieldError(field: "\(field).type", .notAllowedValue("must be 'public-key'"))])
         }
         let id = try Self.decode(credential["id"], "\(field).id", max: Passkey.credentialIDBytesMax)
         if let raw = credential["rawId"], try Self.decode(raw, "\(field).rawId", max: Self.bytesMax) != id {
-            throw Problem([FieldError(field: "\(field).rawId", detail: "must be the same as id")])
+            throw Problem([FieldError(field: "\(field).rawId", .mismatch("must be the same as id"))])
         }
         self.id = id
         self.field = field
@@ -115,7 +117,7 @@ private struct CredentialReader {
         guard let text = value?.asString, text.utf8.count <= 2 * max,
             let bytes = Base64.decode(text.utf8, .url, padded: text.utf8.last == UInt8(ascii: "=")),
             (1...max).contains(bytes.count)
-        else { throw Problem([FieldError(field: field, detail: "must be 1 to \(max) bytes in base64url")]) }
+        else { throw Problem([FieldError(field: field, .invalidFormat("must be 1 to \(max) bytes in base64url"))]) }
         return bytes
     }
 }

@@ -13,17 +13,17 @@ extension ProfilePatch {
         let email = fields.optionalString("email", .emailAddress)
         var statusText = fields.optionalString("status_text", .topic)
         let until = fields.optionalTime("status_until")
-        if object["display_name"] == .null { fields.refuse("display_name", "cannot be empty") }
+        if object["display_name"] == .null { fields.refuse("display_name", .cannotBeEmpty) }
         if let text = statusText,
             text.utf8.count > FormLimits.statusTextBytesMax || text.count > Self.statusCharactersMax
         {
-            fields.refuse("status_text", "must have at most \(Self.statusCharactersMax) characters")
+            fields.refuse("status_text", .tooLong(max: Self.statusCharactersMax, .characters))
         }
         if object["status_text"] == .null { statusText = "" }
-        if let until, until <= now { fields.refuse("status_until", "must be in the future") }
+        if let until, until <= now { fields.refuse("status_until", .notInFuture) }
         let file = fields.optionalString("avatar_file_id")
         let avatar = file.flatMap { FileID($0) }
-        if file != nil, avatar == nil { fields.refuse("avatar_file_id", "must be a file that you uploaded") }
+        if file != nil, avatar == nil { fields.refuse("avatar_file_id", .notOwnFile) }
         if let problem = fields.problem { throw problem }
         self.init(
             displayName: displayName,
@@ -45,13 +45,13 @@ extension UserSettings {
         switch object["notifications"] {
         case nil, .null: break
         case .object(let notifications): settings.readNotifications(notifications, now, &fields)
-        default: fields.refuse("notifications", "must be an object")
+        default: fields.refuse("notifications", .wrongType("an object"))
         }
         for name in ["theme", "language"] {
             guard let text = fields.optionalString(name, .topic), text.utf8.count > FormLimits.tokenBytesMax else {
                 continue
             }
-            fields.refuse(name, "must have at most \(FormLimits.tokenBytesMax) bytes")
+            fields.refuse(name, .tooLong(max: FormLimits.tokenBytesMax, .bytes))
         }
         if let problem = fields.problem { throw problem }
         settings.theme = object["theme"]?.asString ?? ""
@@ -71,12 +71,12 @@ extension UserSettings {
         switch object["channels"] {
         case nil, .null: break
         case .object(let channels): self.readChannels(channels, &fields)
-        default: fields.refuse("notifications.channels", "must be an object")
+        default: fields.refuse("notifications.channels", .wrongType("an object"))
         }
         switch object["quiet_hours"] {
         case nil, .null: break
         case .object(let hours): self.quiet = QuietHours(hours, now, &fields)
-        default: fields.refuse("notifications.quiet_hours", "must be an object")
+        default: fields.refuse("notifications.quiet_hours", .wrongType("an object"))
         }
         self.keywords = fields.keywords(object["keywords"])
         self.wantsPush = fields.deliverySwitch("push", in: object)
@@ -85,12 +85,12 @@ extension UserSettings {
 
     private mutating func readChannels(_ object: JSONObject, _ fields: inout FieldReader) {
         guard object.members.count <= Self.overridesMax else {
-            fields.refuse("notifications.channels", "must contain at most \(Self.overridesMax) channels")
+            fields.refuse("notifications.channels", .tooMany(max: Self.overridesMax, "channels", lead: "must contain"))
             return
         }
         for member in object.members {
             guard let channel = ChannelID(member.name), let override = member.value.asObject else {
-                fields.refuse("notifications.channels", "must map channel ids to objects")
+                fields.refuse("notifications.channels", .invalidFormat("must map channel ids to objects"))
                 return
             }
             let level = override["level"] ?? .null
@@ -98,7 +98,7 @@ extension UserSettings {
             let known = level.asString.flatMap(NotifyLevel.init(name:))
             if level != .null, known == nil { fields.refuseLevel("channels.level") }
             if muted.asBool == nil, muted != .null {
-                fields.refuse("notifications.channels.muted", "must be a boolean")
+                fields.refuse("notifications.channels.muted", .wrongType("a boolean"))
             }
             self.overrides.append(ChannelOverride(channel: channel, level: known, muted: muted.asBool ?? false))
         }
@@ -109,7 +109,7 @@ extension UserSettings {
 
 extension FieldReader {
     fileprivate mutating func refuseLevel(_ field: String) {
-        self.refuse("notifications.\(field)", "must be 'all', 'mentions' or 'none'")
+        self.refuse("notifications.\(field)", .notAllowedValue("must be 'all', 'mentions' or 'none'"))
     }
 }
 
@@ -126,19 +126,19 @@ package struct ReadNotificationsRequest: Sendable, Hashable {
         case .array(let values) where values.count <= FormLimits.notificationsReadMax:
             for value in values {
                 guard let id = value.asString.flatMap({ NotificationID($0) }) else {
-                    fields.refuse("ids", "must contain only notification ids")
+                    fields.refuse("ids", .invalidFormat("must contain only notification ids"))
                     break
                 }
                 numbers.append(id.number)
             }
-        case .array: fields.refuse("ids", "must have at most \(FormLimits.notificationsReadMax) items")
-        default: fields.refuse("ids", "must be a list")
+        case .array: fields.refuse("ids", .tooMany(max: FormLimits.notificationsReadMax))
+        default: fields.refuse("ids", .wrongType("a list"))
         }
         let last = fields.optionalString("through")
         let through = last.flatMap { NotificationID($0) }
-        if last != nil, through == nil { fields.refuse("through", "must be a notification id") }
+        if last != nil, through == nil { fields.refuse("through", .invalidFormat("must be a notification id")) }
         if (object["ids"] ?? .null) == .null, last == nil {
-            fields.refuse("ids", "is required unless 'through' is given")
+            fields.refuse("ids", .required(unless: "through"))
         }
         if let problem = fields.problem { throw problem }
         self.numbers = numbers
@@ -158,10 +158,10 @@ package struct ReminderRequest: Sendable, Hashable {
         let text = fields.optionalString("text")
         let at = fields.futureTime("at", now: now, daysMax: FormLimits.reminderDaysMax)
         if let text, text.utf8.count > FormLimits.reasonBytesMax {
-            fields.refuse("text", "must have at most \(FormLimits.reasonBytesMax) bytes")
+            fields.refuse("text", .tooLong(max: FormLimits.reasonBytesMax, .bytes))
         }
         if (object["message_id"] ?? .null) == .null, text?.isEmpty ?? true {
-            fields.refuse("text", "is required unless 'message_id' is given")
+            fields.refuse("text", .required(unless: "message_id"))
         }
         if let problem = fields.problem { throw problem }
         guard let at else { throw Problem(.invalid) }
@@ -175,16 +175,16 @@ extension FieldReader {
     /// A moment that must be there and lie ahead, by so many days at most.
     package mutating func futureTime(_ field: String, now: Timestamp, daysMax: Int64) -> Timestamp? {
         guard self.object[field] ?? .null != .null else {
-            self.refuse(field, "is required")
+            self.refuse(field, .required)
             return nil
         }
         guard let time = self.optionalTime(field) else { return nil }
         guard time > now else {
-            self.refuse(field, "must be in the future")
+            self.refuse(field, .notInFuture)
             return nil
         }
         guard time <= now.advanced(byMilliseconds: daysMax * 86_400_000) else {
-            self.refuse(field, "must be at most \(daysMax) days in the future")
+            self.refuse(field, .tooFarAhead(daysMax: daysMax))
             return nil
         }
         return time

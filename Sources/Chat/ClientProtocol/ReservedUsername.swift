@@ -9,18 +9,18 @@ package enum ReservedUsername {
     /// For those whose account is made an administrator's: the first of a cluster, and whom an administrator invites so.
     private static let forAdministrators: Set<String> = ["admin", "administrator", "root"]
 
-    /// - Returns: nil for a name that may be had; else what a person reads of it.
-    package static func complaint(about username: String) -> String? {
+    /// - Returns: nil for a name that may be had.
+    package static func complaint(about username: String) -> Violation? {
         // `@ada.` is Ada at the end of a sentence, and must not become somebody else.
         if let last = username.utf8.last, MentionText.isMark(last) {
-            return "must end with a letter or digit"
+            return .usernameEnd
         }
-        return Self.forNobody.contains(username.lowercased()) ? "is a reserved name" : nil
+        return Self.forNobody.contains(username.lowercased()) ? .reserved : nil
     }
 
     /// - Returns: nil for a name that an account of `role` may have.
-    package static func complaint(about username: String, of role: Role) -> String? {
+    package static func complaint(about username: String, of role: Role) -> Violation? {
         role != .admin && Self.forAdministrators.contains(username.lowercased())
-            ? "is reserved for administrators" : nil
+            ? .reservedForAdministrators : nil
     }
 }

@@ -31,11 +31,11 @@ package struct SearchText: Hashable, Sendable {
 
     /// - Throws: the 422 of a text that is too long or has an operator that can not be meant.
     package init(_ text: String) throws(Problem) {
-        guard text.utf8.count <= Self.bytesMax else { throw Self.problem("must have at most \(Self.bytesMax) bytes") }
+        guard text.utf8.count <= Self.bytesMax else { throw Self.problem(.tooLong(max: Self.bytesMax, .bytes)) }
         var scanner = SearchScanner(text)
         while let piece = scanner.next() { try self.take(piece) }
         guard self.terms.count <= Self.termsMax else {
-            throw Self.problem("must have at most \(Self.termsMax) distinct words")
+            throw Self.problem(.tooMany(max: Self.termsMax, "distinct words"))
         }
         guard self.terms.count > Self.typedMax else { return }
         self.terms = self.terms.map { term in
@@ -83,19 +83,19 @@ package struct SearchText: Hashable, Sendable {
     private mutating func takeOperator(_ name: SearchScanner.Name, _ value: String) throws(Problem) {
         switch name {
         case .from:
-            guard self.from == nil else { throw Self.problem("must contain 'from:' only once") }
+            guard self.from == nil else { throw Self.problem(.duplicate("must contain 'from:' only once")) }
             self.from = value.hasPrefix("@") ? String(value.dropFirst()) : value
         case .in:
-            guard self.channel == nil else { throw Self.problem("must contain 'in:' only once") }
+            guard self.channel == nil else { throw Self.problem(.duplicate("must contain 'in:' only once")) }
             self.channel = value.hasPrefix("#") ? String(value.dropFirst()) : value
         case .has:
             guard let feature = Self.feature(value.lowercased()) else {
-                throw Self.problem("'has:' must be followed by link, file, pin or reaction")
+                throw Self.problem(.notAllowedValue("'has:' must be followed by link, file, pin or reaction"))
             }
             self.features |= feature
         case .before, .after:
             guard let time = SearchTime(value) else {
-                throw Self.problem("'\(name):' must be followed by a date or a timestamp")
+                throw Self.problem(.invalidFormat("'\(name):' must be followed by a date or a timestamp"))
             }
             if name == .before { self.before.append(time) } else { self.after.append(time) }
         }
@@ -108,5 +108,5 @@ package struct SearchText: Hashable, Sendable {
         }
     }
 
-    private static func problem(_ detail: String) -> Problem { Problem([FieldError(field: "q", detail: detail)]) }
+    private static func problem(_ violation: Violation) -> Problem { Problem([FieldError(field: "q", violation)]) }
 }

@@ -101,16 +101,7 @@ package enum ServerFrame {
             writer.field("code", problem.code.rawValue)
             writer.field("detail", problem.text)
             if let seconds = problem.retryAfterSeconds { writer.field("retry_after", seconds) }
-            guard !problem.errors.isEmpty else { return }
-            writer.key("errors")
-            writer.beginArray()
-            for error in problem.errors {
-                writer.beginObject()
-                writer.field("field", error.field)
-                writer.field("detail", error.detail)
-                writer.endObject()
-            }
-            writer.endArray()
+            writer.fieldErrors(problem.errors)
         }
     }
 

@@ -39,11 +39,11 @@ extension SidebarPatch {
         self.init()
         if let sort = object["sort"] {
             self.sort = sort == .null ? .standard : sort.asString.flatMap { SidebarLayout.Sort(name: $0) }
-            if self.sort == nil { fields.refuse("sort", "must be 'default', 'name' or 'activity'") }
+            if self.sort == nil { fields.refuse("sort", .notAllowedValue("must be 'default', 'name' or 'activity'")) }
         }
         for member in Self.members(of: "sections", max: Self.sectionsMax, &fields) {
             guard Self.isSectionID(member.name), member.name != SidebarLayout.favoritesID else {
-                fields.refuse("sections", "each key \(Self.sectionRule), other than 'favorites'")
+                fields.refuse("sections", .invalidFormat("each key \(Self.sectionRule), other than 'favorites'"))
                 continue
             }
             let section = Self.read(member, in: "sections", &fields) { Self.section(member.name, &$0) }
@@ -51,7 +51,7 @@ extension SidebarPatch {
         }
         for member in Self.members(of: "channels", max: Self.entriesMax, &fields) {
             guard let channel = ChannelID(member.name) else {
-                fields.refuse("channels", "each key must be a channel id")
+                fields.refuse("channels", .invalidFormat("each key must be a channel id"))
                 continue
             }
             let entry = Self.read(member, in: "channels", &fields) { Self.entry(channel, &$0) }
@@ -63,7 +63,7 @@ extension SidebarPatch {
     private static func members(of field: String, max: Int, _ fields: inout FieldReader) -> [JSONObject.Member] {
         guard let value = fields.object[field] else { return [] }
         guard let members = value.asObject?.members, members.count <= max else {
-            fields.refuse(field, "must be an object with at most \(max) keys")
+            fields.refuse(field, .invalidList(max: max, "keys", lead: "must be an object with"))
             return []
         }
         return members
@@ -77,12 +77,12 @@ extension SidebarPatch {
         _ body: (inout FieldReader) -> Value
     ) -> Value? {
         guard let object = member.value.asObject else {
-            if member.value != .null { fields.refuse("\(field).\(member.name)", "must be an object or null") }
+            if member.value != .null { fields.refuse("\(field).\(member.name)", .wrongType("an object or null")) }
             return nil
         }
         var nested = FieldReader(object)
         let value = body(&nested)
-        for error in nested.errors { fields.refuse("\(field).\(member.name).\(error.field)", error.detail) }
+        for error in nested.errors { fields.refuse("\(field).\(member.name).\(error.field)", error.violation) }
         return value
     }
 
@@ -99,7 +99,7 @@ extension SidebarPatch {
         var entry = Entry(channel: channel)
         if fields.object["section"] == .null { entry.section = .clear }
         if let section = fields.optionalString("section") {
-            if !Self.isSectionID(section) { fields.refuse("section", Self.sectionRule) }
+            if !Self.isSectionID(section) { fields.refuse("section", .invalidFormat(Self.sectionRule)) }
             entry.section = .set(section)
         }
         if fields.object["closed_through"] == .null { entry.closedThrough = .clear }

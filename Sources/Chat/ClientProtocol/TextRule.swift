@@ -1,7 +1,7 @@
 import ChatModel
 import Foundation
 
-// The rules of names and texts. Each answers with the complaint that a person reads.
+// The rules of names and texts.
 
 /// What a text field must look like.
 package enum TextRule: Sendable, Hashable {
@@ -59,60 +59,61 @@ package enum TextRule: Sendable, Hashable {
     }
 
     /// - Returns: nil when `text` keeps the rule.
-    package func complaint(about text: String) -> String? {
+    package func complaint(about text: String) -> Violation? {
         switch self {
         case .username: self.usernameComplaint(text)
         case .displayName, .channelName: self.nameComplaint(text)
         case .topic:
             text.utf8.count > self.length.upperBound
-                ? "must have at most \(self.length.upperBound) bytes"
-                : Self.hasControlCharacter(text) ? "must not contain control characters" : nil
+                ? .tooLong(max: self.length.upperBound, .bytes)
+                : Self.hasControlCharacter(text) ? .controlCharacters : nil
         case .emailAddress: self.emailAddressComplaint(text)
         case .postedText:
-            Self.lengthComplaint(text.utf8.count, self.length, of: "bytes")
-                ?? (NameText.isBlank(text) ? "must not be blank or only invisible characters" : nil)
+            Self.lengthComplaint(text.utf8.count, self.length, of: .bytes)
+                ?? (NameText.isBlank(text) ? .blank : nil)
         case .password, .messageText, .emoji, .idempotencyKey:
-            Self.lengthComplaint(text.utf8.count, self.length, of: "bytes")
+            Self.lengthComplaint(text.utf8.count, self.length, of: .bytes)
         }
     }
 
-    private static func lengthComplaint(_ count: Int, _ range: ClosedRange<Int>, of unit: String) -> String? {
-        range.contains(count) ? nil : "must have \(range.lowerBound) to \(range.upperBound) \(unit)"
+    private static func lengthComplaint(_ count: Int, _ range: ClosedRange<Int>, of unit: Violation.Unit) -> Violation?
+    {
+        range.contains(count) ? nil : .length(count, outside: range, unit)
     }
 
-    private func usernameComplaint(_ text: String) -> String? {
-        if let complaint = Self.lengthComplaint(text.utf8.count, self.length, of: "characters") { return complaint }
+    private func usernameComplaint(_ text: String) -> Violation? {
+        if let complaint = Self.lengthComplaint(text.utf8.count, self.length, of: .characters) { return complaint }
         for (index, byte) in text.utf8.enumerated() {
             switch byte {
             case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
                 UInt8(ascii: "0")...UInt8(ascii: "9"):
                 continue
             case UInt8(ascii: "."), UInt8(ascii: "_"), UInt8(ascii: "-"):
-                if index == 0 { return "must start with a letter or digit" }
-            default: return "must contain only the letters a to z, digits, '.', '_' and '-'"
+                if index == 0 { return .usernameStart }
+            default: return .usernameCharacters
             }
         }
         return nil
     }
 
-    private func nameComplaint(_ text: String) -> String? {
+    private func nameComplaint(_ text: String) -> Violation? {
         // Characters may be of many scalars, so bytes are bounded beside them.
         let count = text.utf8.count <= FormLimits.displayNameBytesMax ? text.count : .max
-        if let complaint = Self.lengthComplaint(count, self.length, of: "characters") { return complaint }
-        if Self.hasControlCharacter(text) { return "must not contain control characters" }
-        if NameText.hasInvisible(text) { return "must not contain invisible characters" }
+        if let complaint = Self.lengthComplaint(count, self.length, of: .characters) { return complaint }
+        if Self.hasControlCharacter(text) { return .controlCharacters }
+        if NameText.hasInvisible(text) { return .invisibleCharacters }
         if text.first?.isWhitespace == true || text.last?.isWhitespace == true {
-            return "must not start or end with whitespace"
+            return .outerWhitespace
         }
         return nil
     }
 
-    private func emailAddressComplaint(_ text: String) -> String? {
+    private func emailAddressComplaint(_ text: String) -> Violation? {
         let parts = text.split(separator: "@", omittingEmptySubsequences: false)
         let isPlausible =
             text.utf8.count <= self.length.upperBound && parts.count == 2 && parts.allSatisfy { !$0.isEmpty }
             && !Self.hasControlCharacter(text) && !text.contains(where: \.isWhitespace)
-        return isPlausible ? nil : "must be an email address"
+        return isPlausible ? nil : .invalidEmail
     }
 
     /// C0, DEL, C1, the line separators, and the marks that turn the direction of other people's text.

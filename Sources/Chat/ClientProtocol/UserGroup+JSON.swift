@@ -61,7 +61,7 @@ extension UserGroupPatch {
         let texts = fields.optionalStrings(field) ?? []
         let users = texts.compactMap { UserID($0) }
         if users.count < texts.count || users.count > UserGroup.membersMax {
-            fields.refuse(field, "must be a list of at most \(UserGroup.membersMax) user ids")
+            fields.refuse(field, .invalidList(max: UserGroup.membersMax, "user ids"))
         }
         return users
     }

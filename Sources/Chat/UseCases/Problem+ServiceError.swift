@@ -24,20 +24,22 @@ extension Problem {
     package init(ofPost error: ServiceError, key: String = "client_id") {
         switch error {
         case .refused(.invalid):
-            self.init([FieldError(field: "thread_id", detail: "must be a top-level message, not a reply")])
+            self.init([FieldError(field: "thread_id", .invalidReference("must be a top-level message, not a reply"))])
         case .refused(.notFound): self.init(.notFound, detail: Self.notFoundDetail("channel or thread"))
         case .refused(.forbidden): self.init(.forbidden, detail: "You must be a member of the channel to post in it.")
         case .refused(.unusableFile):
             self.init([
                 FieldError(
                     field: "file_ids",
-                    detail: "must be files that you uploaded to this channel, completed and have not posted yet")
+                    .invalidReference(
+                        "must be files that you uploaded to this channel, completed and have not posted yet"))
             ])
         case .refused(.idempotencyKeyReused):
             self.init(
                 .idempotencyKeyReused,
                 errors: [
-                    FieldError(field: key, detail: "was already used for a different message in the last 24 hours")
+                    FieldError(
+                        field: key, .alreadyUsed("was already used for a different message in the last 24 hours"))
                 ])
         case .refused, .unavailable, .outcomeUnknown, .overloaded, .storageFull, .damaged, .foreignAnswer:
             self.init(error)

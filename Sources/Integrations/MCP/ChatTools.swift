@@ -110,7 +110,7 @@ package struct ChatTools: Sendable {
         var fields = arguments
         guard let query = fields.string("query") else { throw fields.problem ?? Problem(.invalid) }
         let text = try SearchText(query)
-        guard !text.isEmpty else { throw Problem([FieldError(field: "query", detail: "must contain a search term")]) }
+        guard !text.isEmpty else { throw Problem([FieldError(field: "query", .noSearchTerm)]) }
         let messages = try await self.lookups.search(text, UInt32(Tool.limitDefault)).map(\.message)
         guard !messages.isEmpty else { return "No messages found." }
         let ids = Array(Set(messages.map(\.id.channel)))
@@ -155,7 +155,7 @@ package struct ChatTools: Sendable {
 
     private static func name(_ text: String, field: String) throws(Problem) -> String {
         guard text.utf8.count <= Self.nameBytesMax else {
-            throw Problem([FieldError(field: field, detail: "must have at most \(Self.nameBytesMax) bytes")])
+            throw Problem([FieldError(field: field, .tooLong(max: Self.nameBytesMax, .bytes))])
         }
         return String(text.trimmingPrefix("#"))
     }
@@ -163,7 +163,7 @@ package struct ChatTools: Sendable {
     private static func message(_ field: String, _ fields: inout FieldReader) -> MessageID? {
         guard let text = fields.optionalString(field) else { return nil }
         let id = MessageID(text)
-        if id == nil { fields.refuse(field, "must be the id of a message") }
+        if id == nil { fields.refuse(field, .invalidFormat("must be the id of a message")) }
         return id
     }
 }

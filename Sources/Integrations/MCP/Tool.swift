@@ -79,8 +79,9 @@ enum Tool: String, CaseIterable, Sendable {
     func checkNames(of given: JSONObject) throws(Problem) {
         let names = self.arguments.map(\.name)
         guard let unknown = given.members.first(where: { !names.contains($0.name) }) else { return }
-        let detail = "is not an argument of \(self.rawValue), which takes \(names.joined(separator: ", "))"
-        throw Problem([FieldError(field: String(unknown.name.unicodeScalars.prefix(64)), detail: detail)])
+        let violation = Violation.notAllowedField(
+            "is not an argument of \(self.rawValue), which takes \(names.joined(separator: ", "))")
+        throw Problem([FieldError(field: String(unknown.name.unicodeScalars.prefix(64)), violation)])
     }
 
     func describe(to writer: inout JSONWriter) {

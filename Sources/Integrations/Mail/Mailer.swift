@@ -90,7 +90,7 @@ package final class Mailer: MailService {
     }
 
     package func sendTest(to address: String, language: String, directory: DirectorySnapshot) async -> String? {
-        guard let address = MailAddress(address) else { return "The recipient \(MailAddress.complaint)." }
+        guard let address = MailAddress(address) else { return "The recipient \(Violation.undeliverableEmail)." }
         guard let writer = MailWriter(directory) else { return "The workspace setting public_url is not set." }
         guard self.tests.add(1, ordering: .relaxed).newValue <= Self.testsMax else {
             self.tests.subtract(1, ordering: .relaxed)

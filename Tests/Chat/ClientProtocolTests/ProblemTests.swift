@@ -30,7 +30,7 @@ import Testing
     }
 
     @Test func `a problem has the fields of RFC 9457 and ours`() throws {
-        let problem = Problem([FieldError(field: "name", detail: "is required")])
+        let problem = Problem([FieldError(field: "name", .required)])
         let object = try #require(try JSONValue(parsing: problem.body(requestID: "r1")).asObject)
         #expect(
             object.members.map(\.name) == ["type", "title", "status", "code", "detail", "request_id", "errors"])

@@ -105,7 +105,7 @@ import Testing
         "\u{0}", "\u{202E}\u{2066}", "\u{E0061}", "\u{2028}",
     ])
     func `a message of which nothing shows is refused, and a draft is not`(text: String) {
-        #expect(TextRule.postedText.complaint(about: text)?.contains("blank") == true)
+        #expect(TextRule.postedText.complaint(about: text) == .blank)
         #expect(TextRule.messageText.complaint(about: text) == nil)
     }
 

@@ -43,7 +43,7 @@ extension ChatActions {
         // Only the directory knows who becomes an administrator, and it has said so just now.
         if let complaint = ReservedUsername.complaint(about: new.username, of: role) {
             try await self.performRepeatedly(ReleaseName(name, .user(id)))
-            throw Problem([FieldError(field: "username", detail: complaint)])
+            throw Problem([FieldError(field: "username", complaint)])
         }
         let record = UserRecord(
             id: id, username: new.username, displayName: new.displayName, email: new.email, role: role,

@@ -20,7 +20,7 @@ package struct PresenceChanges: Sendable {
     package func choose(_ choice: PresenceChoice, by actor: Principal, at now: Timestamp) async throws -> PresenceState
     {
         if let until = choice.until, until <= now {
-            throw Problem([FieldError(field: "until", detail: "must be in the future")])
+            throw Problem([FieldError(field: "until", .notInFuture)])
         }
         switch choice.status {
         case .dnd, .offline:
@@ -39,7 +39,7 @@ package struct PresenceChanges: Sendable {
         do throws(ServiceError) {
             try await self.chat.perform(ChoosePresence(user, choice))
         } catch .refused(.invalid) {
-            throw Problem([FieldError(field: "until", detail: "must be in the future")])
+            throw Problem([FieldError(field: "until", .notInFuture)])
         }
     }
 

@@ -17,7 +17,7 @@ extension ChatActions {
         if let complaint = ReservedUsername.complaint(about: username)
             ?? ReservedUsername.complaint(about: username, of: account.role)
         {
-            throw Problem([FieldError(field: "username", detail: complaint)])
+            throw Problem([FieldError(field: "username", complaint)])
         }
         do {
             try await self.performRepeatedly(ChangeUsername(of: user, to: username, by: actor))
@@ -33,7 +33,7 @@ extension ChatActions {
     package func vouch(for address: String, of user: UserID, by actor: Principal) async throws {
         guard self.hasFourthVersion else { throw Problem(ProblemCode.unsupportedVersion) }
         guard MailAddress(address) != nil else {
-            throw Problem([FieldError(field: "email", detail: MailAddress.complaint)])
+            throw Problem([FieldError(field: "email", .undeliverableEmail)])
         }
         guard try await self.otherPerson(user, than: actor).deactivatedAt == nil else {
             throw Problem(.conflict, detail: "The account is deactivated. Reactivate it first.")

@@ -32,7 +32,7 @@ extension ChatActions {
             .filter { $0.channel.type == .public && $0.channel.archivedAt == nil }
         guard open.count == added.count else {
             throw Problem([
-                FieldError(field: "default_channels", detail: "must contain only public channels that are not archived")
+                FieldError(field: "default_channels", .notPublicChannel)
             ])
         }
     }

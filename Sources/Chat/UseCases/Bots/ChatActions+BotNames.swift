@@ -15,7 +15,7 @@ extension ChatActions {
         guard isTaken else { return }
         throw Problem(
             .nameTaken, detail: "A person has this name, or one that looks like it.",
-            errors: [FieldError(field: "display_name", detail: "must not look like the name of a person")])
+            errors: [FieldError(field: "display_name", .alreadyUsed("must not look like the name of a person"))])
     }
 }
 

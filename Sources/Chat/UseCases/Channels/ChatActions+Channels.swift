@@ -60,7 +60,8 @@ extension ChatActions {
         guard people.count <= FormLimits.directPeopleMax else {
             throw Problem([
                 FieldError(
-                    field: "user_ids", detail: "must contain at most \(FormLimits.directPeopleMax - 1) other users")
+                    field: "user_ids",
+                    .tooMany(max: FormLimits.directPeopleMax - 1, "other users", lead: "must contain"))
             ])
         }
         let id = ChannelID.direct(of: people)

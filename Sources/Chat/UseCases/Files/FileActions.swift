@@ -106,8 +106,8 @@ package struct FileActions: Sendable {
         if let expected = file.sha256 {
             let found = try await Self.sha256(of: chunks, file.id.shard, store)
             guard found == expected else {
-                let detail = "was declared as \(expected), but the received bytes have \(found)"
-                throw Problem([FieldError(field: "sha256", detail: detail)])
+                let violation = Violation.mismatch("was declared as \(expected), but the received bytes have \(found)")
+                throw Problem([FieldError(field: "sha256", violation)])
             }
         }
         let kind = self.detectType(first, file.name)
@@ -120,7 +120,9 @@ package struct FileActions: Sendable {
     }
 
     private static func sizeMismatch(_ file: FileRecord, received: UInt64) -> Problem {
-        Problem([FieldError(field: "size", detail: "was declared as \(file.size), but \(received) bytes were received")]
+        Problem([
+            FieldError(field: "size", .mismatch("was declared as \(file.size), but \(received) bytes were received"))
+        ]
         )
     }
 

@@ -42,24 +42,25 @@ package struct NewFile: Sendable {
 
     private static func errors(name: String, contentType: String) -> [FieldError] {
         [("name", Self.error(inName: name)), ("content_type", Self.error(inContentType: contentType))]
-            .compactMap { field, detail in detail.map { FieldError(field: field, detail: $0) } }
+            .compactMap { field, violation in violation.map { FieldError(field: field, $0) } }
     }
 
-    package static func error(inName path: String) -> String? {
+    package static func error(inName path: String) -> Violation? {
         let name = Self.lastComponent(of: path)
         guard !name.isEmpty, path.utf8.count <= Self.pathBytesMax else {
-            return "must have 1 to \(Self.pathBytesMax) bytes"
+            return .length(name.isEmpty ? 0 : path.utf8.count, outside: 1...Self.pathBytesMax, .bytes)
         }
         // Bidirectional controls can make a program look like an image.
         if let error = TextRule.topic.complaint(about: Self.shortened(name)) { return error }
-        return name == "." || name == ".." ? "must not be '.' or '..'" : nil
+        return name == "." || name == ".." ? .notAllowedValue("must not be '.' or '..'") : nil
     }
 
-    package static func error(inContentType type: String) -> String? {
+    package static func error(inContentType type: String) -> Violation? {
         let isValid =
             (1...FileRecord.typeBytesMax).contains(type.utf8.count)
             && type.utf8.allSatisfy { (0x20...0x7E).contains($0) }
-        return isValid ? nil : "must be a media type of at most \(FileRecord.typeBytesMax) ASCII characters"
+        return isValid
+            ? nil : .invalidFormat("must be a media type of at most \(FileRecord.typeBytesMax) ASCII characters")
     }
 
     /// At most `FileRecord.nameBytesMax` bytes. The end of the stem goes, and the extension stays.

@@ -48,7 +48,7 @@ package struct MessageChanges: Sendable {
     /// Only a message with a file can lose its text.
     private func checkCarriesFile(_ message: MessageID, _ actor: Principal) async throws {
         guard try await self.view(message, by: actor).content.files.contains(where: { !$0.isDeleted }) else {
-            throw Problem([FieldError(field: "text", detail: "must have 1 to \(MessageContent.textBytesMax) bytes")])
+            throw Problem([FieldError(field: "text", .length(0, outside: 1...MessageContent.textBytesMax, .bytes))])
         }
         guard self.chat.directory.registry.activeVersion >= .fourth else { throw Problem(.unsupportedVersion) }
     }

@@ -16,14 +16,14 @@ extension SignInActions {
         // Read first: the stamp then covers the password that is checked and the address that the user saw.
         let account = try await self.actions.answer(GetMailAccount(actor.user))
         if password == nil, try await self.actions.hasPassword(actor.user) {
-            throw Problem([FieldError(field: "password", detail: "is required")])
+            throw Problem([FieldError(field: "password", .required)])
         }
         try await self.confirmIdentity(of: actor, password: password, from: client)
         guard let address = account.address else {
-            throw Problem([FieldError(field: "email", detail: "is not set; set it with PATCH /v1/users/me")])
+            throw Problem([FieldError(field: "email", .notSet)])
         }
         guard MailAddress(address) != nil else {
-            throw Problem([FieldError(field: "email", detail: MailAddress.complaint)])
+            throw Problem([FieldError(field: "email", .undeliverableEmail)])
         }
         guard !account.isVerified else { return }
         do {

@@ -80,7 +80,7 @@ extension SignInActions {
         do throws(PasskeyFailure) {
             registration = try party.verify(request.attestation, in: actor.session, at: now)
         } catch {
-            throw Problem([FieldError(field: "credential", detail: "was refused: \(error.reason)")])
+            throw Problem([FieldError(field: "credential", .refusedPasskey(error.reason))])
         }
         let passkey = Passkey(
             id: self.actions.newID(), name: request.name, credentialID: registration.credentialID,

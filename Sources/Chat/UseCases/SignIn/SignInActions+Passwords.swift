@@ -35,7 +35,7 @@ extension SignInActions {
         let name = try await self.actions.user(actor.user).username
         // Failures count as they do at sign-in, so that a stolen session does not help to guess the password.
         guard let user = try await self.user(named: name, withPassword: request.currentPassword, from: client) else {
-            throw Problem([FieldError(field: "current_password", detail: "is not your password")])
+            throw Problem([FieldError(field: "current_password", .wrongPassword)])
         }
         let command = ChangePassword(
             actor.user, to: try await self.hash(request.newPassword), replacing: user.passwordHash,
@@ -91,7 +91,7 @@ extension Problem {
     fileprivate init(_ error: PasswordError) {
         switch error {
         case .overloaded: self.init(.overloaded, retryAfterSeconds: 5)
-        case .tooLong: self.init([FieldError(field: "password", detail: "must have at most 1024 bytes")])
+        case .tooLong: self.init([FieldError(field: "password", .tooLong(max: 1024, .bytes))])
         case .failed: self.init(.internal)
         }
     }

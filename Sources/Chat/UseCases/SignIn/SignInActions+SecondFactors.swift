@@ -113,7 +113,7 @@ extension SignInActions {
             return
         }
         guard try await self.isPassword(password, of: actor.user, from: client) else {
-            throw Problem([FieldError(field: "password", detail: "is not your password")])
+            throw Problem([FieldError(field: "password", .wrongPassword)])
         }
     }
 

@@ -73,16 +73,16 @@ struct AccountAccessRoutes: Sendable {
         let text = encoded == nil ? fields.string("subject") : fields.optionalString("subject")
         if let problem = fields.problem { throw problem }
         guard text == nil || encoded == nil else {
-            throw Problem([FieldError(field: "subject", detail: "cannot be combined with subject_base64")])
+            throw Problem([FieldError(field: "subject", .conflictsWith("subject_base64"))])
         }
         let subject =
             text.map { Array($0.utf8) } ?? encoded.flatMap { Base64.decode($0.utf8, .standard, padded: true) } ?? []
         guard (1...IdentityKey.subjectBytesMax).contains(subject.count) else {
-            let size = "1 to \(IdentityKey.subjectBytesMax) bytes"
+            let max = IdentityKey.subjectBytesMax
             throw Problem([
                 text == nil
-                    ? FieldError(field: "subject_base64", detail: "must be Base64 of \(size)")
-                    : FieldError(field: "subject", detail: "must have \(size)")
+                    ? FieldError(field: "subject_base64", .invalidFormat("must be Base64 of 1 to \(max) bytes"))
+                    : FieldError(field: "subject", .length(subject.count, outside: 1...max, .bytes))
             ])
         }
         return subject

@@ -93,7 +93,7 @@ struct SCIMRoutes: Sendable {
             ? self.actions.chat.directory.accounts.scimActivity.lostProvider : fields.optionalString("provider")
         guard let scim = self.scim else { throw Problem(.conflict, detail: "This node does not serve SCIM.") }
         if let provider, !scim.hasProvider(named: provider) {
-            fields.refuse("provider", "must be the name of a provider in --providers")
+            fields.refuse("provider", .invalidReference("must be the name of a provider in --providers"))
         }
         if let problem = fields.problem { throw problem }
         guard self.actions.hasFourthVersion else {

@@ -157,7 +157,9 @@ struct ClusterRoutes: Sendable {
                 NodeID(String($0)).flatMap { registry[$0]?.id }
             }
         guard !named.contains(nil) else {
-            throw Problem([FieldError(field: "node_ids", detail: "must be the ids of nodes, separated by commas")])
+            throw Problem([
+                FieldError(field: "node_ids", .invalidFormat("must be the ids of nodes, separated by commas"))
+            ])
         }
         let stopped: [ShardID] = await self.actions.chat.clusterStatus().shards(
             stoppedWithout: Set(named.compactMap { $0 }))

@@ -62,7 +62,9 @@ struct ExportRoutes: Sendable {
         let includesPrivate = fields.optionalFlag("private") ?? false
         let username = fields.optionalString("username")
         let account = username.flatMap { self.actions.chat.directory.accounts.account(named: $0.lowercased()) }
-        if username != nil, account == nil { fields.refuse("username", "is not the name of an account") }
+        if username != nil, account == nil {
+            fields.refuse("username", .invalidReference("is not the name of an account"))
+        }
         if let problem = fields.problem { throw problem }
         guard self.actions.chat.directory.registry.activeVersion >= .fourth else {
             throw Problem(ProblemCode.unsupportedVersion)

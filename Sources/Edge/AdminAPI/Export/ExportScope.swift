@@ -27,13 +27,13 @@ struct ExportScope: Sendable {
 extension ExportScope {
     /// Reads the `export` parameter.
     init(_ call: RestCall, _ signer: SignedCursors, now: Timestamp) throws(Problem) {
-        func invalid(_ detail: String) -> Problem { Problem([FieldError(field: "export", detail: detail)]) }
-        guard let token = call.query["export"] else { throw invalid("is required") }
+        func invalid(_ violation: Violation) -> Problem { Problem([FieldError(field: "export", violation)]) }
+        guard let token = call.query["export"] else { throw invalid(.required) }
         let parts = signer.position(of: token, list: Self.purpose, reader: try call.actor.user)?.split(separator: " ")
         guard let parts, parts.count == 3, let end = Int64(parts[1]) else {
-            throw invalid("is not the token of an export that you started")
+            throw invalid(.invalidReference("is not the token of an export that you started"))
         }
-        guard now.milliseconds < end else { throw invalid("has expired; start a new export") }
+        guard now.milliseconds < end else { throw invalid(.expired("has expired; start a new export")) }
         self.init(
             includesPrivate: parts[0] == "true", user: UserID(String(parts[2])), expiresAt: Timestamp(milliseconds: end)
         )

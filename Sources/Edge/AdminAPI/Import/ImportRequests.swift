@@ -24,7 +24,7 @@ extension FieldReader {
         guard let items = self.object[field]?.asArray, items.count <= countMax,
             case let objects = items.compactMap(\.asObject), objects.count == items.count
         else {
-            self.refuse(field, "must be a list of at most \(countMax) objects")
+            self.refuse(field, .invalidList(max: countMax, "objects"))
             return []
         }
         return objects
@@ -33,7 +33,7 @@ extension FieldReader {
     mutating func importKey() -> String? {
         guard let key = self.string("key") else { return nil }
         if key.fits(1...ImportLimits.keyBytesMax) { return key }
-        self.refuse("key", "must have 1 to \(ImportLimits.keyBytesMax) bytes")
+        self.refuse("key", .length(key.utf8.count, outside: 1...ImportLimits.keyBytesMax, .bytes))
         return nil
     }
 
@@ -50,7 +50,7 @@ extension FieldReader {
     mutating func importedID<ID: PrefixedID>(_ field: String) -> ID? {
         guard let text = self.string(field) else { return nil }
         if let id = ID(text) { return id }
-        self.refuse(field, "must be an id that starts with \(ID.prefix)")
+        self.refuse(field, .invalidFormat("must be an id that starts with \(ID.prefix)"))
         return nil
     }
 
@@ -59,7 +59,7 @@ extension FieldReader {
         guard let items = self.object[field]?.asArray, count.contains(items.count),
             case let users = items.compactMap({ $0.asString.flatMap { UserID($0) } }), users.count == items.count
         else {
-            self.refuse(field, "must be a list of \(count.lowerBound) to \(count.upperBound) user ids")
+            self.refuse(field, .invalidList(count, "user ids"))
             return []
         }
         var seen: Set<UserID> = []
@@ -69,12 +69,12 @@ extension FieldReader {
     /// Reads an object within this one. Its errors get its place before their field.
     mutating func nested<Value>(_ place: String, _ value: JSONValue?, _ read: (inout FieldReader) -> Value?) -> Value? {
         guard let object = value?.asObject else {
-            self.refuse(place, "must be an object")
+            self.refuse(place, .wrongType("an object"))
             return nil
         }
         var inner = FieldReader(object)
         let result = read(&inner)
-        for error in inner.errors { self.refuse("\(place).\(error.field)", error.detail) }
+        for error in inner.errors { self.refuse("\(place).\(error.field)", error.violation) }
         return inner.errors.isEmpty ? result : nil
     }
 
@@ -96,7 +96,7 @@ enum AccountItem {
         let username = fields.string("username", .username).map(FoldedName.username)
         let roleName = fields.optionalString("role")
         let role = Role.allCases.first { $0.name == roleName ?? Role.member.name }
-        if role == nil { fields.refuse("role", "must be guest, member, moderator or admin") }
+        if role == nil { fields.refuse("role", .notAllowedValue("must be guest, member, moderator or admin")) }
         let (displayName, email) = (fields.optionalString("display_name"), fields.optionalString("email"))
         let (title, zone) = (fields.optionalString("title"), fields.optionalString("time_zone"))
         let (isDeactivated, isBot) = (fields.optionalFlag("deactivated") == true, fields.optionalFlag("bot") == true)
@@ -153,7 +153,7 @@ extension ImportChannel {
             guard let key, let name else { break }
             new = NewChannel(
                 id: ImportActions.id(for: key), name: name, folded: FoldedName.channel(name), type: type, topic: topic)
-        case nil: fields.refuse("type", "must be public, private or direct")
+        case nil: fields.refuse("type", .notAllowedValue("must be public, private or direct"))
         }
         if let problem = fields.problem { throw problem }
         guard let new, let createdAt else { throw Problem(.invalid) }

@@ -125,7 +125,7 @@ struct ImportRoutes: Sendable {
 
     private func requireAccounts(_ users: [UserID], in field: String, _ importer: ImportActions) async throws {
         guard let stranger = try await importer.strangers(among: Set(users)).min() else { return }
-        throw Problem([FieldError(field: field, detail: "names \(stranger), which is no account")])
+        throw Problem([FieldError(field: field, .invalidReference("names \(stranger), which is no account"))])
     }
 
     // MARK: Channels
@@ -140,7 +140,9 @@ struct ImportRoutes: Sendable {
         let (publishes, evenIfUsed) = (
             fields.optionalFlag("publish") == true, fields.optionalFlag("even_if_used") == true
         )
-        if publishes, body["type"] != .string("public") { fields.refuse("publish", "needs the type public") }
+        if publishes, body["type"] != .string("public") {
+            fields.refuse("publish", .requiresField("needs the type public"))
+        }
         if let problem = fields.problem { throw problem }
         let request = try ImportChannel(body, by: try call.actor)
         if publishes { try await importer.publish(request.channel, evenIfUsed: evenIfUsed, isDryRun: isDryRun) }
@@ -184,8 +186,9 @@ struct ImportRoutes: Sendable {
         do {
             progress = try await importer.importMessages(batch.items.map(\.message), to: channel)
         } catch let problem as Problem where problem == Problem(Refusal.unusableFile) {
-            let detail = "must be complete uploads of yours to this channel, at most a day old and in no other message"
-            throw Problem([FieldError(field: "files", detail: detail)])
+            let violation = Violation.invalidReference(
+                "must be complete uploads of yours to this channel, at most a day old and in no other message")
+            throw Problem([FieldError(field: "files", violation)])
         }
         let body = JSONWriter.object { writer in
             writer.field("imported", progress.counts.imported)
@@ -241,7 +244,7 @@ struct ImportRoutes: Sendable {
         let body = try await call.object()
         var fields = FieldReader(body)
         let time = min(fields.optionalMilliseconds("created_at") ?? self.actions.now(), self.actions.now())
-        if fields.has("purpose") { fields.refuse("purpose", "must be omitted") }
+        if fields.has("purpose") { fields.refuse("purpose", .notAllowedField("must be omitted")) }
         if let problem = fields.problem { throw problem }
         let file = try await self.storage.files(userQuota: nil).begin(try NewFile(body), by: try call.actor) { shard in
             // Lists of files are in the order of their ids, which begin with the time.

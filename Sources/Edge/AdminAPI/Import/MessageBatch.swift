@@ -75,9 +75,9 @@ struct MessageBatch: Sendable {
         let position = Self.position(&fields)
         if let position, position.at > now.advanced(byMilliseconds: Self.skewMilliseconds) {
             // It would make every message of a later export look old.
-            fields.refuse("at", "must not be in the future")
+            fields.refuse("at", .inFuture)
         } else if let position, let last = self.items.last, position <= last.message.position {
-            fields.refuse("at", "and n must be greater than those of the message before")
+            fields.refuse("at", .invalid("and n must be greater than those of the message before"))
         }
         let hasAccount = !fields.has("sender")
         let sender = hasAccount ? nil : fields.nested("sender", fields.object["sender"], Self.sender)
@@ -91,7 +91,7 @@ struct MessageBatch: Sendable {
         message.isDeleted = fields.optionalFlag("deleted") == true
         // Such a message could never be pinned, unpinned or edited.
         if content.text.isEmpty, content.files.isEmpty, !message.isDeleted {
-            fields.refuse("text", "must not be empty in a message without files")
+            fields.refuse("text", .emptyWithoutFiles)
         }
         message.editedAt = fields.optionalMilliseconds("edited_at").map { min($0, now) }
         if fields.has("pin") {
@@ -135,7 +135,7 @@ struct MessageBatch: Sendable {
     private static func content(_ fields: inout FieldReader, sender: JSONValue?) -> MessageContent {
         let text = fields.optionalString("text") ?? ""
         if !text.fits(0...MessageContent.textBytesMax) {
-            fields.refuse("text", "must have at most \(MessageContent.textBytesMax) bytes")
+            fields.refuse("text", .tooLong(max: MessageContent.textBytesMax, .bytes))
         }
         let mentions = Self.list("mentions", &fields, Self.mention).filter { Mention.areWellFormed([$0]) }
         var broadcast: Broadcast?
@@ -143,12 +143,12 @@ struct MessageBatch: Sendable {
         case "channel": broadcast = .channel
         case "here": broadcast = .here([])
         case nil: break
-        default: fields.refuse("broadcast", "must be channel or here")
+        default: fields.refuse("broadcast", .notAllowedValue("must be channel or here"))
         }
         let names = fields.optionalStrings("files") ?? []
         let files = names.compactMap { FileID($0) }.map { AttachedFile($0) }
         if files.count != names.count || files.count > MessageContent.filesMax {
-            fields.refuse("files", "must be a list of at most \(MessageContent.filesMax) file ids")
+            fields.refuse("files", .invalidList(max: MessageContent.filesMax, "file ids"))
         }
         return MessageContent(
             text: text, clientID: nil, thread: nil, mentions: Array(mentions.prefix(MessageContent.mentionsMax)),
@@ -159,7 +159,7 @@ struct MessageBatch: Sendable {
         guard let name = fields.string("name") else { return nil }
         if fields.has("channel_id") { return fields.importedID("channel_id").map { Mention(channel: $0, name: name) } }
         guard TextRule.username.complaint(about: name) == nil else {
-            fields.refuse("name", "must be a username")
+            fields.refuse("name", .invalidFormat("must be a username"))
             return nil
         }
         return fields.importedID("user_id").map { Mention(user: $0, name: FoldedName.username(name)) }
@@ -172,7 +172,7 @@ struct MessageBatch: Sendable {
         var writer = JSONWriter()
         writer.value(JSONValue.array(all).canonical)
         if writer.bytes.count > MessageContent.attachmentsBytesMax {
-            fields.refuse("attachments", "must have at most \(MessageContent.attachmentsBytesMax) bytes")
+            fields.refuse("attachments", .tooLong(max: MessageContent.attachmentsBytesMax, .bytes))
         }
         return String(decoding: writer.bytes, as: UTF8.self)
     }
@@ -183,7 +183,7 @@ struct MessageBatch: Sendable {
     ) -> [Value] {
         guard fields.has(field) else { return [] }
         guard let items = fields.object[field]?.asArray else {
-            fields.refuse(field, "must be a list of objects")
+            fields.refuse(field, .wrongType("a list of objects"))
             return []
         }
         return items.enumerated().compactMap { fields.nested("\(field)[\($0)]", $1, read) }

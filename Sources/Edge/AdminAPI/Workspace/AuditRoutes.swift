@@ -39,14 +39,14 @@ struct AuditRoutes: Sendable {
         func text(_ name: String, _ bytesMax: Int) -> String? {
             guard let text = call.query[name] else { return nil }
             if text.utf8.count > bytesMax {
-                errors.append(FieldError(field: name, detail: "must have at most \(bytesMax) bytes"))
+                errors.append(FieldError(field: name, .tooLong(max: bytesMax, .bytes)))
             }
             return text
         }
         func time(_ name: String) -> Timestamp? {
             guard let text = call.query[name] else { return nil }
             guard let time = CalendarTime(text) else {
-                errors.append(FieldError(field: name, detail: "must be an RFC 3339 timestamp"))
+                errors.append(FieldError(field: name, .invalidTimestamp))
                 return nil
             }
             return time.timestamp
@@ -54,7 +54,7 @@ struct AuditRoutes: Sendable {
         var actor: UserID?
         if let text = call.query["actor_id"] {
             actor = UserID(text)
-            if actor == nil { errors.append(FieldError(field: "actor_id", detail: "must be a user id")) }
+            if actor == nil { errors.append(FieldError(field: "actor_id", .invalidFormat("must be a user id"))) }
         }
         let filter = AuditFilter(
             actor: actor, action: text("action", FormLimits.nameBytesMax),

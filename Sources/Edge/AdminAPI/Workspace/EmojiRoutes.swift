@@ -38,25 +38,27 @@ struct EmojiRoutes: Sendable {
 
     /// Everybody loads it from now on, so it has to be one, and nothing bad may be in it.
     private func checkPicture(_ id: FileID, by actor: Principal) async throws {
-        func unusable(_ detail: String) -> Problem { Problem([FieldError(field: "file_id", detail: detail)]) }
+        func unusable(_ violation: Violation) -> Problem { Problem([FieldError(field: "file_id", violation)]) }
         // People's pictures are in other shards.
-        guard id.shard == .directory else { throw unusable("must be a file with the purpose 'emoji'") }
+        guard id.shard == .directory else {
+            throw unusable(.invalidReference("must be a file with the purpose 'emoji'"))
+        }
         let file: FileRecord
         do {
             file = try await self.actions.answer(GetFile(id, for: actor))
         } catch let problem as Problem where problem.code == .notFound {
-            throw unusable("must be a file that you uploaded")
+            throw unusable(.notOwnFile)
         }
-        guard file.uploader == actor.user else { throw unusable("must be a file that you uploaded") }
+        guard file.uploader == actor.user else { throw unusable(.notOwnFile) }
         switch file.state {
-        case .pending: throw unusable("must be a file whose upload is complete")
+        case .pending: throw unusable(.invalidReference("must be a file whose upload is complete"))
         case .scanning: throw Problem(.scanning)
         case .infected: throw Problem(.infected)
         case .unscanned: throw Problem.unscannedFile
         case .clean: break
         }
         guard FileHeaders.isPicture(file.contentType) else {
-            throw unusable("must be a PNG, JPEG, GIF, WebP or AVIF image, not \(file.contentType)")
+            throw unusable(.invalidReference("must be a PNG, JPEG, GIF, WebP or AVIF image, not \(file.contentType)"))
         }
     }
 

@@ -27,7 +27,7 @@ struct FlagQueueRoutes: Sendable {
         let limit = try call.limit()
         let state = call.query["state"] ?? "open"
         guard state == "open" || state == "resolved" else {
-            throw Problem([FieldError(field: "state", detail: "must be 'open' or 'resolved'")])
+            throw Problem([FieldError(field: "state", .notAllowedValue("must be 'open' or 'resolved'"))])
         }
         let page = ListPage(
             name: "flags \(state)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))

@@ -13,7 +13,9 @@ extension InviteRoutes {
         var fields = FieldReader(body)
         let address = fields.mailAddress("email", isRequired: false)
         let refusesTaken = fields.optionalFlag("unless_taken") ?? false
-        if address != nil, usesMax != 1 { fields.refuse("max_uses", "must be 1 for an invite with an email address") }
+        if address != nil, usesMax != 1 {
+            fields.refuse("max_uses", .requiresField("must be 1 for an invite with an email address"))
+        }
         if let problem = fields.problem { throw problem }
         guard let address else { return nil }
         try self.mailAccess.requireMail()

@@ -60,7 +60,7 @@ struct AppRoutes: Sendable {
         let actor = try call.actor
         guard actor.role != .guest else { throw Problem(.forbidden) }
         guard let value = try await call.object()["manifest"], value != .null else {
-            throw Problem([FieldError(field: "manifest", detail: "is required")])
+            throw Problem([FieldError(field: "manifest", .required)])
         }
         let manifest = try AppManifest(value, mayReadEmail: actor.role == .admin)
         return .json { $0.manifest(manifest) }

@@ -101,7 +101,7 @@ struct BotCommandRoutes: Sendable {
         // Older nodes would reject the bot's response.
         guard self.actions.chat.directory.registry.activeVersion >= .fourth else { throw Problem(.unsupportedVersion) }
         guard let root = try await self.actions.threadRoot(of: named, for: actor) else {
-            throw Problem([FieldError(field: "thread_id", detail: "must be a message in this channel")])
+            throw Problem([FieldError(field: "thread_id", .notMessageOfChannel)])
         }
         return root
     }

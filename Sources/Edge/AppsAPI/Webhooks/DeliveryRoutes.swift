@@ -152,7 +152,7 @@ struct DeliveryRoutes: Sendable {
         let hook = try await self.redeliveringHook(call, in: nil)
         var fields = FieldReader(try await call.object())
         let since = fields.optionalTime("since")
-        if since == nil { fields.refuse("since", "is required") }
+        if since == nil { fields.refuse("since", .required) }
         let until = fields.optionalTime("until")
         if let problem = fields.problem { throw problem }
         let failed = try await self.deliveries(
@@ -186,7 +186,7 @@ extension RestCall {
     func deliveryState() throws(Problem) -> HookDelivery.State? {
         guard let text = self.query["state"] else { return nil }
         guard let state = HookDelivery.State(name: text) else {
-            throw Problem([FieldError(field: "state", detail: "must be delivered, waiting or failed")])
+            throw Problem([FieldError(field: "state", .notAllowedValue("must be delivered, waiting or failed"))])
         }
         return state
     }
@@ -195,7 +195,7 @@ extension RestCall {
     fileprivate func day() throws(Problem) -> Range<Timestamp>? {
         guard let text = self.query["day"] else { return nil }
         guard text.utf8.count == 10, let start = CalendarTime("\(text)T00:00:00Z")?.timestamp else {
-            throw Problem([FieldError(field: "day", detail: "must be a date such as 2026-01-31")])
+            throw Problem([FieldError(field: "day", .invalidFormat("must be a date such as 2026-01-31"))])
         }
         return start..<start.advanced(byMilliseconds: 86_400_000)
     }

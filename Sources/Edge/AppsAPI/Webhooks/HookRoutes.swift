@@ -91,7 +91,7 @@ struct HookRoutes: Sendable {
     /// Those of one channel: there are at most a hundred, so that one page has them all.
     private func listHooks(_ call: RestCall) async throws -> RestAnswer {
         guard let text = call.query["channel_id"] else {
-            throw Problem([FieldError(field: "channel_id", detail: "is required")])
+            throw Problem([FieldError(field: "channel_id", .required)])
         }
         guard let channel = ChannelID(text) else { throw Problem(.notFound) }
         let hooks = try await self.actions.answer(ListHooks(channel, viewer: try call.actor), call.consistency)

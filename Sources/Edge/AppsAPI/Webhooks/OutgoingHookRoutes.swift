@@ -70,7 +70,7 @@ struct OutgoingHookRoutes: Sendable {
         let actor = try call.actor
         var fields = FieldReader(try await call.object())
         let url = fields.hookURL(by: self.posts)
-        if fields.object["url"] == nil { fields.refuse("url", "is required") }
+        if fields.object["url"] == nil { fields.refuse("url", .required) }
         let name = fields.optionalString("name", .displayName)
         let events = fields.eventKinds()
         let channels = fields.channelIDs()
@@ -231,11 +231,11 @@ extension FieldReader {
     fileprivate mutating func hookURL(by posts: (any OutgoingPosts)?) -> String? {
         guard let url = self.optionalString("url") else { return nil }
         guard url.utf8.count <= FormLimits.urlBytesMax else {
-            self.refuse("url", "must have at most \(FormLimits.urlBytesMax) bytes")
+            self.refuse("url", .tooLong(max: FormLimits.urlBytesMax, .bytes))
             return nil
         }
         if let complaint = posts?.complaint(about: url) {
-            self.refuse("url", complaint)
+            self.refuse("url", .refusedURL(complaint))
             return nil
         }
         return url
@@ -246,12 +246,12 @@ extension FieldReader {
         var kinds: EventKinds = []
         for name in names {
             guard let kind = EventKind.named(name) else {
-                self.refuse("events", "\"\(name.prefix(bytes: 64))\" is not an event type")
+                self.refuse("events", .notAllowedValue("\"\(name.prefix(bytes: 64))\" is not an event type"))
                 return nil
             }
             kinds.insert(EventKinds(kind))
         }
-        if kinds.isEmpty { self.refuse("events", "must contain at least one event type") }
+        if kinds.isEmpty { self.refuse("events", .tooFew("event type")) }
         return kinds
     }
 
@@ -261,7 +261,8 @@ extension FieldReader {
         if channels.isEmpty || channels.count > OutgoingHook.channelsMax
             || texts.contains(where: { ChannelID($0) == nil })
         {
-            self.refuse("channel_ids", "must have from 1 to \(OutgoingHook.channelsMax) channel ids")
+            self.refuse(
+                "channel_ids", .invalidList(1...OutgoingHook.channelsMax, "channel ids", lead: "must have from"))
         }
         return channels.sorted()
     }
@@ -273,7 +274,7 @@ extension FieldReader {
         guard let seconds, seconds.count == value.asArray?.count, seconds.count <= OutgoingHook.retriesMax else {
             self.refuse(
                 "retry_seconds",
-                "must be a list of at most \(OutgoingHook.retriesMax) integers from 1 to \(range.upperBound)")
+                .invalidList(max: OutgoingHook.retriesMax, "integers from 1 to \(range.upperBound)"))
             return nil
         }
         return seconds

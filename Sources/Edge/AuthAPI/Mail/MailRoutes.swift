@@ -100,7 +100,9 @@ struct MailRoutes: Sendable {
         let token = fields.string("token")
         let kind = fields.string("kind")
         let purpose = kind.flatMap { purposes[$0] }
-        if kind != nil, purpose == nil { fields.refuse("kind", "must be verify, reset or unsubscribe") }
+        if kind != nil, purpose == nil {
+            fields.refuse("kind", .notAllowedValue("must be verify, reset or unsubscribe"))
+        }
         let describes = fields.optionalFlag("describe") == true
         guard let token, let purpose, fields.problem == nil else { throw fields.problem ?? Problem(.invalid) }
         let user = try await self.actions.checkLink(token: token, for: purpose)
@@ -123,7 +125,9 @@ struct MailRoutes: Sendable {
         } else {
             isConfirmed = try await RestBody.formOrObject(call.request)["List-Unsubscribe"] == .string("One-Click")
         }
-        guard isConfirmed else { throw Problem([FieldError(field: "List-Unsubscribe", detail: "must be One-Click")]) }
+        guard isConfirmed else {
+            throw Problem([FieldError(field: "List-Unsubscribe", .notAllowedValue("must be One-Click"))])
+        }
         try await self.actions.unsubscribe(token: call.context.parameters.get("token") ?? "")
         return .acknowledged(.ok)
     }

@@ -40,7 +40,7 @@ struct IdentityRoutes: Sendable {
         for field in provider is any PasswordProvider ? ["provider_username", "provider_password"] : [] {
             let text = fields.string(field) ?? ""
             if text.utf8.count > LoginRequest.bytesMax {
-                fields.refuse(field, "must have at most \(LoginRequest.bytesMax) bytes")
+                fields.refuse(field, .tooLong(max: LoginRequest.bytesMax, .bytes))
             }
             credentials.append(text)
         }

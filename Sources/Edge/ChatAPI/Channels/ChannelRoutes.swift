@@ -72,7 +72,7 @@ struct ChannelRoutes: Sendable {
         let limit = try call.limit()
         let prefix = FoldedName.channel(call.query["query"] ?? "")
         guard prefix.utf8.count <= 512 else {
-            throw Problem([FieldError(field: "query", detail: "must have at most 512 bytes")])
+            throw Problem([FieldError(field: "query", .tooLong(max: 512, .bytes))])
         }
         let page = ListPage(
             name: "channels \(prefix)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))

@@ -19,11 +19,11 @@ struct HistorySelection: Sendable {
         case (let seq?, nil, nil): self.position = .before(seq)
         case (nil, let seq?, nil): self.position = .after(seq)
         case (nil, nil, let seq?): self.position = .around(seq)
-        default: throw Problem([FieldError(field: "before", detail: "cannot be combined with 'after' and 'around'")])
+        default: throw Problem([FieldError(field: "before", .conflictsWith("'after' and 'around'"))])
         }
         self.time = try Self.time(call.query["at"])
         if self.time != nil, self.position != .newest {
-            throw Problem([FieldError(field: "at", detail: "cannot be combined with 'before', 'after' and 'around'")])
+            throw Problem([FieldError(field: "at", .conflictsWith("'before', 'after' and 'around'"))])
         }
         self.hidesReplies = call.query["replies"] == nil ? false : !(try call.flag("replies"))
     }
@@ -31,7 +31,7 @@ struct HistorySelection: Sendable {
     private static func time(_ text: String?) throws(Problem) -> Timestamp? {
         guard let text else { return nil }
         guard let time = CalendarTime(text) else {
-            throw Problem([FieldError(field: "at", detail: "must be an RFC 3339 timestamp")])
+            throw Problem([FieldError(field: "at", .invalidTimestamp)])
         }
         return time.timestamp
     }

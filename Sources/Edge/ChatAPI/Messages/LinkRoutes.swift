@@ -29,10 +29,10 @@ struct LinkRoutes: Sendable {
 
     private static func url(_ call: RestCall) throws(Problem) -> String {
         guard let url = call.query["url"], !url.isEmpty else {
-            throw Problem([FieldError(field: "url", detail: "is required")])
+            throw Problem([FieldError(field: "url", .required)])
         }
         guard ["http://", "https://"].contains(where: url.lowercased().hasPrefix) else {
-            throw Problem([FieldError(field: "url", detail: "must start with http:// or https://")])
+            throw Problem([FieldError(field: "url", .invalidURLScheme)])
         }
         return url
     }

@@ -65,7 +65,7 @@ struct SearchRoutes: Sendable {
     private static func searchText(_ call: RestCall) throws(Problem) -> SearchText {
         let text = try call.searchFilters(with: try SearchText(call.query["q"] ?? ""))
         guard !text.isEmpty else {
-            throw Problem([FieldError(field: "q", detail: "must contain at least one search term")])
+            throw Problem([FieldError(field: "q", .noSearchTerms)])
         }
         return text
     }

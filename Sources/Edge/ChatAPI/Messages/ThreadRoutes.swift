@@ -76,7 +76,7 @@ struct ThreadRoutes: Sendable {
         let cursor = try page.position(call.query["cursor"]) { UInt64($0) }
         let (before, after) = (try call.number("before"), try call.number("after"))
         guard [before, after, cursor].count(where: { $0 != nil }) <= 1 else {
-            throw Problem([FieldError(field: "before", detail: "cannot be combined with 'after' and 'cursor'")])
+            throw Problem([FieldError(field: "before", .conflictsWith("'after' and 'cursor'"))])
         }
         // One reply more than the page shows whether there are more.
         let found: GetThread.Answer

@@ -65,11 +65,11 @@ struct PushRoutes: Sendable {
         let address = try DeviceRequest(try await call.object()).address
         if address.platform == .webPush {
             if let complaint = push.complaint(aboutEndpoint: address.target) {
-                throw Problem([FieldError(field: DeviceRequest.endpointField, detail: complaint)])
+                throw Problem([FieldError(field: DeviceRequest.endpointField, .refusedURL(complaint))])
             }
             guard push.isValid(publicKey: address.publicKey) else {
-                let detail = "must be an uncompressed point on the curve P-256"
-                throw Problem([FieldError(field: DeviceRequest.publicKeyField, detail: detail)])
+                let violation = Violation.invalidFormat("must be an uncompressed point on the curve P-256")
+                throw Problem([FieldError(field: DeviceRequest.publicKeyField, violation)])
             }
         }
         try await self.actions.performRepeatedly(

@@ -76,7 +76,7 @@ extension RestCall {
         let channel: ChannelID = try self.pathID("channel_id")
         guard let text = self.query["thread_id"] else { return (channel, nil) }
         guard let thread = MessageID(text), thread.channel == channel, thread.seq > 0 else {
-            throw Problem([FieldError(field: "thread_id", detail: "must be a message in this channel")])
+            throw Problem([FieldError(field: "thread_id", .notMessageOfChannel)])
         }
         return (channel, thread)
     }

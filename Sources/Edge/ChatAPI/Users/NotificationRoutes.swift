@@ -40,7 +40,9 @@ struct NotificationRoutes: Sendable {
             kind = NotificationKind(name: name)
             // A node of the previous release could not read the newest kind in a query.
             if kind == .provisioningStopped, !self.actions.hasFifthVersion { kind = nil }
-            if kind == nil { throw Problem([FieldError(field: "type", detail: "is not a notification type")]) }
+            if kind == nil {
+                throw Problem([FieldError(field: "type", .notAllowedValue("is not a notification type"))])
+            }
         }
         let unreadOnly = try call.flag("unread")
         let limit = try call.limit()

@@ -35,12 +35,12 @@ struct PresenceRoutes: Sendable {
 
     private func listPresence(_ call: RestCall) async throws -> RestAnswer {
         guard let text = call.query["user_ids"] else {
-            throw Problem([FieldError(field: "user_ids", detail: "is required")])
+            throw Problem([FieldError(field: "user_ids", .required)])
         }
         let names = text.split(separator: ",")
         guard names.count <= Self.presenceMax else {
             throw Problem([
-                FieldError(field: "user_ids", detail: "must have at most \(Self.presenceMax) items")
+                FieldError(field: "user_ids", .tooMany(max: Self.presenceMax))
             ])
         }
         let users = names.compactMap { UserID(String($0)) }

@@ -40,7 +40,7 @@ struct ProfileRoutes: Sendable {
                 } catch let problem as Problem {
                     // The log does not know what a request calls the file.
                     guard let error = problem.errors.first, error.field.isEmpty else { throw problem }
-                    throw Problem([FieldError(field: "avatar_file_id", detail: error.detail)])
+                    throw Problem([FieldError(field: "avatar_file_id", error.violation)])
                 }
             }
         ]
@@ -59,7 +59,8 @@ struct ProfileRoutes: Sendable {
         if file.preview != nil || FileHeaders.isPicture(file.contentType) { return }
         // Only the scan tells whether this node can convert a format such as HEIC.
         if file.state == .scanning, file.contentType.hasPrefix("image/") { throw Problem(.scanning) }
-        let detail = "must be an image that can be shown, such as a JPEG or PNG; this \(file.contentType) cannot"
-        throw Problem([FieldError(field: "avatar_file_id", detail: detail)])
+        let violation = Violation.invalidReference(
+            "must be an image that can be shown, such as a JPEG or PNG; this \(file.contentType) cannot")
+        throw Problem([FieldError(field: "avatar_file_id", violation)])
     }
 }

@@ -65,7 +65,7 @@ struct ScheduledRoutes: Sendable {
             let others = try await self.actions.answer(ListScheduled(actor.user)).filter { $0.id != id }
             guard Set(others.flatMap(\.content.files)).isDisjoint(with: content.files) else {
                 throw Problem([
-                    FieldError(field: "file_ids", detail: "must not be attached to another scheduled message")
+                    FieldError(field: "file_ids", .alreadyUsed("must not be attached to another scheduled message"))
                 ])
             }
         }

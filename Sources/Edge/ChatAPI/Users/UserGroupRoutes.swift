@@ -43,7 +43,7 @@ struct UserGroupRoutes: Sendable {
     private var hasUserGroups: Bool { self.actions.chat.directory.registry.activeVersion >= .fourth }
 
     private static func unfitMembers(_ field: String) -> FieldError {
-        FieldError(field: field, detail: "must list only active users who are not guests")
+        FieldError(field: field, .invalidReference("must list only active users who are not guests"))
     }
 
     private func userGroup(_ id: UserGroupID, _ call: RestCall) async throws -> UserGroupSummary {

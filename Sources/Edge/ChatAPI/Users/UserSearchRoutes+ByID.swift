@@ -16,7 +16,7 @@ extension UserSearchRoutes {
         let actor = try call.actor
         let names = text.split(separator: ",")
         guard names.count <= Self.namedUsersMax else {
-            throw Problem([FieldError(field: "ids", detail: "must have at most \(Self.namedUsersMax) items")])
+            throw Problem([FieldError(field: "ids", .tooMany(max: Self.namedUsersMax))])
         }
         var seen: Set<UserID> = []
         let ids = names.compactMap { UserID($0) }.filter { seen.insert($0).inserted }

@@ -29,7 +29,7 @@ struct UserSearchRoutes: Sendable {
         let actor = try call.actor
         let prefix = NameText.composed(call.query[parameter] ?? "")
         guard prefix.utf8.count <= FormLimits.displayNameBytesMax else {
-            throw Problem([FieldError(field: parameter, detail: "must have at most 512 bytes")])
+            throw Problem([FieldError(field: parameter, .tooLong(max: 512, .bytes))])
         }
         let showsDeactivated = try call.flag("deactivated")
         guard !showsDeactivated || actor.role == .admin else { throw Problem(.forbidden) }

@@ -48,7 +48,7 @@ struct FileListRoutes: Sendable {
     private static func part(ofName field: String, _ call: RestCall) throws(Problem) -> String? {
         guard let text = call.query[field]?.trimmingBlanks, !text.isEmpty else { return nil }
         guard text.utf8.count <= FileRecord.nameBytesMax else {
-            throw Problem([FieldError(field: field, detail: "must have at most \(FileRecord.nameBytesMax) bytes")])
+            throw Problem([FieldError(field: field, .tooLong(max: FileRecord.nameBytesMax, .bytes))])
         }
         return text
     }
@@ -59,7 +59,7 @@ struct FileListRoutes: Sendable {
         let limit = try call.limit()
         let name = try Self.part(ofName: "q", call)
         let filters = try call.searchFilters(with: try SearchText(""))
-        guard name != nil || !filters.isEmpty else { throw Problem([FieldError(field: "q", detail: "is required")]) }
+        guard name != nil || !filters.isEmpty else { throw Problem([FieldError(field: "q", .required)]) }
         try self.limits.searches.spend(viewer.user, call.context)
         let list = "file search \(call.query["q"] ?? "") \(call.query["channel_id"] ?? "")"
         let page = ListPage(name: list, reader: viewer.user, cursors: SignedCursors(try self.actions.secrets()))

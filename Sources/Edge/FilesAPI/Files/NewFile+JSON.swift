@@ -15,7 +15,7 @@ extension NewFile {
         if let error = Self.error(inContentType: type) { fields.refuse("content_type", error) }
         let hash = fields.optionalString("sha256")
         let sha256 = hash.flatMap(Digest.init(hexadecimal:))
-        if hash != nil, sha256 == nil { fields.refuse("sha256", "must have 64 hexadecimal digits") }
+        if hash != nil, sha256 == nil { fields.refuse("sha256", .invalidFormat("must have 64 hexadecimal digits")) }
         let place = Self.place(&fields)
         if let problem = fields.problem { throw problem }
         guard let name, let size, let place else { throw Problem(.invalid) }
@@ -28,7 +28,7 @@ extension NewFile {
         case "emoji": return .emoji
         case nil: return fields.channelID("channel_id").map(Place.channel)
         default:
-            fields.refuse("purpose", "must be 'avatar' or 'emoji'; omit it for a file in a channel")
+            fields.refuse("purpose", .notAllowedValue("must be 'avatar' or 'emoji'; omit it for a file in a channel"))
             return nil
         }
     }

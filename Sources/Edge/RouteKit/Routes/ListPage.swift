@@ -21,7 +21,7 @@ package struct ListPage: Sendable {
         guard let cursor else { return nil }
         guard let text = self.cursors.position(of: cursor, list: self.name, reader: self.reader),
             let position = read(text)
-        else { throw Problem([FieldError(field: "cursor", detail: "is not a valid cursor for this list")]) }
+        else { throw Problem([FieldError(field: "cursor", .invalidFormat("is not a valid cursor for this list"))]) }
         return position
     }
 

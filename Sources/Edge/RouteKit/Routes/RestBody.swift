@@ -60,7 +60,7 @@ package enum RestBody {
     private static func parse(_ body: ByteBuffer, _ limits: JSONLimits) throws -> JSONObject {
         switch Self.value(body, limits) {
         case .success(.object(let object)): return object
-        case .success: throw Problem([FieldError(field: "", detail: "The body must be a JSON object.")])
+        case .success: throw Problem([FieldError(field: "", .bodyIsNoObject)])
         case .failure(let error):
             throw Problem(
                 .malformed, detail: "Cannot parse the body at byte \(error.offset): \(error.reason.explanation).")

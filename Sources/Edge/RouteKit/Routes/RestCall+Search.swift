@@ -9,38 +9,40 @@ extension RestCall {
     /// The text, and what other parameters say beside it.
     package func searchFilters(with text: SearchText) throws(Problem) -> SearchText {
         var text = text
-        func refuse(_ field: String, _ detail: String) -> Problem {
-            Problem([FieldError(field: field, detail: detail)])
+        func refuse(_ field: String, _ violation: Violation) -> Problem {
+            Problem([FieldError(field: field, violation)])
         }
         if let sort = self.query["sort"], SearchOrder(name: sort) == nil {
-            throw refuse("sort", "must be 'newest' or 'relevance'")
+            throw refuse("sort", .notAllowedValue("must be 'newest' or 'relevance'"))
         }
         if let channel = self.query["channel_id"] {
-            guard text.channel == nil else { throw refuse("channel_id", "cannot be combined with 'in:'") }
+            guard text.channel == nil else { throw refuse("channel_id", .conflictsWith("'in:'")) }
             text.channel = channel
         }
         if let from = self.query["from"] {
-            guard text.from == nil else { throw refuse("from", "cannot be combined with 'from:'") }
+            guard text.from == nil else { throw refuse("from", .conflictsWith("'from:'")) }
             text.from = from
         }
         for name in self.query["has"]?.split(separator: ",") ?? [] {
             guard let feature = SearchText.feature(String(name)) else {
-                throw refuse("has", "must be link, file, pin or reaction")
+                throw refuse("has", .notAllowedValue("must be link, file, pin or reaction"))
             }
             text.features |= feature
         }
         if let before = self.query["before"] {
             guard let time = SearchTime(before) else {
-                throw refuse("before", "must be a date or an RFC 3339 timestamp")
+                throw refuse("before", .invalidFormat("must be a date or an RFC 3339 timestamp"))
             }
             text.before.append(time)
         }
         if let after = self.query["after"] {
-            guard let time = SearchTime(after) else { throw refuse("after", "must be a date or an RFC 3339 timestamp") }
+            guard let time = SearchTime(after) else {
+                throw refuse("after", .invalidFormat("must be a date or an RFC 3339 timestamp"))
+            }
             text.after.append(time)
         }
         if let zone = self.query["time_zone"], SearchZone(named: zone) == nil {
-            throw refuse("time_zone", "must be a time zone name, such as 'Europe/Berlin'")
+            throw refuse("time_zone", .invalidTimeZone)
         }
         return text
     }

@@ -85,8 +85,8 @@ package struct RestCall: Sendable {
         guard !text.isEmpty, text.utf8.allSatisfy({ (0x30...0x39).contains($0) }), let number = UInt64(text),
             range.contains(number)
         else {
-            let detail = "must be a number from \(range.lowerBound) to \(range.upperBound)"
-            throw Problem([FieldError(field: name, detail: detail)])
+            let violation = Violation.outOfRange(range, lead: "must be a number")
+            throw Problem([FieldError(field: name, violation)])
         }
         return number
     }
@@ -96,7 +96,7 @@ package struct RestCall: Sendable {
         switch self.query[name] {
         case nil, "false": return false
         case "true": return true
-        default: throw Problem([FieldError(field: name, detail: "must be true or false")])
+        default: throw Problem([FieldError(field: name, .wrongType("true or false"))])
         }
     }
 
@@ -104,7 +104,7 @@ package struct RestCall: Sendable {
     package func idempotencyKey() throws(Problem) -> String? {
         guard let key = self.request.headers[.idempotencyKey] else { return nil }
         if let complaint = TextRule.idempotencyKey.complaint(about: key) {
-            throw Problem([FieldError(field: "Idempotency-Key", detail: complaint)])
+            throw Problem([FieldError(field: "Idempotency-Key", complaint)])
         }
         return key
     }

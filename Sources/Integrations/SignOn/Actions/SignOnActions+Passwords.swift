@@ -62,7 +62,7 @@ extension SignOnActions {
             return asked.identity
         }
         guard let identity else {
-            throw Problem([FieldError(field: "provider_password", detail: "is wrong, or the user name is unknown")])
+            throw Problem([FieldError(field: "provider_password", .wrongCredentials)])
         }
         try await self.checkProvisioning(of: identity, client.logger)
         try await self.link(identity.key, to: actor.user, in: actor.session)

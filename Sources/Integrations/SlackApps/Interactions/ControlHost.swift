@@ -68,10 +68,10 @@ package struct ControlHost: Sendable {
     package func act(blockID: String, actionID: String, value: JSONValue?, values given: JSONObject) async throws {
         let control = try self.control(blockID, actionID)
         guard control.kind.source != .unsupported, !control.isInput || control.block.isSet("dispatch_action") else {
-            throw Problem([FieldError(field: "action_id", detail: "must be a control that sends actions")])
+            throw Problem([FieldError(field: "action_id", .invalidReference("must be a control that sends actions"))])
         }
         guard control.kind.source == .button || value != nil && (control.hasState || value != .null) else {
-            throw Problem([FieldError(field: "value", detail: "is required")])
+            throw Problem([FieldError(field: "value", .required)])
         }
         var given = given
         var block = given.childObject(blockID) ?? JSONObject()
@@ -130,7 +130,7 @@ package struct ControlHost: Sendable {
     {
         let control = try self.control(blockID, actionID)
         guard control.kind.source == .suggestions else {
-            throw Problem([FieldError(field: "action_id", detail: "must be an external select")])
+            throw Problem([FieldError(field: "action_id", .invalidReference("must be an external select"))])
         }
         var answer: JSONObject
         if case .view(let view) = self.place, let dialog = Dialog(view) {

@@ -25,10 +25,10 @@ package struct ControlRequest: Sendable {
         self.clientID = try Self.clientID(in: object)
         let isNested = object["values"]?.asObject?.members.allSatisfy { $0.value.asObject != nil }
         if object["values"] ?? .null != .null, isNested != true {
-            fields.refuse("values", "must be an object of the form {block_id: {action_id: value}}")
+            fields.refuse("values", .wrongType("an object of the form {block_id: {action_id: value}}"))
         }
         if self.query.utf8.count > Self.queryBytesMax {
-            fields.refuse("query", "must have at most \(Self.queryBytesMax) bytes")
+            fields.refuse("query", .tooLong(max: Self.queryBytesMax, .bytes))
         }
         if let problem = fields.problem { throw problem }
     }
@@ -37,7 +37,8 @@ package struct ControlRequest: Sendable {
         guard let value = object["client_id"], value != .null else { return nil }
         guard let id = value.asString, id.utf8.count <= Self.clientIDBytesMax else {
             throw Problem([
-                FieldError(field: "client_id", detail: "must be a string of at most \(Self.clientIDBytesMax) bytes")
+                FieldError(
+                    field: "client_id", .invalidFormat("must be a string of at most \(Self.clientIDBytesMax) bytes"))
             ])
         }
         return id

@@ -63,7 +63,7 @@ struct ControlValues {
             Set(values).count == values.count
         else {
             let field = "values.\(control.blockID).\(control.actionID)"
-            throw Problem([FieldError(field: field, detail: "must be a value that this control offers")])
+            throw Problem([FieldError(field: field, .notAllowedValue("must be a value that this control offers"))])
         }
         return Self.state(of: control, values)
     }

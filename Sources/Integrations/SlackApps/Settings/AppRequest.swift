@@ -73,13 +73,13 @@ package struct AppRequest: Sendable {
     }
 
     private func checkURLs(besides known: [String], _ posts: (any OutgoingPosts)?, _ fields: inout FieldReader) {
-        func complaint(about url: String?) -> String? {
+        func complaint(about url: String?) -> Violation? {
             guard let url else { return nil }
-            guard self.settings.requestURL != nil else { return "needs a request_url" }
+            guard self.settings.requestURL != nil else { return .requiresField("needs a request_url") }
             guard (1...FormLimits.urlBytesMax).contains(url.utf8.count) else {
-                return "must have 1 to \(FormLimits.urlBytesMax) bytes"
+                return .length(url.utf8.count, outside: 1...FormLimits.urlBytesMax, .bytes)
             }
-            return known.contains(url) ? nil : posts?.complaint(about: url)
+            return known.contains(url) ? nil : posts?.complaint(about: url).map(Violation.refusedURL)
         }
         for (name, url) in Self.urlFields {
             if let complaint = complaint(about: self.settings[keyPath: url]) { fields.refuse(name, complaint) }
@@ -93,7 +93,7 @@ package struct AppRequest: Sendable {
         guard let names = fields.optionalStrings("events")?.map({ $0.prefix(bytes: 100) }) else { return }
         if let unknown = names.first(where: { !AppEventNames.all.contains($0) }) {
             let supported = AppEventNames.all.joined(separator: ", ")
-            return fields.refuse("events", "has '\(unknown)', which is not one of: \(supported)")
+            return fields.refuse("events", .notAllowedValue("has '\(unknown)', which is not one of: \(supported)"))
         }
         var seen: Set<String> = []
         self.settings.events = names.filter { seen.insert($0).inserted }
@@ -103,7 +103,7 @@ package struct AppRequest: Sendable {
         var seen: Set<String> = []
         let items = fields.items("commands", countMax: BotCommand.countMax) { item in
             let command = item.botCommand()
-            if !seen.insert(command.name).inserted { item.refuse("name", "must be unique") }
+            if !seen.insert(command.name).inserted { item.refuse("name", .notUnique) }
             let (url, escapes) = (item.optionalString("url"), item.optionalFlag("escape"))
             return (command, AppCommand(name: command.name, url: url, escapesText: escapes ?? false))
         }
@@ -117,8 +117,10 @@ package struct AppRequest: Sendable {
         let shortcuts = fields.items("shortcuts", countMax: AppSettings.shortcutsMax) { item in
             let id = item.line("callback_id", 1...AppShortcut.callbackIDBytesMax)
             let type = item.optionalString("type") ?? "global"
-            if type != "global", type != "message" { item.refuse("type", "must be 'global' or 'message'") }
-            if !seen.insert([id, type.prefix(bytes: 8)]).inserted { item.refuse("callback_id", "must be unique") }
+            if type != "global", type != "message" {
+                item.refuse("type", .notAllowedValue("must be 'global' or 'message'"))
+            }
+            if !seen.insert([id, type.prefix(bytes: 8)]).inserted { item.refuse("callback_id", .notUnique) }
             return AppShortcut(
                 callbackID: id, name: item.line("name", 1...AppShortcut.nameBytesMax),
                 about: item.line("description", 0...AppShortcut.aboutBytesMax), isForMessages: type == "message")
@@ -134,13 +136,13 @@ extension FieldReader {
     ) -> [Item]? {
         guard let value = self.object[field], value != .null else { return nil }
         guard let objects = value.list(of: \.asObject), objects.count <= countMax else {
-            self.refuse(field, "must be a list of at most \(countMax) objects")
+            self.refuse(field, .invalidList(max: countMax, "objects"))
             return nil
         }
         return objects.enumerated().map { place, object in
             var reader = FieldReader(object)
             let item = read(&reader)
-            for error in reader.errors { self.refuse("\(field)[\(place)].\(error.field)", error.detail) }
+            for error in reader.errors { self.refuse("\(field)[\(place)].\(error.field)", error.violation) }
             return item
         }
     }
@@ -150,7 +152,7 @@ extension FieldReader {
             return ""
         }
         if !bytes.contains(text.utf8.count) {
-            self.refuse(field, "must have \(bytes.lowerBound) to \(bytes.upperBound) bytes")
+            self.refuse(field, .length(text.utf8.count, outside: bytes, .bytes))
         }
         return text
     }

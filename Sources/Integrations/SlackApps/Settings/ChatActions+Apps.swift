@@ -104,7 +104,9 @@ extension ChatActions {
             let name = accounts[holder.id].map { "The bot '\($0.username)'" } ?? "Another bot"
             throw Problem(
                 .nameTaken, detail: "\(name) already has the command '/\(command.name)'.",
-                errors: [FieldError(field: "commands", detail: "\(name) already has the command '/\(command.name)'.")])
+                errors: [
+                    FieldError(field: "commands", .alreadyUsed("\(name) already has the command '/\(command.name)'."))
+                ])
         }
         guard others.reduce(commands.count, { $0 + $1.commands.count }) <= BotCommand.allMax else {
             throw Problem(.quota, detail: "All bots together can have at most \(BotCommand.allMax) commands.")

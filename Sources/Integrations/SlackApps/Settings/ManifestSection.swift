@@ -40,7 +40,10 @@ struct ManifestSection {
         if let inner = root.asObject?["manifest"], inner.asObject != nil { root = inner }
         guard let object = root.asObject,
             ["display_information", "features", "oauth_config", "settings"].contains(where: { object[$0] != nil })
-        else { throw Self.problem("is not a Slack app manifest: it has no 'display_information' or 'features'") }
+        else {
+            throw Self.problem(
+                .invalidFormat("is not a Slack app manifest: it has no 'display_information' or 'features'"))
+        }
         self.init(object, at: "")
     }
 
@@ -50,22 +53,22 @@ struct ManifestSection {
     }
 
     private static func parse(_ pasted: String) throws(Problem) -> JSONValue {
-        guard pasted.utf8.count <= Self.bytesMax else { throw Self.problem("must have at most \(Self.bytesMax) bytes") }
+        guard pasted.utf8.count <= Self.bytesMax else { throw Self.problem(.tooLong(max: Self.bytesMax, .bytes)) }
         let text = Self.cleaned(pasted)
-        var jsonError: String?
+        var jsonError: Violation?
         if text.utf8.first(where: { $0 > UInt8(ascii: " ") }) == UInt8(ascii: "{") {
             do throws(JSONError) {
                 return try JSONValue(parsing: text, limits: Self.limits)
             } catch {
                 let line = text.utf8.prefix(error.offset).count { $0 == UInt8(ascii: "\n") } + 1
-                jsonError = "is not valid JSON in line \(line): \(error.reason.explanation)"
+                jsonError = .invalidFormat("is not valid JSON in line \(line): \(error.reason.explanation)")
             }
         }
         // YAML also reads JSON with a comma too many.
         do throws(YAMLReader.Failure) {
             return try YAMLReader.value(of: text, limits: Self.limits)
         } catch {
-            throw Self.problem(jsonError ?? "is not valid YAML in line \(error.line): \(error.reason)")
+            throw Self.problem(jsonError ?? .invalidFormat("is not valid YAML in line \(error.line): \(error.reason)"))
         }
     }
 
@@ -82,8 +85,8 @@ struct ManifestSection {
         }.joined(separator: "\n")
     }
 
-    private static func problem(_ detail: String) -> Problem {
-        Problem([FieldError(field: "manifest", detail: detail)])
+    private static func problem(_ violation: Violation) -> Problem {
+        Problem([FieldError(field: "manifest", violation)])
     }
 
     // MARK: Fields
@@ -92,7 +95,9 @@ struct ManifestSection {
 
     private func value<Value>(_ name: String, _ kind: String, _ read: (JSONValue) -> Value?) throws(Problem) -> Value? {
         guard let value = self.object[name], value != .null else { return nil }
-        guard let found = read(value) else { throw Self.problem("must have \(kind) as '\(self.path(name))'") }
+        guard let found = read(value) else {
+            throw Self.problem(.invalidFormat("must have \(kind) as '\(self.path(name))'"))
+        }
         return found
     }
 
