@@ -66,8 +66,8 @@ let lifecycle = Target.Dependency.product(name: "ServiceLifecycle", package: "sw
 
 /// What every module with routes needs.
 let routeBasics: [Target.Dependency] = [
-    "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases", "Telemetry",
-    nioCore, httpTypes, hummingbird, crypto, log,
+    "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "JSON", "ClientProtocol", "Identity", "UseCases",
+    "Telemetry", nioCore, httpTypes, hummingbird, crypto, log,
 ]
 
 let package = Package(
@@ -157,24 +157,32 @@ let package = Package(
                 "ClusterModel", "ChatModel", "ClusterActors", "FileChunks", "Projections", "Raft", "Replication",
                 nioCore, log,
             ]),
-        module("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "CSearchWords"]),
+        module("Chat", "JSON", ["ClusterModel", "ChatModel"]),
+        module("Chat", "Markdown", ["ChatModel", "CSearchWords", "JSON"]),
+        module("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "CSearchWords", "JSON", "Markdown"]),
         module(
             "Chat", "Identity",
-            ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", crypto, cryptoExtras, jwt, nioPosix]),
+            [
+                "ClusterModel", "ChatModel", "ClientProtocol", "ChatService", "JSON", crypto, cryptoExtras, jwt,
+                nioPosix,
+            ]),
         module("Chat", "ChatService", ["ClusterModel", "ChatModel", "ChatMachine", "Placement", deque, hashTrees]),
-        module("Chat", "Fanout", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", nioCore, deque]),
+        module(
+            "Chat", "Fanout",
+            ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", "JSON", nioCore, deque]),
         module(
             "Chat", "UseCases",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", crypto, log,
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "JSON",
+                "Markdown", crypto, log,
             ]),
         module("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         module(
             "Chat", "Routing",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Presence", "Placement",
-                "ClusterActors", "PeerTransport", "Raft", "Replication", "Membership", "SWIM",
-                "Failpoints", "Telemetry", log, nioCore, deque,
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Presence", "Placement", "ClusterActors",
+                "PeerTransport", "Raft", "Replication", "Membership", "SWIM", "Failpoints", "Telemetry", log, nioCore,
+                deque,
             ]),
 
         // Files: storing, inspecting and serving uploads.
@@ -188,27 +196,27 @@ let package = Package(
         module(
             "Files", "FileInspection",
             ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),
-        module("Files", "ObjectProtocol", ["ClusterModel", "ChatModel", "ClientProtocol", crypto]),
+        module("Files", "ObjectProtocol", ["ClusterModel", "ChatModel", "JSON", crypto]),
         .target(name: "CZip", path: "Sources/Files/CZip"),
         module("Files", "Archives", ["CZip"]),
         .target(name: "CDeflate", path: "Sources/Files/CDeflate", linkerSettings: [.linkedLibrary("z")]),
         module(
             "Files", "BackupArchive",
             [
-                "CDeflate", "ClientProtocol", "ClusterModel", "FileChunks", "ObjectProtocol", "PeerTransport",
-                "Projections", "Raft", crypto, nioPosix,
+                "CDeflate", "ClusterModel", "FileChunks", "ObjectProtocol", "PeerTransport", "Projections", "Raft",
+                "JSON", crypto, nioPosix,
             ]),
         module(
             "Files", "BackupWriter",
             [
                 "BackupArchive", "ChatMachine", "ChatModel", "ChatService", "ClientProtocol", "ClusterActors",
-                "ClusterModel", "Persistence", "Placement", "Raft", "Replication", "Routing", "Telemetry", log,
+                "ClusterModel", "Persistence", "Placement", "Raft", "Replication", "Routing", "Telemetry", "JSON", log,
             ]),
         module(
             "Files", "BackupRestore",
             [
                 "BackupArchive", "ChatMachine", "ChatModel", "ClientProtocol", "ClusterModel", "FileChunks", "Identity",
-                "Membership", "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", log,
+                "Membership", "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", "JSON", log,
             ]),
 
         // Integrations: what Roost exchanges with other programs.
@@ -218,17 +226,18 @@ let package = Package(
                 "ChatMachine", "ChatModel", "ChatService", "ClusterModel", httpClient, nioCore, nioPosix,
                 nioHTTP1, nioSSL, crypto, x509, asn1, log,
             ]),
-        module("Integrations", "HookPayloads", ["ClusterModel", "ChatModel", "ClientProtocol"]),
-        module("Integrations", "Export", ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "HookPayloads"]),
+        module("Integrations", "SlackFormat", ["ClusterModel", "ChatModel", "JSON", "Markdown"]),
+        module("Integrations", "HookPayloads", ["ChatModel", "JSON", "Markdown", "SlackFormat"]),
+        module(
+            "Integrations", "Export",
+            ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "SlackFormat"]),
         module(
             "Integrations", "Import",
-            ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "HookPayloads", heap]),
+            ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "Markdown", "SlackFormat", heap]),
         module(
-            "Integrations", "HookDelivery",
-            [
-                "CDeflate", "ClusterModel", "ChatService", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log,
-                deque,
-            ]),
+            "Integrations", "OutboundHTTP",
+            ["ClusterModel", "ChatService", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log, deque]),
+        module("Integrations", "LinkPreviews", ["CDeflate", "ChatService", "OutboundHTTP", nioCore, log, deque]),
         module(
             "Integrations", "OutgoingWebhooks",
             [
@@ -239,61 +248,64 @@ let package = Package(
             "Integrations", "Deliveries",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Replication", "Routing",
-                "Telemetry", heap,
+                "Telemetry", "JSON", "Markdown", heap,
             ]),
         module(
             "Integrations", "Push",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Deliveries",
-                "HookDelivery", "Identity", "Replication", "Routing", httpClient, nioCore, nioPosix, nioHTTP1, nioSSL,
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Deliveries", "Identity",
+                "Replication", "Routing", "JSON", "OutboundHTTP", httpClient, nioCore, nioPosix, nioHTTP1, nioSSL,
                 crypto, jwt, log,
             ]),
         module(
             "Integrations", "SignOn",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases",
-                httpClient, nioCore, nioHTTP1, nioPosix, nioSSL, crypto, log,
+                "JSON", httpClient, nioCore, nioHTTP1, nioPosix, nioSSL, crypto, log,
             ]),
         .target(name: "CLDAP", path: "Sources/Integrations/CLDAP"),
         module(
             "Integrations", "LDAP",
             [
                 "CLDAP", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement", "Replication",
-                "Routing", "SignOn", "UseCases", nioCore, log, deque,
+                "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log, deque,
             ]),
         .target(name: "CSAML", path: "Sources/Integrations/CSAML"),
         module("Integrations", "SAML", ["CDeflate", "CSAML", "ClusterModel", "SignOn", nioPosix, nioSSL]),
         module(
             "Integrations", "OIDC",
             [
-                "ClusterModel", "ClientProtocol", "SignOn", httpClient, nioCore, nioPosix, nioHTTP1, nioSSL, crypto,
-                jwt,
+                "ClusterModel", "ClientProtocol", "SignOn", "JSON", httpClient, nioCore, nioPosix, nioHTTP1, nioSSL,
+                crypto, jwt,
             ]),
         .target(name: "CMail", path: "Sources/Integrations/CMail"),
         module(
             "Integrations", "Mail",
             [
                 "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Deliveries",
-                "Identity", "Placement", "Replication", "Routing", crypto, nioCore, log, deque,
+                "Identity", "Placement", "Replication", "Routing", "JSON", crypto, nioCore, log, deque,
             ]),
         module(
             "Integrations", "SCIM",
-            ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "SignOn", "UseCases", log]),
+            [
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "SignOn", "UseCases",
+                "JSON", "Markdown", log,
+            ]),
         module(
             "Integrations", "MCP",
-            ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "UseCases"]),
+            ["ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "UseCases", "JSON"]),
         module(
             "Integrations", "SlackAPI",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases",
-                "HookPayloads", log,
+                "JSON", "Markdown", "SlackFormat", log,
             ]),
         module(
             "Integrations", "SlackApps",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases",
-                "HookPayloads", "HookDelivery", "SlackAPI", "ClusterActors", "Telemetry", nioCore, crypto, log, deque,
-                yams,
+                "SlackAPI", "ClusterActors", "Telemetry", "JSON", "Markdown", "SlackFormat", "OutboundHTTP", nioCore,
+                crypto, log, deque, yams,
             ]),
         module(
             "Integrations", "BotRights",
@@ -304,14 +316,16 @@ let package = Package(
 
         // Edge: HTTP and WebSocket.
         .target(name: "CPage", path: "Sources/Edge/CPage", linkerSettings: [.linkedLibrary("z")]),
-        module("Edge", "RouteKit", routeBasics + [nioPosix]),
-        module("Edge", "ChatAPI", routeBasics + ["RouteKit"]),
+        module("Edge", "RouteKit", routeBasics + ["Markdown", nioPosix]),
+        module("Edge", "ChatAPI", routeBasics + ["RouteKit", "Markdown"]),
         module("Edge", "AuthAPI", routeBasics + ["RouteKit", "SignOn"]),
-        module("Edge", "FilesAPI", routeBasics + ["RouteKit", "FileInspection", "ObjectProtocol", nioHTTP1]),
+        module(
+            "Edge", "FilesAPI",
+            routeBasics + ["RouteKit", "FileInspection", "ObjectProtocol", "SlackFormat", nioHTTP1]),
         module(
             "Edge", "AppsAPI",
-            routeBasics + ["RouteKit", "FilesAPI", "HookPayloads", "MCP", "SlackAPI", "SlackApps"]),
-        module("Edge", "AdminAPI", routeBasics + ["RouteKit", "AuthAPI", "FilesAPI", "SignOn"]),
+            routeBasics + ["RouteKit", "FilesAPI", "HookPayloads", "MCP", "SlackAPI", "SlackApps", "SlackFormat"]),
+        module("Edge", "AdminAPI", routeBasics + ["RouteKit", "AuthAPI", "FilesAPI", "SignOn", "SlackFormat"]),
         module(
             "Edge", "Gateway",
             routeBasics + [
@@ -326,19 +340,15 @@ let package = Package(
         program(
             "roost",
             [
-                "CAllocator", "CBuildInfo", "CClock",
-                "ClusterModel", "ChatModel", "Founding", "Placement", "PeerTransport", "ClusterActors", "Membership",
-                "Replication", "Routing", "Fanout", "ClientProtocol", "ChatService", "Identity", "Gateway", "Raft",
-                "HookDelivery", "FileChunks", "Persistence", "FileStore", "ObjectProtocol", "FileInspection", "SWIM",
-                "WriteAheadLog", "ChatMachine", "OutgoingWebhooks", "BotRights", "SCIM", "SlackAPI", "SlackApps",
-                "Mail", "Deliveries", "Push", "ACME", "LDAP", "OIDC", "SAML", "SignOn", "UseCases",
-                "BackupArchive", "BackupRestore", "BackupWriter",
-                "Archives", "Import", "Export",
-                "Failpoints", "Descriptors",
-                "RouteKit", "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI", "FilesAPI",
-                "Telemetry", hummingbird,
-                arguments, system, signals, log, httpClient, nioCore, nioPosix, nioWebSocket, nioHTTP1,
-                nioSSL,
+                "CAllocator", "CBuildInfo", "CClock", "ClusterModel", "ChatModel", "Founding", "Placement",
+                "PeerTransport", "ClusterActors", "Membership", "Replication", "Routing", "Fanout", "ClientProtocol",
+                "ChatService", "Identity", "Gateway", "Raft", "FileChunks", "Persistence", "FileStore",
+                "ObjectProtocol", "FileInspection", "SWIM", "WriteAheadLog", "ChatMachine", "OutgoingWebhooks",
+                "BotRights", "SCIM", "SlackAPI", "SlackApps", "Mail", "Deliveries", "Push", "ACME", "LDAP", "OIDC",
+                "SAML", "SignOn", "UseCases", "BackupArchive", "BackupRestore", "BackupWriter", "Archives", "Import",
+                "Export", "Failpoints", "Descriptors", "RouteKit", "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI",
+                "FilesAPI", "Telemetry", "JSON", "Markdown", "OutboundHTTP", "LinkPreviews", hummingbird, arguments,
+                system, signals, log, httpClient, nioCore, nioPosix, nioWebSocket, nioHTTP1, nioSSL,
             ]),
         program("roost-simulate", ["Simulation", "ClusterModel", arguments]),
         program(
@@ -384,38 +394,41 @@ let package = Package(
         tests("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", nioCore, nioPosix, log]),
         tests("Cluster", "Membership", ["ClusterModel", "Founding", log]),
         tests("Chat", "Replication", ["ClusterModel", "ChatModel", "Raft", "WriteAheadLog"]),
-        tests("Chat", "ClientProtocol", ["ClusterModel", "ChatModel"]),
+        tests("Chat", "JSON", ["ClusterModel", "ChatModel", "ClientProtocol"]),
+        tests("Chat", "Markdown", ["ClusterModel", "ChatModel", "JSON", "ClientProtocol"]),
+        tests("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "JSON"]),
         tests(
             "Files", "FileStore",
             [
                 "ChatMachine", "ChatService", "FileChunks", "Persistence", "ClusterActors", "ObjectProtocol",
-                "Placement",
-                "Replication", "Routing", "Telemetry", nioCore, nioPosix, crypto, log,
+                "Placement", "Replication", "Routing", "Telemetry", "JSON", nioCore, nioPosix, crypto, log,
             ]),
         tests(
             "Files", "FileInspection",
             ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),
         tests("Files", "BackupWriter", ["ChatModel", "ChatService", "ClusterModel", "Telemetry"]),
         tests("Files", "BackupArchive", ["ClusterModel", "FileChunks", "PeerTransport", "Projections", "Raft"]),
-        tests("Files", "ObjectProtocol", ["ClusterModel", "ChatModel"]),
+        tests("Files", "ObjectProtocol", ["ClusterModel", "ChatModel", "JSON", "ClientProtocol"]),
         tests(
-            "Integrations", "HookDelivery",
-            ["ChatService", nioCore, nioPosix, nioHTTP1, nioSSL, crypto, x509, asn1, log]),
+            "Integrations", "OutboundHTTP",
+            ["ChatService", "LinkPreviews", nioCore, nioPosix, nioHTTP1, nioSSL, crypto, x509, asn1, log]),
         tests("Integrations", "LDAP", ["ChatModel", "ClusterModel", "SignOn"]),
         tests("Integrations", "Mail", ["ClusterModel", "ClientProtocol"]),
         tests("Integrations", "ACME", ["ChatModel", "ClusterModel"]),
-        tests("Integrations", "Push", ["ClusterModel", "ChatModel", "ClientProtocol", "Deliveries", crypto]),
+        tests("Integrations", "Push", ["ClusterModel", "ChatModel", "Deliveries", "JSON", crypto]),
         tests("Integrations", "SAML", ["SignOn"]),
-        tests("Integrations", "HookPayloads", ["ChatModel", "ClientProtocol"]),
-        tests("Integrations", "SlackAPI", ["ClusterModel", "ChatModel", "ClientProtocol"]),
-        tests("Integrations", "Import", ["ChatModel", "ClientProtocol", "HookPayloads"]),
+        tests("Integrations", "LinkPreviews"),
+        tests("Integrations", "SlackFormat", ["ChatModel", "JSON", "Markdown"]),
+        tests("Integrations", "HookPayloads", ["ChatModel", "ClientProtocol", "JSON", "SlackFormat"]),
+        tests("Integrations", "SlackAPI", ["ClusterModel", "ChatModel", "ClientProtocol", "JSON"]),
+        tests("Integrations", "Import", ["ChatModel", "ClientProtocol", "JSON"]),
         tests("Integrations", "OutgoingWebhooks", ["ClusterModel", "ChatModel", "ChatService", nioCore]),
         tests(
             "Integrations", "SlackApps",
-            ["ClusterModel", "ChatModel", "ChatService", "ClientProtocol", nioCore, nioEmbedded]),
-        tests("Chat", "Identity", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", crypto, jwt]),
+            ["ClusterModel", "ChatModel", "ChatService", "ClientProtocol", "JSON", nioCore, nioEmbedded]),
+        tests("Chat", "Identity", ["ClusterModel", "ChatModel", "ClientProtocol", "ChatService", "JSON", crypto, jwt]),
         tests("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
-        tests("Chat", "Fanout", ["ClusterModel", "ChatModel", "ChatService", nioCore]),
+        tests("Chat", "Fanout", ["ClusterModel", "ChatModel", "ChatService", "JSON", "ClientProtocol", nioCore]),
         tests(
             "Chat", "Routing",
             [
@@ -427,9 +440,9 @@ let package = Package(
             "Edge", "Gateway",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "MemoryProjection", "ClientProtocol", "ChatService",
-                "UseCases", "Identity", "Fanout", "Telemetry", "Placement", nioCore, nioPosix, nioEmbedded,
-                "RouteKit", "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI", "FilesAPI", "SignOn", nioTestUtils,
-                hummingbird, httpTypes, log,
+                "UseCases", "Identity", "Fanout", "Telemetry", "Placement", nioCore, nioPosix, nioEmbedded, "RouteKit",
+                "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI", "FilesAPI", "SignOn", "JSON", nioTestUtils, hummingbird,
+                httpTypes, log,
             ]),
         tests("Testing", "HistoryChecker", ["ChaosReport"]),
         .testTarget(

@@ -1,5 +1,6 @@
 import ChatModel
-import ClientProtocol
+import Markdown
+import SlackFormat
 
 private let events: [String?] = [
     nil, "push", "pull_request", "pull_request_review", "issues", "issue_comment", "workflow_run", "release",

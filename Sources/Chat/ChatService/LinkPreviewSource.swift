@@ -1,5 +1,5 @@
 /// What a page on the web says of itself, for who sees a link to it.
-package protocol LinkPreviews: Sendable {
+package protocol LinkPreviewSource: Sendable {
     /// - Parameter allowsPrivate: whether the private addresses that the operator allows may be read.
     /// - Returns: nil where the page can not be read, may not be read, or says nothing of itself.
     func preview(of url: String, allowsPrivate: Bool) async -> LinkPreview?

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 /// Takes typed fields out of an object from a stranger and collects what is wrong with them.
 ///

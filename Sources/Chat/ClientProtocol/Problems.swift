@@ -1,4 +1,5 @@
 import ChatModel
+import JSON
 
 // What can be wrong, as clients see it: one table for REST problems (RFC 9457) and socket errors.
 // docs/api/errors.md is its prose; a test holds the two together.

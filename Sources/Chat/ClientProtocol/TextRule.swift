@@ -1,5 +1,6 @@
 import ChatModel
 import Foundation
+import Markdown
 
 // The rules of names and texts.
 

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
 import NIOCore
 
 /// A durable event as it goes to sockets: encoded once, shared by all readers of the node.

@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Crypto
+import JSON
 import JWTKit
 
 /// Who a request comes from, as its access token proves.

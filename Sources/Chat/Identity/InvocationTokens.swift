@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Crypto
+import JSON
 
 /// Who asked which bot, and where.
 package struct InvocationClaim: Sendable, Hashable {

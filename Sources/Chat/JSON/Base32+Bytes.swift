@@ -47,7 +47,7 @@ extension Base32 {
 
 extension ChannelID {
     /// As `init?(_:)`, for the hot path.
-    init?(frameText text: String) {
+    package init?(frameText text: String) {
         var text = text
         let pair = text.withUTF8 { utf8 -> (UInt64, UInt64)? in
             // "chn_"

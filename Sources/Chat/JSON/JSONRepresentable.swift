@@ -1,6 +1,4 @@
-import ClientProtocol
-
-/// A value that can stand in a literal for one of Slack's objects.
+/// A value that can stand in a literal for a `JSONObject`.
 package protocol JSONRepresentable {
     var json: JSONValue { get }
 }

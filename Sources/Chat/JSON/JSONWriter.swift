@@ -9,7 +9,7 @@ package struct JSONWriter: Sendable {
     package private(set) var bytes: [UInt8]
     private var needsComma = false
     /// Where the last message has what only its author sees.
-    package internal(set) var authorsPart = 0..<0
+    package var authorsPart = 0..<0
 
     /// The default holds a usual message, and is the largest array that the allocator serves without a lock.
     package init(reservingCapacity capacity: Int = 992) {
@@ -238,6 +238,11 @@ extension JSONWriter {
         self.value(value)
     }
     package mutating func field(_ name: StaticString, _ value: some FixedWidthInteger) {
+        self.key(name)
+        self.value(value)
+    }
+    /// Other modules cannot specialise the generic method, and every event has several such numbers.
+    package mutating func field(_ name: StaticString, _ value: UInt64) {
         self.key(name)
         self.value(value)
     }

@@ -64,7 +64,7 @@ package enum MarkdownText {
         (0x41...0x5A).contains(byte) || (0x61...0x7A).contains(byte)
     }
     static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
-    static func isLetterOrDigit(_ byte: UInt8) -> Bool { Self.isLetter(byte) || Self.isDigit(byte) }
+    package static func isLetterOrDigit(_ byte: UInt8) -> Bool { Self.isLetter(byte) || Self.isDigit(byte) }
     static func isBlank(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
     /// Also the carriage return of a CRLF line end.
     static func isLineSpace(_ byte: UInt8) -> Bool { Self.isBlank(byte) || byte == UInt8(ascii: "\r") }

@@ -1,4 +1,5 @@
 import ChatModel
+import JSON
 
 /// A word of a message that may name somebody: `@` and a name, outside of code and addresses.
 package struct MentionWord: Hashable, Sendable {
@@ -86,7 +87,7 @@ package enum MentionText {
         name[..<(name.utf8.lastIndex { !Self.isMark($0) }.map { name.utf8.index(after: $0) } ?? name.startIndex)]
     }
 
-    static func isMark(_ byte: UInt8) -> Bool {
+    package static func isMark(_ byte: UInt8) -> Bool {
         byte == UInt8(ascii: ".") || byte == UInt8(ascii: "_") || byte == UInt8(ascii: "-")
     }
     /// Marks with which the part of an address before its `@` may end.

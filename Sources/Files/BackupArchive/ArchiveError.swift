@@ -1,5 +1,5 @@
-import ClientProtocol
 import ClusterModel
+import JSON
 
 /// Why an archive cannot be read or written. The descriptions are for operators.
 package enum ArchiveError: Error, Sendable, Hashable, CustomStringConvertible {

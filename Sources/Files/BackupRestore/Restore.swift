@@ -6,6 +6,7 @@ import ClusterModel
 import FileChunks
 import Foundation
 import Identity
+import JSON
 import Logging
 import Membership
 import Placement

@@ -2,6 +2,7 @@ import BackupArchive
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 
 /// The states of a backup that need an operator. Each has a code in the status and a gauge.
 enum WriterProblem: String, CaseIterable, Sendable {

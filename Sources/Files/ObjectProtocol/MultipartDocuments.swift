@@ -1,7 +1,7 @@
 import ChatModel
-import ClientProtocol
 import ClusterModel
 import Crypto
+import JSON
 
 /// The documents of a multipart upload, and the tags of what was uploaded.
 package enum MultipartUpload {

@@ -1,6 +1,6 @@
-import ClientProtocol
 import ClusterModel
 import Crypto
+import JSON
 
 /// A request as far as Signature V4 covers it.
 package struct SignedRequest: Sendable {

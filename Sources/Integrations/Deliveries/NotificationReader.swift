@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 
 /// A notification with what it shows, as its recipient may see it now. All strings are users' plain text.
 package struct ResolvedNotification: Sendable, Hashable {

@@ -1,6 +1,7 @@
 import ClientProtocol
 import ClusterModel
 import Foundation
+import JSON
 
 /// Why an export cannot go on. The description is for the administrator.
 package struct ExportFailure: Error, CustomStringConvertible {

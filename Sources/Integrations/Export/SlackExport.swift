@@ -1,7 +1,8 @@
 import Archives
 import ClientProtocol
 import Foundation
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// Writes a cluster's history as a ZIP file in the format of Slack's exports.
 package final class SlackExport {

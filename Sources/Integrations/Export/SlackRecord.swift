@@ -1,6 +1,7 @@
 import ClientProtocol
 import Foundation
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// One message as a Slack export has it.
 struct SlackRecord {

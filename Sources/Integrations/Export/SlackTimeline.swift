@@ -1,7 +1,7 @@
 import ChatModel
-import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// Slack identifies a message by its time in microseconds, so messages of the same millisecond are counted up.
 struct SlackClock {

@@ -1,4 +1,5 @@
-import ClientProtocol
+import JSON
+import SlackFormat
 
 /// The labels of alerts as facts, such as `severity: page`.
 enum AlertLabels {

@@ -1,4 +1,5 @@
-import ClientProtocol
+import JSON
+import SlackFormat
 
 /// Names a few alerts of one group by the labels that tell them apart.
 struct AlertNames {

@@ -1,4 +1,6 @@
-import ClientProtocol
+import JSON
+import Markdown
+import SlackFormat
 
 /// What Alertmanager's and Grafana's webhooks send: a group of alerts.
 enum AlertPayload {

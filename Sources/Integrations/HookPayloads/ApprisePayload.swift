@@ -1,4 +1,6 @@
-import ClientProtocol
+import JSON
+import Markdown
+import SlackFormat
 
 /// Apprise's own JSON: a title, a message and what kind of news it is.
 enum ApprisePayload {

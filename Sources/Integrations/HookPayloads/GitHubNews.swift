@@ -1,4 +1,6 @@
-import ClientProtocol
+import JSON
+import Markdown
+import SlackFormat
 
 /// GitHub's events apart from code and what is said of it: security, the wiki, settings.
 enum GitHubNews {

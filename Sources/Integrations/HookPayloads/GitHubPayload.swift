@@ -1,4 +1,6 @@
-import ClientProtocol
+import JSON
+import Markdown
+import SlackFormat
 
 /// GitHub's events, and their variants in Gitea and Forgejo: who did what, with a link to it.
 enum GitHubPayload {

@@ -1,4 +1,6 @@
-import ClientProtocol
+import JSON
+import Markdown
+import SlackFormat
 
 /// Builds and checks: only their results are told.
 struct GitHubRun {

@@ -1,4 +1,5 @@
-import ClientProtocol
+import JSON
+import SlackFormat
 
 /// What GitHub calls an action, as people say it.
 enum GitHubVerb {

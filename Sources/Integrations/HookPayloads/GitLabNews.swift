@@ -1,4 +1,6 @@
-import ClientProtocol
+import JSON
+import Markdown
+import SlackFormat
 
 /// GitLab's events that tell what became of something, apart from code and what is said of it.
 enum GitLabNews {

@@ -1,4 +1,6 @@
-import ClientProtocol
+import JSON
+import Markdown
+import SlackFormat
 
 /// GitLab's events about code and what is said of it, told by `object_kind`; those of groups and of a whole server may
 /// have an `event_name` alone.

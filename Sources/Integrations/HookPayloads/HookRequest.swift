@@ -1,5 +1,6 @@
 import ChatModel
-import ClientProtocol
+import JSON
+import SlackFormat
 
 /// Whose payloads an address takes, by what stands behind its token.
 package enum HookFormat: String, CaseIterable, Sendable {

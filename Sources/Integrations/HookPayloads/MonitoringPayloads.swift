@@ -1,6 +1,8 @@
-import ClientProtocol
-
 // Tools whose payloads say that something is wrong, each with its own fields.
+
+import JSON
+import Markdown
+import SlackFormat
 
 enum SentryPayload {
     /// An integration's payload, or that of the older webhooks plugin.

@@ -1,4 +1,6 @@
-import ClientProtocol
+import JSON
+import Markdown
+import SlackFormat
 
 /// A push as GitHub, Gitea and GitLab report it.
 struct PushText {

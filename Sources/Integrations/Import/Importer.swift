@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Foundation
+import JSON
 import Synchronization
 
 /// Imports an export into a running cluster.

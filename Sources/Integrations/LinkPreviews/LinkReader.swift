@@ -2,11 +2,11 @@ import CDeflate
 import ChatService
 import Logging
 import NIOCore
-import NIOHTTP1
+import OutboundHTTP
 
 /// Reads pages and pictures on the web, within the same rule as webhooks: no private address, no name that changes its
 /// meaning between the look-up and the connection. Many tasks may call it at once.
-package final class LinkReader: LinkPreviews {
+package final class LinkReader: LinkPreviewSource {
     /// Makes a small picture of a foreign one; nil for anything else.
     package typealias Encoder = @Sendable ([UInt8]) async -> LinkPicture?
 
@@ -71,7 +71,7 @@ package final class LinkReader: LinkPreviews {
             } catch {
                 self.logger.debug(
                     "Could not fetch a link preview",
-                    metadata: ["kind": "\(kind)", "host": "\(target.origin.host)", "reason": "\(error)"])
+                    metadata: ["kind": "\(kind)", "host": "\(target.hostName)", "reason": "\(error)"])
                 return nil
             }
         }
@@ -81,7 +81,7 @@ package final class LinkReader: LinkPreviews {
         var visit = Visit(address: start, rule: rule, deadline: .now() + self.timeout)
         while true {
             let answer = try await self.follow(&visit, Self.pageTypes, bytesMax: Self.pageBytesMax)
-            let host = "\(try HookTarget("\(visit.address)").origin.host)"
+            let host = try HookTarget("\(visit.address)").hostName
             let type = answer.contentType?.lowercased() ?? ""
             if type.hasPrefix("image/") {
                 let name = visit.address.fileName.shortened(to: PageHead.titleLengthMax)
@@ -134,31 +134,16 @@ package final class LinkReader: LinkPreviews {
     /// The first answer that is no redirect, if it is a success.
     private func follow(_ visit: inout Visit, _ types: String, bytesMax: Int) async throws -> HookAnswer {
         while true {
-            let answer = try await self.answer(visit, types, bytesMax: bytesMax)
+            let headers = [("User-Agent", "Roost/1 (link preview)"), ("Accept", types), ("Accept-Encoding", "gzip")]
+            let answer = try await self.dialer.get(
+                HookTarget("\(visit.address)"), headers: headers, within: visit.rule, deadline: visit.deadline,
+                bytesMax: bytesMax)
             if 200..<300 ~= answer.status { return answer }
             guard 300..<400 ~= answer.status, let location = answer.location,
                 let next = WebAddress(location, relativeTo: visit.address)
             else { throw HookFailure("The response has status \(answer.status).") }
             try visit.go(to: next)
         }
-    }
-
-    private func answer(_ visit: Visit, _ types: String, bytesMax: Int) async throws -> HookAnswer {
-        let target = try HookTarget("\(visit.address)")
-        let channel = try await self.dialer.connect(target.origin, within: visit.rule, deadline: visit.deadline)
-        defer { channel.close(promise: nil) }
-        let headers = HTTPHeaders([
-            ("Host", target.origin.authority), ("User-Agent", "Roost/1 (link preview)"), ("Accept", types),
-            ("Accept-Encoding", "gzip"), ("Connection", "close"),
-        ])
-        let promise = channel.eventLoop.makePromise(of: HookAnswer.self)
-        let written = channel.eventLoop.makePromise(of: Void.self)
-        written.futureResult.whenFailure { promise.fail($0) }
-        let exchange = HookExchange(
-            head: HTTPRequestHead(version: .http1_1, method: .GET, uri: target.path, headers: headers),
-            body: ByteBuffer(), deadline: visit.deadline, answer: promise, answerBytesMax: bytesMax)
-        channel.write(exchange, promise: written)
-        return try await promise.futureResult.get()
     }
 }
 

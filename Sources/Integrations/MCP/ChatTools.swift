@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 import UseCases
 
 /// Carries out the tools for one caller, with the queries and commands of the REST API and therefore with its rights.

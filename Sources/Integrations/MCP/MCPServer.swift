@@ -1,4 +1,5 @@
 import ClientProtocol
+import JSON
 
 /// The Model Context Protocol without sessions or streams: one JSON-RPC message in, at most one out. Any node can
 /// therefore serve any request.

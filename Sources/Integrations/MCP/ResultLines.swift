@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 
 /// Writes messages and channels as one line each. What users wrote comes last and has no line breaks, so that it
 /// cannot pose as another message or as another author.

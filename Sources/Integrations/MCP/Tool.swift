@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 
 /// The tools as `tools/list` describes them. A model reads these texts, so they are its whole manual.
 enum Tool: String, CaseIterable, Sendable {

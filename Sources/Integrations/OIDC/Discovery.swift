@@ -1,4 +1,5 @@
 import ClientProtocol
+import JSON
 import SignOn
 
 /// What Roost uses of a provider's discovery document.

@@ -1,6 +1,7 @@
 import ClientProtocol
 import ClusterModel
 import Crypto
+import JSON
 import Logging
 import SignOn
 

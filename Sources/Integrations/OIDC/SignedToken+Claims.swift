@@ -1,5 +1,6 @@
 import ClientProtocol
 import ClusterModel
+import JSON
 import SignOn
 
 // One key signs ID tokens, access tokens and logout tokens. These rules keep each kind from passing as another.

@@ -1,5 +1,6 @@
 import ClientProtocol
 import ClusterModel
+import JSON
 import SignOn
 
 /// A JWT in compact form, parsed but not verified.

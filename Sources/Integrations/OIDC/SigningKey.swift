@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 import JWTKit
 
 /// One public key of a provider, for one algorithm.

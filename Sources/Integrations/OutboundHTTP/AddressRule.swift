@@ -1,11 +1,17 @@
 /// Where a post may go. The rule stands between looking a name up and connecting, so that a name can not change its
 /// meaning in between.
-struct AddressRule: Sendable {
-    let allowed: Set<AllowedAddress>
+package struct AddressRule: Sendable {
+    package let allowed: Set<AllowedAddress>
     /// Of public addresses; nil for all.
-    var ports: [UInt16]?
+    let ports: [UInt16]?
     /// Whether http may lead to any public address: for pages that are only read.
-    var allowsUnencrypted = false
+    let allowsUnencrypted: Bool
+
+    package init(allowed: Set<AllowedAddress>, ports: [UInt16]? = nil, allowsUnencrypted: Bool = false) {
+        self.allowed = allowed
+        self.ports = ports
+        self.allowsUnencrypted = allowsUnencrypted
+    }
 
     /// - Returns: nil where `address` may be connected.
     func refusal(of address: IPAddress, for origin: HookTarget.Origin) -> HookFailure? {

@@ -4,7 +4,7 @@ import NIOPosix
 import NIOSSL
 
 /// Looks a host up, asks the rule about its addresses, and connects one that passed.
-struct HookDialer: Sendable {
+package struct HookDialer: Sendable {
     /// So that a few names that nobody answers for do not hold up the others.
     private static let lookupThreads = 8
 
@@ -13,7 +13,7 @@ struct HookDialer: Sendable {
     private let tls: ClientTLS
     private let threads = NIOThreadPool(numberOfThreads: Self.lookupThreads)
 
-    init(settings: HookSenderSettings, group: any EventLoopGroup) {
+    package init(settings: HookSenderSettings, group: any EventLoopGroup) {
         self.settings = settings
         self.group = group
         self.tls = ClientTLS(settings)
@@ -21,7 +21,25 @@ struct HookDialer: Sendable {
     }
 
     /// Does not wait for searches that the system has not ended.
-    func shutdown() { self.threads.shutdownGracefully { _ in } }
+    package func shutdown() { self.threads.shutdownGracefully { _ in } }
+
+    /// One GET on a connection of its own. Keeps the first `bytesMax` bytes of the body, and follows no redirect.
+    package func get(
+        _ target: HookTarget, headers: [(String, String)], within rule: AddressRule, deadline: NIODeadline,
+        bytesMax: Int
+    ) async throws -> HookAnswer {
+        let channel = try await self.connect(target.origin, within: rule, deadline: deadline)
+        defer { channel.close(promise: nil) }
+        let headers = HTTPHeaders([("Host", target.authority)] + headers + [("Connection", "close")])
+        let promise = channel.eventLoop.makePromise(of: HookAnswer.self)
+        let written = channel.eventLoop.makePromise(of: Void.self)
+        written.futureResult.whenFailure { promise.fail($0) }
+        let exchange = HookExchange(
+            head: HTTPRequestHead(version: .http1_1, method: .GET, uri: target.path, headers: headers),
+            body: ByteBuffer(), deadline: deadline, answer: promise, answerBytesMax: bytesMax)
+        channel.write(exchange, promise: written)
+        return try await promise.futureResult.get()
+    }
 
     func connect(_ origin: HookTarget.Origin, within rule: AddressRule, deadline: NIODeadline) async throws
         -> any Channel

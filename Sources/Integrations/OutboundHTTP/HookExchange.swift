@@ -11,16 +11,16 @@ struct HookExchange: Sendable {
     let answerBytesMax: Int
 }
 
-struct HookAnswer: Sendable {
-    let status: UInt16
+package struct HookAnswer: Sendable {
+    package let status: UInt16
     let retryAfter: String?
-    let location: String?
-    let contentType: String?
-    let contentEncoding: String?
+    package let location: String?
+    package let contentType: String?
+    package let contentEncoding: String?
     /// Its first bytes.
-    var body: [UInt8] = []
+    package var body: [UInt8] = []
     /// False if the connection ended before the body did.
-    var isComplete = false
+    package var isComplete = false
     /// Whether the connection is good for another exchange.
     var isConnectionFree = false
 }

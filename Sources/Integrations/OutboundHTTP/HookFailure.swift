@@ -4,10 +4,10 @@ import NIOHTTP1
 import NIOSSL
 
 /// Why a post got no answer, in a sentence for the hook's owner.
-struct HookFailure: Error, Hashable {
+package struct HookFailure: Error, Hashable {
     let sentence: String
 
-    init(_ sentence: String) { self.sentence = sentence }
+    package init(_ sentence: String) { self.sentence = sentence }
 
     static let malformedSecret = HookFailure("The webhook's secret must be whsec_ followed by Base64.")
     static let unencrypted = HookFailure(

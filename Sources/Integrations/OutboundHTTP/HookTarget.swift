@@ -1,5 +1,5 @@
 /// A webhook's URL in its parts. It is read strictly: what two programs might read differently is refused.
-struct HookTarget: Sendable {
+package struct HookTarget: Sendable {
     enum Host: Hashable, Sendable {
         case name(String)
         case address(IPAddress)
@@ -20,7 +20,9 @@ struct HookTarget: Sendable {
     /// With its query.
     let path: String
 
-    init(_ url: String) throws(HookFailure) {
+    package var hostName: String { "\(self.origin.host)" }
+
+    package init(_ url: String) throws(HookFailure) {
         guard url.utf8.count <= Self.bytesMax else {
             throw HookFailure("The URL is longer than \(Self.bytesMax) bytes.")
         }

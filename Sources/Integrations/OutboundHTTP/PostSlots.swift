@@ -74,7 +74,7 @@ package final class PostSlots: Sendable {
     }
 
     /// Lets nobody in any more, and sends those away who wait.
-    func close() {
+    package func close() {
         let waiters = self.state.withLock { state in
             state.isClosed = true
             var waiters: [Waiter] = []

@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Foundation
+import JSON
 import JWTKit
 
 /// Sends to the operator's own iOS or macOS app through the Apple Push Notification service.

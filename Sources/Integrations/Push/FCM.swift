@@ -3,6 +3,7 @@ import ClientProtocol
 import ClusterModel
 import Crypto
 import Foundation
+import JSON
 import JWTKit
 
 /// Sends to the operator's own Android app through Firebase Cloud Messaging (HTTP v1).

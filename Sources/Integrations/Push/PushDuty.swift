@@ -2,8 +2,8 @@ import ChatMachine
 import ChatModel
 import ClusterModel
 import Deliveries
-import HookDelivery
 import NIOCore
+import OutboundHTTP
 import Replication
 import Routing
 

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import Deliveries
+import JSON
 
 /// What a device is told about one notification.
 struct PushPayload: Sendable, Hashable {

@@ -4,9 +4,9 @@ import ClusterModel
 import Crypto
 import Deliveries
 import Foundation
-import HookDelivery
 import Logging
 import NIOSSL
+import OutboundHTTP
 import Synchronization
 
 /// Makes one attempt to deliver a notification, on the device's platform. Thread-safe.

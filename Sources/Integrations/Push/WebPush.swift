@@ -1,12 +1,12 @@
 import ChatModel
 import ChatService
-import ClientProtocol
 import ClusterModel
 import Crypto
 import Foundation
-import HookDelivery
 import Identity
+import JSON
 import JWTKit
+import OutboundHTTP
 import Synchronization
 
 /// Sends to browsers and UnifiedPush servers (RFC 8030), identified by VAPID (RFC 8292).

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 import UseCases
 
 /// `ChatActions` for one bot, with Slack's ways to name things. The bot's rights are the limit of everything here.

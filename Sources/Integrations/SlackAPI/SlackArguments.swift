@@ -1,5 +1,6 @@
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// The arguments of a call. They come as JSON, as a form or in the query, and in the latter two all are strings.
 package struct SlackArguments: Sendable {

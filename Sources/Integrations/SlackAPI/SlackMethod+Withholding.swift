@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 extension SlackMethod {
     private static let ownMessageFields: Set = [

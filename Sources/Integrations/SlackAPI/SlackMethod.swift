@@ -1,5 +1,5 @@
 import ChatModel
-import ClientProtocol
+import JSON
 import Logging
 
 /// One method of Slack's Web API.

@@ -1,6 +1,7 @@
 import ChatService
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 import UseCases
 
 /// `{"ok":false,"error":…}`. Apps compare the word, so it must be Slack's.

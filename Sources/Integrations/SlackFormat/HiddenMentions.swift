@@ -1,4 +1,4 @@
-import ClientProtocol
+import Markdown
 
 /// The mentions in a `text` that is not shown, such as the one beside blocks.
 ///

@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// Finds the payload in a request's body: a JSON object, a form with JSON in its field `payload`, or a form with `text`.
 ///
@@ -8,7 +8,7 @@ package enum HookBody {
     private static let limits = JSONLimits(depthMax: 64, valuesMax: 200_000)
     private static let fieldsMax = 100
 
-    static func payload(_ body: [UInt8], contentType: String) throws(HookRefusal) -> JSONObject {
+    package static func payload(_ body: [UInt8], contentType: String) throws(HookRefusal) -> JSONObject {
         let (bytes, charset) = Self.text(body, contentType)
         guard !bytes.isEmpty else { throw .invalidPayload("The body is empty.") }
         if Self.isJSON(bytes) { return try Self.object(bytes, charset) }
@@ -139,16 +139,16 @@ extension JSONError.Reason {
 
 extension JSONValue {
     /// A member of an object; nil for what is no object.
-    subscript(name: String) -> JSONValue? { self.asObject?[name] }
+    package subscript(name: String) -> JSONValue? { self.asObject?[name] }
 
     /// A string that is not blank.
-    var words: String? {
+    package var words: String? {
         guard let text = self.asString, text.contains(where: { !$0.isWhitespace }) else { return nil }
         return text
     }
 
     /// A string, or a number as people write it.
-    var label: String? {
+    package var label: String? {
         switch self {
         case .integer(let integer): String(integer)
         case .number(let number): HookText.number(number)
@@ -158,9 +158,9 @@ extension JSONValue {
     }
 
     /// A whole number, also one in quotation marks.
-    var whole: Int64? { self.asInteger ?? self.asString.flatMap { Int64($0) } }
+    package var whole: Int64? { self.asInteger ?? self.asString.flatMap { Int64($0) } }
 
-    var asDouble: Double? {
+    package var asDouble: Double? {
         switch self {
         case .integer(let integer): Double(integer)
         case .number(let number): number
@@ -172,7 +172,7 @@ extension JSONValue {
 
 extension JSONObject {
     /// The value at the end of a path of names.
-    subscript(_ first: String, _ second: String, _ rest: String...) -> JSONValue? {
+    package subscript(_ first: String, _ second: String, _ rest: String...) -> JSONValue? {
         var value = self[first]?[second]
         for name in rest { value = value?[name] }
         return value

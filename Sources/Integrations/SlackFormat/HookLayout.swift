@@ -1,10 +1,11 @@
-import ClientProtocol
+import JSON
+import Markdown
 
 /// A span of a message's text that a client can draw as a card, a field or a footer.
 ///
 /// The text alone is complete, so search, notifications and simple clients need no layout, and nothing is stored twice.
-struct LayoutPart: Hashable, Sendable {
-    enum Kind: String, Sendable {
+package struct LayoutPart: Hashable, Sendable {
+    package enum Kind: String, Sendable {
         case card
         case author
         case title
@@ -52,19 +53,19 @@ struct LayoutPart: Hashable, Sendable {
 }
 
 /// Markdown and its layout, built from pieces.
-struct LaidOutText {
+package struct LaidOutText {
     private(set) var text: String
     /// Each part precedes those that it contains.
     private(set) var parts: [LayoutPart] = []
     private var length: Int
 
-    init(_ text: String?) {
+    package init(_ text: String?) {
         self.text = text ?? ""
         self.length = self.text.utf16.count
     }
 
     /// Empty pieces are skipped.
-    init(joining pieces: [LaidOutText], separator: String = "\n") {
+    package init(joining pieces: [LaidOutText], separator: String = "\n") {
         self.init("")
         for piece in pieces where !piece.isEmpty {
             if !self.isEmpty { self.append(separator) }
@@ -80,7 +81,9 @@ struct LaidOutText {
         self.length += text.utf16.count
     }
 
-    func marked(_ kind: LayoutPart.Kind, color: String? = nil, icon: JSONValue? = nil, time: CalendarTime? = nil)
+    package func marked(
+        _ kind: LayoutPart.Kind, color: String? = nil, icon: JSONValue? = nil, time: CalendarTime? = nil
+    )
         -> LaidOutText
     {
         guard !self.isEmpty else { return self }

@@ -1,5 +1,5 @@
 import ChatModel
-import ClientProtocol
+import Markdown
 
 extension HookPost {
     /// The post as messages that each fit the limits on bytes, links and formatting. None for a blank text.

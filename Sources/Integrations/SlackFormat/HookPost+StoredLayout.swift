@@ -1,4 +1,5 @@
-import ClientProtocol
+import JSON
+import Markdown
 
 extension HookPost {
     /// Reads what `layoutAttachment` wrote. The layout is ignored if it was made for another text.

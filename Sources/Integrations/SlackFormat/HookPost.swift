@@ -1,5 +1,5 @@
 import ChatModel
-import ClientProtocol
+import JSON
 
 /// What an incoming hook's request becomes: a message in our Markdown.
 package struct HookPost: Hashable, Sendable {
@@ -42,7 +42,7 @@ package struct HookPost: Hashable, Sendable {
         self = try SlackPayload.post(message, MrkdwnContext(names: names, dialect: dialect))
     }
 
-    init(_ laidOut: LaidOutText) {
+    package init(_ laidOut: LaidOutText) {
         let trimmed = laidOut.trimmingStart
         self.text = trimmed.text
         self.layout = trimmed.parts
@@ -54,7 +54,7 @@ package struct HookPost: Hashable, Sendable {
     static let shorteningNote = "\n\n_Shortened: the text was too long_"
 
     /// The first message, with the others as its continuations. An alert must arrive, so a text beyond them is shortened.
-    func fitting() throws(HookRefusal) -> HookPost {
+    package func fitting() throws(HookRefusal) -> HookPost {
         var pieces = self.pieces(max: Self.messagesMax + 1)
         if pieces.count > Self.messagesMax {
             pieces.removeLast()

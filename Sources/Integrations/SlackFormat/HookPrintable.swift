@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 extension JSONValue {
     /// The same without what no reader sees: colour codes of terminals and other control characters in its texts.

@@ -1,11 +1,12 @@
 import ChatModel
-import ClientProtocol
 import ClusterModel
+import JSON
+import Markdown
 
 /// Pieces of text that all payloads are written with.
-enum HookText {
+package enum HookText {
     /// Of a title, in characters.
-    static let titleMax = 200
+    package static let titleMax = 200
     private static let quoteLinesMax = 4
     private static let quoteMax = 400
     /// Bytes of a text that its beginning is looked for in.
@@ -14,7 +15,7 @@ enum HookText {
     // MARK: Lines
 
     /// A first line in plain text, cut for display.
-    static func title(_ text: String, max: Int = Self.titleMax) -> String {
+    package static func title(_ text: String, max: Int = Self.titleMax) -> String {
         let line =
             text.prefix(bytes: Self.readMax).split(whereSeparator: \.isNewline).first {
                 $0.contains { !$0.isWhitespace }
@@ -24,16 +25,18 @@ enum HookText {
         return rest.count > max ? String(rest.prefix(max - 1)) + "…" : String(rest)
     }
 
-    static func plainTitle(_ text: String) -> String { MarkdownWriting.plain(Self.title(text), keepsCode: true) }
+    package static func plainTitle(_ text: String) -> String {
+        MarkdownWriting.plain(Self.title(text), keepsCode: true)
+    }
 
-    static func linkedTitle(_ text: String, _ address: JSONValue?) -> String {
+    package static func linkedTitle(_ text: String, _ address: JSONValue?) -> String {
         MarkdownWriting.link(Self.title(text), to: address?.asString, keepsCode: true)
     }
 
     /// The beginning of what somebody wrote, as a quote; nil where nothing of it is text.
     ///
     /// It is Markdown, so its emphasis stays. Comments of HTML, pictures and blocks of code are left out.
-    static func quote(_ text: String?) -> String? {
+    package static func quote(_ text: String?) -> String? {
         guard let text else { return nil }
         var lines: [String] = []
         var length = 0
@@ -59,27 +62,27 @@ enum HookText {
         return kept + rest
     }
 
-    static func lines(_ lines: [String?]) -> String {
+    package static func lines(_ lines: [String?]) -> String {
         lines.compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: "\n")
     }
 
     /// Short facts beside each other.
-    static func facts(_ facts: [String?]) -> String {
+    package static func facts(_ facts: [String?]) -> String {
         facts.compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " · ")
     }
 
     // MARK: Numbers and times
 
-    static func count(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+    package static func count(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
 
     /// Three digits are enough to see what is wrong.
-    static func number(_ number: Double) -> String {
+    package static func number(_ number: Double) -> String {
         let factor: Double = abs(number) >= 10 ? 10 : 1_000
         let rounded = (number * factor).rounded() / factor
         return Int64(exactly: rounded).map { String($0) } ?? String(rounded)
     }
 
-    static func duration(seconds: Double) -> String? {
+    package static func duration(seconds: Double) -> String? {
         guard seconds >= 0, seconds < 1e9 else { return nil }
         let seconds = Int(seconds)
         if seconds < 60 { return "\(seconds) s" }
@@ -91,7 +94,7 @@ enum HookText {
     }
 
     /// Between two times; those without a zone are in UTC.
-    static func duration(from start: JSONValue?, to end: JSONValue?) -> String? {
+    package static func duration(from start: JSONValue?, to end: JSONValue?) -> String? {
         guard let start = start?.asString.flatMap(Self.time), let end = end?.asString.flatMap(Self.time) else {
             return nil
         }
@@ -112,12 +115,12 @@ enum HookText {
     // MARK: White space
 
     /// The whole text, with spaces for its line breaks.
-    static func oneLine(_ text: String) -> String {
+    package static func oneLine(_ text: String) -> String {
         text.split(whereSeparator: \.isNewline).map { Self.trimmed(String($0)) }.filter { !$0.isEmpty }
             .joined(separator: " ")
     }
 
-    static func trimmed(_ text: String) -> String {
+    package static func trimmed(_ text: String) -> String {
         var rest = text[...]
         while rest.last?.isWhitespace == true { rest.removeLast() }
         while rest.first?.isWhitespace == true { rest.removeFirst() }

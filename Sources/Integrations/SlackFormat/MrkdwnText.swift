@@ -1,5 +1,5 @@
 import ChatModel
-import ClientProtocol
+import Markdown
 
 /// Translates Slack's `mrkdwn` into our Markdown: `*bold*`, `~strike~`, `<address|text>`, `<!here>`, `&amp;`.
 ///

@@ -1,6 +1,7 @@
 import ChatModel
-import ClientProtocol
 import ClusterModel
+import JSON
+import Markdown
 
 /// Translates a message's Markdown into Slack's `mrkdwn`.
 ///

@@ -1,5 +1,6 @@
 import ChatModel
-import ClientProtocol
+import JSON
+import Markdown
 
 /// One attachment, with its parts in Slack's order.
 struct SlackAttachment {

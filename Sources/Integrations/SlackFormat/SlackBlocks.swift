@@ -1,4 +1,5 @@
-import ClientProtocol
+import JSON
+import Markdown
 
 /// Slack's Block Kit as lines of Markdown.
 enum SlackBlocks {

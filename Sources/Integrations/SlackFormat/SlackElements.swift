@@ -1,7 +1,8 @@
-import ClientProtocol
+import JSON
+import Markdown
 
 /// The elements of Block Kit: texts, pictures, buttons and other controls.
-enum SlackElements {
+package enum SlackElements {
     /// A text object, or a bare string.
     static func text(_ text: JSONValue?, _ context: inout MrkdwnContext) -> String {
         guard let words = text?["text"]?.words ?? text?.words else { return "" }
@@ -11,7 +12,9 @@ enum SlackElements {
     }
 
     /// Plain text as one line of Markdown.
-    static func line(_ text: String) -> String { MrkdwnText.translated(HookText.oneLine(text), marks: .entities) }
+    package static func line(_ text: String) -> String {
+        MrkdwnText.translated(HookText.oneLine(text), marks: .entities)
+    }
 
     static func picture(_ name: String, at address: String?) -> LaidOutText {
         LaidOutText(MarkdownWriting.link(markdown: Self.line("🖼 \(name)"), to: address))

@@ -1,12 +1,12 @@
 import ChatModel
-import ClientProtocol
 import ClusterModel
+import JSON
 
 /// The payload that Slack's incoming webhooks take: `text`, `attachments`, `blocks`.
-enum SlackPayload {
+package enum SlackPayload {
     static let attachmentsMax = 100
 
-    static func fits(_ payload: JSONObject) -> Bool {
+    package static func fits(_ payload: JSONObject) -> Bool {
         ["text", "attachments", "blocks", "markdown_text"].contains { payload[$0] != nil } || Self.isAttachment(payload)
     }
 
@@ -17,7 +17,7 @@ enum SlackPayload {
             || payload["fallback"]?.words != nil && (payload["text"] == nil || payload["color"]?.words != nil)
     }
 
-    static func post(_ payload: JSONObject, _ context: MrkdwnContext) throws(HookRefusal) -> HookPost {
+    package static func post(_ payload: JSONObject, _ context: MrkdwnContext) throws(HookRefusal) -> HookPost {
         let unused = context
         var context = context
         let isAttachment = Self.isAttachment(payload)

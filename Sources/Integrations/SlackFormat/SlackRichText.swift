@@ -1,4 +1,5 @@
-import ClientProtocol
+import JSON
+import Markdown
 
 /// The `rich_text` block, in which Slack's own editor stores a message.
 enum SlackRichText {

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 import Testing
 
 @testable import ClientProtocol

@@ -1,4 +1,5 @@
 import ClusterModel
+import JSON
 import Testing
 
 @testable import ClientProtocol

@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 import NIOCore
 import Synchronization
 import Testing

@@ -3,6 +3,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import Crypto
+import JSON
 import JWTKit
 import Synchronization
 import Testing

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ClientProtocol
+@testable import JSON
 
 @Suite struct ByteRunTests {
     @Test(arguments: [0x20, 0x23, 0x5D, 0x80, 0xFF] as [UInt8])

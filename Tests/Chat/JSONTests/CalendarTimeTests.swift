@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-@testable import ClientProtocol
+@testable import JSON
 
 @Suite struct CalendarTimeTests {
     @Test(arguments: [

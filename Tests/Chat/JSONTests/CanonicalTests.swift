@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ClientProtocol
+@testable import JSON
 
 @Suite struct CanonicalTests {
     @Test(arguments: [

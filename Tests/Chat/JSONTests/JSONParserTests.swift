@@ -3,6 +3,7 @@ import ClusterModel
 import Testing
 
 @testable import ClientProtocol
+@testable import JSON
 
 @Suite struct JSONParserTests {
     private func reason(_ text: String) -> JSONError.Reason? { self.reason(Array(text.utf8)) }

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ClientProtocol
+@testable import JSON
 
 @Suite struct MergePatchTests {
     /// The examples of RFC 7396, appendix A, whose target and patch are objects.

@@ -2,7 +2,7 @@ import ChatModel
 import ClusterModel
 import Testing
 
-@testable import ClientProtocol
+@testable import Markdown
 
 /// Channels that a text names.
 @Suite struct ChannelWordTests {

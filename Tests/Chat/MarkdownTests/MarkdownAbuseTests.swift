@@ -1,8 +1,9 @@
 import ChatModel
 import ClusterModel
+import JSON
 import Testing
 
-@testable import ClientProtocol
+@testable import Markdown
 
 /// What people send who mean no good.
 @Suite struct MarkdownAbuseTests {

@@ -1,6 +1,7 @@
+import JSON
 import Testing
 
-@testable import ClientProtocol
+@testable import Markdown
 
 /// Where addresses end that people paste into a sentence.
 @Suite struct MarkdownAddressTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ClientProtocol
+@testable import Markdown
 
 /// Code as CommonMark 0.31 tells it apart (4.5 and 6.1), as far as chat has it.
 @Suite struct MarkdownCodeTests {

@@ -1,8 +1,10 @@
 import ChatModel
 import Foundation
+import JSON
 import Testing
 
 @testable import ClientProtocol
+@testable import Markdown
 
 /// The table of docs/api/messages.md against the parser.
 @Suite struct MarkdownPageTests {

@@ -1,8 +1,10 @@
 import ChatModel
 import ClusterModel
+import JSON
 import Testing
 
 @testable import ClientProtocol
+@testable import Markdown
 
 /// What the table below says of an entity: its type, its extent and what its marks enclose, as the text has it.
 private func shown(_ text: String, mentions: [Mention] = [], broadcast: Broadcast? = nil) -> [String] {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ClientProtocol
+@testable import Markdown
 
 /// Text of strangers within our own marks.
 @Suite struct MarkdownWritingTests {

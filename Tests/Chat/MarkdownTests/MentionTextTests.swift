@@ -1,8 +1,10 @@
 import ChatModel
 import ClusterModel
+import JSON
 import Testing
 
 @testable import ClientProtocol
+@testable import Markdown
 
 @Suite struct MentionTextTests {
     private func names(_ text: String) -> [String] { MentionText.words(text).map(\.name) }

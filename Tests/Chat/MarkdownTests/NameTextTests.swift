@@ -2,6 +2,7 @@ import ChatModel
 import Testing
 
 @testable import ClientProtocol
+@testable import Markdown
 
 @Suite struct NameTextTests {
     /// All but the long rows of ideographs and syllables, of which every one is as the next.

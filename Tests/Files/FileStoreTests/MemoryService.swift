@@ -1,7 +1,7 @@
-import ClientProtocol
 import ClusterModel
 import Crypto
 import Foundation
+import JSON
 import Synchronization
 
 @testable import FileStore

@@ -1,5 +1,6 @@
 import ClientProtocol
 import ClusterModel
+import JSON
 import Synchronization
 import Testing
 

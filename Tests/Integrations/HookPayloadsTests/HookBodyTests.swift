@@ -1,7 +1,9 @@
 import ClientProtocol
+import JSON
 import Testing
 
 @testable import HookPayloads
+@testable import SlackFormat
 
 func hookText(
     _ body: String, _ format: HookFormat = .slack, event: String? = nil, type: String = "application/json"

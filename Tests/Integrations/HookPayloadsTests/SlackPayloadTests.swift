@@ -1,6 +1,7 @@
 import Testing
 
 @testable import HookPayloads
+@testable import SlackFormat
 
 @Suite struct SlackPayloadTests {
     @Test(arguments: [

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import HookPayloads
+@testable import SlackFormat
 
 /// Payloads of tools, made for these tests with the fields that the tools send.
 @Suite struct ToolPayloadTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import HookPayloads
+@testable import SlackFormat
 
 /// Counts, states and names that a reader acts on.
 @Suite struct ToolStateTests {

@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 import Testing
 
 @testable import Import

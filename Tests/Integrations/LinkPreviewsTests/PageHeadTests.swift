@@ -1,6 +1,6 @@
 import Testing
 
-@testable import HookDelivery
+@testable import LinkPreviews
 
 struct PageHeadTests {
     private func head(_ page: String) -> PageHead {

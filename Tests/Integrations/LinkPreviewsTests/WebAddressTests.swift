@@ -1,6 +1,6 @@
 import Testing
 
-@testable import HookDelivery
+@testable import LinkPreviews
 
 struct WebAddressTests {
     @Test(

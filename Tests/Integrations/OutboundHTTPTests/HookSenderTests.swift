@@ -5,7 +5,7 @@ import NIOHTTP1
 import NIOPosix
 import Testing
 
-@testable import HookDelivery
+@testable import OutboundHTTP
 
 @Suite(.timeLimit(.minutes(1))) struct HookSenderTests {
     private static let secret = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYX"

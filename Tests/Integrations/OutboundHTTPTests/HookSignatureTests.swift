@@ -1,7 +1,7 @@
 import ChatService
 import Testing
 
-@testable import HookDelivery
+@testable import OutboundHTTP
 
 /// The expected values were computed by the Python package `standardwebhooks`.
 struct HookSignatureTests {

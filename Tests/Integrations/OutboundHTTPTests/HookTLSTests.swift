@@ -9,7 +9,7 @@ import SwiftASN1
 import Testing
 import X509
 
-@testable import HookDelivery
+@testable import OutboundHTTP
 
 /// A receiver with a certificate of its own, which the sender trusts or not.
 @Suite(.timeLimit(.minutes(1))) struct HookTLSTests {

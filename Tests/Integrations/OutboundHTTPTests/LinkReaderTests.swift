@@ -5,7 +5,8 @@ import NIOHTTP1
 import NIOPosix
 import Testing
 
-@testable import HookDelivery
+@testable import LinkPreviews
+@testable import OutboundHTTP
 
 @Suite(.timeLimit(.minutes(1))) struct LinkReaderTests {
     /// A reader that may reach one receiver on loopback. No name is looked up outside of the test.

@@ -4,7 +4,7 @@ import NIOPosix
 import NIOSSL
 import Synchronization
 
-@testable import HookDelivery
+@testable import OutboundHTTP
 
 /// A server on loopback that does what the path of a request says.
 final class Receiver: Sendable {

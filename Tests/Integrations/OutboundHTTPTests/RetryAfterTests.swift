@@ -1,6 +1,6 @@
 import Testing
 
-@testable import HookDelivery
+@testable import OutboundHTTP
 
 struct RetryAfterTests {
     @Test(

@@ -1,9 +1,9 @@
 import ChatModel
-import ClientProtocol
 import ClusterModel
 import Crypto
 import Deliveries
 import Foundation
+import JSON
 import Testing
 
 @testable import Push

@@ -1,7 +1,7 @@
-import ClientProtocol
+import JSON
 import Testing
 
-@testable import HookPayloads
+@testable import SlackFormat
 
 @Suite struct HiddenMentionsTests {
     @Test(

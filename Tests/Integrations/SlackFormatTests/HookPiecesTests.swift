@@ -1,8 +1,8 @@
 import ChatModel
-import ClientProtocol
+import Markdown
 import Testing
 
-@testable import HookPayloads
+@testable import SlackFormat
 
 /// Texts that one message cannot hold.
 @Suite struct HookPiecesTests {

@@ -1,7 +1,7 @@
 import ChatModel
 import Testing
 
-@testable import HookPayloads
+@testable import SlackFormat
 
 @Suite struct SlackEmojiTests {
     @Test(

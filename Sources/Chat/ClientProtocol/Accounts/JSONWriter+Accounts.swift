@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // The JSON forms of what administrators and moderators look at.
 

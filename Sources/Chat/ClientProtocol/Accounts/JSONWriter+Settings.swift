@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // The JSON form of a person's own settings. What is written here can be put back as it is.
 

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // The JSON forms of people: the shapes that api consumers rely on, written field by field, so that no field appears
 // because a record got one. A password hash has no way into any of them.

@@ -1,6 +1,7 @@
 import ChatModel
 import ClusterModel
 import Foundation
+import JSON
 
 extension ProfileDetailsPatch {
     /// Reads `{title?, time_zone?}`. Null clears a field.

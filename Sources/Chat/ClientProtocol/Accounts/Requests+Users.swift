@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // The bodies of requests about oneself. Each answers with the 422 that names every wrong field.
 

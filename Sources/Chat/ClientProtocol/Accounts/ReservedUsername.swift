@@ -1,4 +1,5 @@
 import ChatModel
+import Markdown
 
 /// User names that mean somebody else to those who read them.
 package enum ReservedUsername {

@@ -1,4 +1,5 @@
 import ChatModel
+import JSON
 
 /// `PUT /v1/bots/{id}/commands`
 package struct BotCommandsRequest: Sendable, Hashable {

@@ -1,4 +1,5 @@
 import ChatModel
+import JSON
 
 /// `POST /v1/bots`
 package struct BotRequest: Sendable, Hashable {

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // The JSON forms of channels and members.
 

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // Files as routes give them. What messages tell of theirs: JSONWriter+Messages.swift.
 

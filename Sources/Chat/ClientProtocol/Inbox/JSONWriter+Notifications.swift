@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // The JSON forms of what waits for a person: notifications, drafts, scheduled messages, reminders.
 

@@ -1,5 +1,6 @@
 import CSearchWords
 import ChatModel
+import JSON
 
 // The keywords and delivery switches in a user's notification settings.
 

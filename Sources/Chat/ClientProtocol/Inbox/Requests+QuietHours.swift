@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // Hours in which a person's devices stay quiet.
 

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // The JSON forms of a channel's events and of what a person's own devices are told.
 

@@ -1,5 +1,7 @@
 import ChatModel
 import ClusterModel
+import JSON
+import Markdown
 
 // The JSON forms of messages and of events about them.
 

@@ -1,4 +1,6 @@
 import ChatModel
+import JSON
+import Markdown
 
 // The JSON form of what a text means.
 

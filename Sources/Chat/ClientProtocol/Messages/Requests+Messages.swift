@@ -1,5 +1,7 @@
 import ChatModel
 import ClusterModel
+import JSON
+import Markdown
 
 // The bodies of requests about messages, taken field by field. Each returns the 422 that names every wrong field.
 

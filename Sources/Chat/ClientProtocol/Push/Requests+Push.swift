@@ -1,5 +1,7 @@
 import ChatModel
 import ClusterModel
+import JSON
+import Markdown
 
 /// The body of `POST /v1/push/devices`.
 package struct DeviceRequest: Sendable, Hashable {

@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import JSON
 
 /// A bound of a search: a moment, or a whole day on the clock of who asks.
 package enum SearchTime: Hashable, Sendable {

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // The bodies of requests about second factors. Credentials are in the JSON form that browsers make with `toJSON()`.
 

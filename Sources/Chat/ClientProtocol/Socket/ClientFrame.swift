@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // What a client says over the socket.
 

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 // What is told to a person's own devices and to those who look on, and kept by nobody: who missed it reads the state.
 

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 /// What the server says over the socket, each as the payload of one text frame.
 package enum ServerFrame {

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 extension JSONWriter {
     package mutating func userGroup(_ group: UserGroupSummary) {

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import JSON
 
 /// What outgoing webhooks are sent.
 package enum HookPayload {

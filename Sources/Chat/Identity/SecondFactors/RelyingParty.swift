@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Crypto
+import JSON
 
 /// Why a passkey's response was refused, as a phrase for an error message.
 package struct PasskeyFailure: Error, Sendable, Hashable {

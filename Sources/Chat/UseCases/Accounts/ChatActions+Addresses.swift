@@ -4,6 +4,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import Identity
+import JSON
 
 // Verified addresses, and the links that mails carry.
 

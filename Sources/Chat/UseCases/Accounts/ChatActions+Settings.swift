@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 
 extension ChatActions {
     /// Attempts, where other devices change the settings at the same time. Of those that meet one always gets through.

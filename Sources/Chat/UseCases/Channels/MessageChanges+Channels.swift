@@ -3,6 +3,8 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
+import Markdown
 
 // Channels that a text names. They are resolved when it is sent, so that the name leads to the channel whatever it is called
 // later.

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import Markdown
 
 /// Changes of messages that begin with reading: over REST and over the socket alike.
 ///

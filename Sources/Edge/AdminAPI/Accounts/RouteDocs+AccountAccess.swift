@@ -1,6 +1,7 @@
 import AuthAPI
 import ChatModel
 import ClientProtocol
+import JSON
 import RouteKit
 
 extension RouteDoc {

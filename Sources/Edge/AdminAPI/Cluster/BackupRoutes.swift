@@ -3,6 +3,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import JSON
 import RouteKit
 
 /// The state of the backup, and a restore point on request.

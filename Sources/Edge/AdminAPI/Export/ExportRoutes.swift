@@ -5,10 +5,11 @@ import ClientProtocol
 import ClusterModel
 import FilesAPI
 import HTTPTypes
-import HookPayloads
 import Hummingbird
 import Identity
+import JSON
 import RouteKit
+import SlackFormat
 import UseCases
 
 /// What `roost ctl export` reads. Pages may be short or empty before the last one, which has no cursor.

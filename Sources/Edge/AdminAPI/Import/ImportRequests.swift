@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
 import RouteKit
 import UseCases
 

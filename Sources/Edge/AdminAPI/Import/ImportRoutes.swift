@@ -5,6 +5,7 @@ import ClientProtocol
 import ClusterModel
 import FilesAPI
 import HTTPTypes
+import JSON
 import RouteKit
 import Synchronization
 import UseCases

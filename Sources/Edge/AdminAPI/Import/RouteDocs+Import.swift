@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import FilesAPI
+import JSON
 import RouteKit
 import UseCases
 

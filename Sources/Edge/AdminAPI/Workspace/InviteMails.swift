@@ -2,6 +2,7 @@ import AuthAPI
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import JSON
 import RouteKit
 import UseCases
 

@@ -7,6 +7,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import RouteKit
 import UseCases
 

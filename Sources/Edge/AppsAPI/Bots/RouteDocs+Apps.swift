@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import JSON
 import RouteKit
 import SlackApps
 

@@ -5,6 +5,7 @@ import FilesAPI
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import RouteKit
 import SlackAPI
 import SlackApps

@@ -3,8 +3,10 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HookPayloads
+import JSON
 import RouteKit
 import SlackAPI
+import SlackFormat
 
 /// The answers of outgoing webhooks' receivers, as Slack's and Mattermost's take them.
 package enum HookAnswers {

@@ -6,9 +6,11 @@ import ClusterModel
 import HTTPTypes
 import HookPayloads
 import Hummingbird
+import JSON
 import NIOCore
 import RouteKit
 import SlackAPI
+import SlackFormat
 import UseCases
 
 /// The addresses that tools post to. Answers are Slack's words in plain text, because some tools compare them.

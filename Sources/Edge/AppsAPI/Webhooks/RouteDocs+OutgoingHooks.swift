@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
+import JSON
 import RouteKit
 
 // What the contract says of outgoing webhooks.

@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 import RouteKit
 
 // The OpenAPI descriptions of `SecondFactorRoutes` and `PasskeyRoutes`.

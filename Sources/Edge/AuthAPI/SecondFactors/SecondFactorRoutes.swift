@@ -6,6 +6,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import Logging
 import RouteKit
 import UseCases

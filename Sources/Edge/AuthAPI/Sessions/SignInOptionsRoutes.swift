@@ -3,6 +3,7 @@ import ChatService
 import ClientProtocol
 import HTTPTypes
 import Identity
+import JSON
 import RouteKit
 import SignOn
 import UseCases

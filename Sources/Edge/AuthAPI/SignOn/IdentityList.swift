@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
 import RouteKit
 import SignOn
 import UseCases

@@ -3,6 +3,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import JSON
 import RouteKit
 import SignOn
 import UseCases

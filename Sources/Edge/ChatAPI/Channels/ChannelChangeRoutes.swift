@@ -4,6 +4,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import JSON
 import RouteKit
 import UseCases
 

@@ -5,6 +5,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import ObjectProtocol
 import RouteKit
 import UseCases
@@ -13,7 +14,7 @@ import UseCases
 struct LinkRoutes: Sendable {
     let actions: ChatActions
     /// nil where previews are off.
-    let links: (any LinkPreviews)?
+    let links: (any LinkPreviewSource)?
 
     private static let picturePath = "/v1/links/image/content"
 

@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import HTTPTypes
 import Hummingbird
+import JSON
 import RouteKit
 import UseCases
 

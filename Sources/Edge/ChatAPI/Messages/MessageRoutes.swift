@@ -5,6 +5,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import JSON
 import RouteKit
 import UseCases
 

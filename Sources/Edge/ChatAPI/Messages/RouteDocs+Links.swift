@@ -1,4 +1,5 @@
 import ClientProtocol
+import JSON
 import RouteKit
 
 // What the contract says of link previews and foreign pictures.

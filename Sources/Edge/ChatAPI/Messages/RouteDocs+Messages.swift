@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import JSON
 import RouteKit
 
 // What the contract says of messages, reactions, pins, threads and searching.

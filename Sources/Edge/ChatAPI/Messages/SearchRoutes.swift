@@ -6,6 +6,8 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
+import Markdown
 import RouteKit
 import UseCases
 

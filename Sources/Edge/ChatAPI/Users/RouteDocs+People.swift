@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 import RouteKit
 
 // What the contract says of `UserRoutes`, `ProfileRoutes`, `PresenceRoutes` and the finding of people.

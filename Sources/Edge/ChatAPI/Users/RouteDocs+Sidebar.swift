@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 import RouteKit
 
 extension RouteDoc {

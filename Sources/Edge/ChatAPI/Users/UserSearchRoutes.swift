@@ -5,6 +5,8 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Identity
+import JSON
+import Markdown
 import RouteKit
 import UseCases
 

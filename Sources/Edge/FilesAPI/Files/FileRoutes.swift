@@ -7,6 +7,7 @@ import FileInspection
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import ObjectProtocol
 import RouteKit
 import UseCases

@@ -5,6 +5,7 @@ import ClientProtocol
 import ClusterModel
 import FileInspection
 import HTTPTypes
+import JSON
 import NIOCore
 import RouteKit
 import UseCases

@@ -1,9 +1,9 @@
 import HTTPTypes
-import HookPayloads
 import Hummingbird
 import NIOCore
 import ObjectProtocol
 import RouteKit
+import SlackFormat
 
 extension ObjectCall {
     /// If the body is a multipart form, as Grafana and `curl -F` send it, the same call with only the form's file.

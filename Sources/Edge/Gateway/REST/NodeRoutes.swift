@@ -4,6 +4,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import RouteKit
 import Synchronization
 import Telemetry

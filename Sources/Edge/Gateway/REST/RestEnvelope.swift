@@ -4,6 +4,7 @@ import ClientProtocol
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import Logging
 import NIOCore
 import NIOHTTP1

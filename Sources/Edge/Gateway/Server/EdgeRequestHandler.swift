@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import HummingbirdCore
+import JSON
 import Logging
 import NIOCore
 import NIOHTTP1

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 import NIOCore
 
 /// Notifications that wait for the message that they are about.

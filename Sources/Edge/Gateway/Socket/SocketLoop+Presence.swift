@@ -4,6 +4,7 @@ import ClientProtocol
 import ClusterModel
 import DequeModule
 import Fanout
+import JSON
 import NIOCore
 import UseCases
 

@@ -8,6 +8,7 @@ import ClusterModel
 import DequeModule
 import Fanout
 import Identity
+import JSON
 import NIOCore
 import RouteKit
 import UseCases

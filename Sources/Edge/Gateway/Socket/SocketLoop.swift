@@ -6,6 +6,7 @@ import ClientProtocol
 import ClusterModel
 import DequeModule
 import Fanout
+import JSON
 import NIOCore
 import RouteKit
 import Synchronization

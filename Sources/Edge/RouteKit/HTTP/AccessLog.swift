@@ -4,6 +4,7 @@ import ClusterModel
 import Dispatch
 import Foundation
 import Identity
+import JSON
 import Synchronization
 import Telemetry
 

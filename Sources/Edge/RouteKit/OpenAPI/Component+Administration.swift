@@ -1,5 +1,5 @@
 import ChatModel
-import ClientProtocol
+import JSON
 
 // What administrators and moderators look at, as `JSONWriter+Accounts` writes it.
 

@@ -1,5 +1,5 @@
 import ChatModel
-import ClientProtocol
+import JSON
 
 // Channels and who is in them, as `JSONWriter+Channels` writes them.
 

@@ -1,5 +1,5 @@
 import ChatModel
-import ClientProtocol
+import JSON
 
 // Files, as `JSONWriter+Files` writes them, and where their bytes are to be sent.
 

@@ -1,5 +1,7 @@
 import ChatModel
 import ClientProtocol
+import JSON
+import Markdown
 
 // Messages and what belongs to them, as `JSONWriter+Messages` writes them.
 

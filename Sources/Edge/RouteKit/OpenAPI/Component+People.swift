@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 
 // Accounts, sessions and people, as `JSONWriter+Users` and the routes of sessions write them.
 

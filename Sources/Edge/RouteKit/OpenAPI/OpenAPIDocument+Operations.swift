@@ -1,6 +1,7 @@
-import ClientProtocol
-
 // One operation of the contract, and what operations share.
+
+import ClientProtocol
+import JSON
 
 /// The headers of answers.
 enum ContractHeader: String, CaseIterable {

@@ -1,5 +1,6 @@
 import ClientProtocol
 import HTTPTypes
+import JSON
 
 /// The contract in OpenAPI 3.1, made from the table of routes: nothing is served that does not stand in it, and the
 /// same table gives the same bytes.

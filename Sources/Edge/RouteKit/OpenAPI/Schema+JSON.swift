@@ -1,6 +1,7 @@
-import ClientProtocol
-
 // Schemas as JSON Schema 2020-12, the dialect of OpenAPI 3.1. Names stand in a fixed order.
+
+import ClientProtocol
+import JSON
 
 extension JSONWriter {
     package mutating func schema(_ schema: Schema) {

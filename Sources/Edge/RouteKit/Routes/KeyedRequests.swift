@@ -7,6 +7,7 @@ import HTTPTypes
 import Hummingbird
 import HummingbirdCore
 import Identity
+import JSON
 import Logging
 import NIOCore
 import UseCases

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import Identity
+import JSON
 
 /// One list of one reader: opens and makes its cursors, writes its pages.
 package struct ListPage: Sendable {

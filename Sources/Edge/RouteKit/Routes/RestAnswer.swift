@@ -1,6 +1,7 @@
 import ClientProtocol
 import HTTPTypes
 import Hummingbird
+import JSON
 import NIOCore
 
 /// An answer before it is HTTP: what the handlers of routes return.

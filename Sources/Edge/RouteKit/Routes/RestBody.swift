@@ -1,6 +1,7 @@
 import ClientProtocol
 import HTTPTypes
 import Hummingbird
+import JSON
 import NIOCore
 
 /// Reads bodies from strangers: bounded in bytes and in time, JSON objects only.

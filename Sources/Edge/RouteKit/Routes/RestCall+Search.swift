@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 
 // The parameters that the searches for messages and for files share.
 

@@ -4,6 +4,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import JSON
 import UseCases
 
 /// One request as a route's handler sees it.

@@ -1,6 +1,6 @@
 import BackupArchive
-import ClientProtocol
 import ClusterModel
+import JSON
 
 /// An archive's clusters and their restore points. The cluster with the newest point is last.
 struct ArchiveListing {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import BackupArchive
-import ClientProtocol
 import ClusterModel
+import JSON
 
 /// How the subcommands of `roost backup` reach an archive.
 struct ArchiveOptions: ParsableArguments {

@@ -4,6 +4,7 @@ import BackupRestore
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
 import Routing
 
 struct BackupVerifyCommand: AsyncParsableCommand {

@@ -1,6 +1,6 @@
 import BackupArchive
-import ClientProtocol
 import ClusterModel
+import JSON
 
 /// The time from a restore point to a later moment. It is negative if the point is in the future.
 struct PointAge: CustomStringConvertible {

@@ -1,8 +1,8 @@
 import ArgumentParser
 import BackupArchive
 import BackupRestore
-import ClientProtocol
 import ClusterModel
+import JSON
 import ObjectProtocol
 import Routing
 import UnixSignals

@@ -4,6 +4,7 @@ import ChatMachine
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
 import ObjectProtocol
 
 /// The output of `roost backup restore`.

@@ -1,5 +1,5 @@
-import ClientProtocol
 import ClusterModel
+import JSON
 
 /// A delivery of an outgoing webhook, as `GET /v1/webhooks/outgoing/{id}/deliveries` lists it.
 struct DeliveryReport: Decodable, Sendable {

@@ -1,6 +1,6 @@
-import ClientProtocol
 import ClusterModel
 import Foundation
+import JSON
 
 /// A moment on the clock and the calendar of whoever reads it: the time zone of `TZ`, or the system's.
 struct LocalTime {

@@ -1,5 +1,6 @@
 import ClientProtocol
 import Foundation
+import Markdown
 
 /// What a client reads of any server frame; which fields are there depends on `type` (docs/api/socket.md).
 struct ServerFrame: Decodable, Sendable {

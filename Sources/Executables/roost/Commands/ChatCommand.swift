@@ -1,6 +1,8 @@
 import ArgumentParser
 import ClientProtocol
 import Foundation
+import JSON
+import Markdown
 
 /// `roost chat`: a terminal client, one line a message.
 struct ChatCommand: AsyncParsableCommand {

@@ -1,5 +1,6 @@
 import ClientProtocol
 import Foundation
+import JSON
 
 /// The findings of `roost doctor`, for a terminal or a script.
 struct DoctorReport {

@@ -1,7 +1,7 @@
 import AsyncHTTPClient
-import ClientProtocol
 import ClusterModel
 import Foundation
+import JSON
 import NIOCore
 import NIOHTTP1
 import NIOPosix

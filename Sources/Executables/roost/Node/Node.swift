@@ -14,15 +14,16 @@ import FilesAPI
 import Foundation
 import Founding
 import Gateway
-import HookDelivery
 import Hummingbird
 import Identity
 import LDAP
+import LinkPreviews
 import Logging
 import Mail
 import Membership
 import NIOCore
 import NIOPosix
+import OutboundHTTP
 import PeerTransport
 import Placement
 import Push

@@ -4,8 +4,9 @@ import ChatService
 import ClusterModel
 import Deliveries
 import Descriptors
-import HookDelivery
+import LinkPreviews
 import Mail
+import OutboundHTTP
 import Routing
 import SCIM
 import SignOn

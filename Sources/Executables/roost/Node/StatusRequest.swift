@@ -1,8 +1,8 @@
 import AdminAPI
 import ChatService
-import ClientProtocol
 import Foundation
 import Gateway
+import JSON
 import Logging
 import Routing
 

@@ -1,5 +1,5 @@
 import Foundation
-import HookDelivery
+import OutboundHTTP
 
 extension ServeSettings {
     /// Parses the value of `--webhook-allow` or `--preview-allow`.

@@ -6,9 +6,9 @@ import Deliveries
 import FileInspection
 import Foundation
 import Gateway
-import HookDelivery
 import Logging
 import Mail
+import OutboundHTTP
 import Placement
 import Push
 import RouteKit

@@ -1,5 +1,6 @@
 import ClientProtocol
 import Foundation
+import JSON
 
 /// The configuration file: a JSON object with options as keys. Values are taken as people write them: `64` or `"64"`,
 /// `false` or `"off"`, a list or its items with commas.

@@ -1,5 +1,3 @@
-import ClientProtocol
-
 /// Where the objects of a bucket are: `s3://BUCKET[/PREFIX]` at a service.
 package struct BucketAddress: Sendable, Hashable, CustomStringConvertible {
     package let bucket: String

@@ -1,5 +1,5 @@
-import ClientProtocol
 import ClusterModel
+import JSON
 
 /// An object as a listing has it.
 package struct ListedObject: Sendable, Hashable {

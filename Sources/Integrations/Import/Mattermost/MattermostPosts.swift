@@ -1,6 +1,7 @@
 import Archives
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// Turns a Mattermost post, with the replies inside it, into messages.
 struct MattermostPosts {

@@ -1,6 +1,8 @@
 import ChatModel
 import ClientProtocol
-import HookPayloads
+import JSON
+import Markdown
+import SlackFormat
 
 /// Translates a Mattermost post. It is Markdown already, and only these differ from Roost's: names of people that the
 /// import has changed, `~channel`, a single `~` (which strikes nothing out), images, and emoji with skin tones.

@@ -1,6 +1,6 @@
 import Archives
 import ChatModel
-import HookPayloads
+import SlackFormat
 
 /// Reads one product's export format.
 ///

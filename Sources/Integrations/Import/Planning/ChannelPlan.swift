@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Foundation
+import JSON
 
 /// One channel in Roost, and everything of the export that goes into it.
 struct ChannelPlan: Sendable {

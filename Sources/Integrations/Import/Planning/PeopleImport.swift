@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import Foundation
+import JSON
 
 /// The account that stands for a person of the export.
 struct ImportedPerson: Sendable {

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import Foundation
+import Markdown
 
 /// Turns names of an export into names that Roost accepts. A valid name stays as it is.
 enum RepairedName {

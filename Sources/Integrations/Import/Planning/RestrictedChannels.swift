@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import Foundation
+import JSON
 
 /// Which of the channels that an import would make private the administrator wants to be public.
 package struct PublicChoice: Sendable {

@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import Markdown
 
 /// A channel's topic in Roost: one line of plain text.
 struct TopicText {

@@ -1,5 +1,6 @@
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// A value of an export. A field that is absent, null or of another type reads as empty, and numbers and flags may be
 /// strings: formats have changed over the years, and other tools write them too.

@@ -1,5 +1,5 @@
-import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 extension HookPost {
     /// Translates a message in Slack's format. One that a webhook could not send, because it has too many attachments,

@@ -1,5 +1,6 @@
 import Archives
 import ClientProtocol
+import JSON
 
 /// One JSON or JSON Lines file of an export, read record by record.
 struct RecordFile {

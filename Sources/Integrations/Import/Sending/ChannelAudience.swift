@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
 
 /// Compares the members of a channel from an earlier run with those of the export, before any message is added.
 struct ChannelAudience {

@@ -1,7 +1,8 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// Imports one channel. Every step can be repeated: the channel's shard knows how far it has come.
 struct ChannelImport: Sendable {

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
-import HookPayloads
+import Markdown
+import SlackFormat
 
 /// Turns a channel's sorted records into batches of the messages that the cluster does not have yet.
 struct ChannelMessages {

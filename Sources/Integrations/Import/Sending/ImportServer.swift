@@ -1,5 +1,5 @@
-import ClientProtocol
 import Foundation
+import JSON
 
 /// The connection to a cluster, as an administrator.
 package protocol ImportServer: Sendable {

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
-import HookPayloads
+import Markdown
+import SlackFormat
 
 /// One message in Roost. A record with too much text or too many files has several.
 struct MessagePart: Sendable {

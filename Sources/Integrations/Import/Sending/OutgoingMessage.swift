@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// A message as the cluster takes it.
 struct OutgoingMessage: Sendable {

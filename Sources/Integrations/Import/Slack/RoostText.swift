@@ -1,5 +1,6 @@
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// Reads `roost_text`, in which Roost's own exports keep the Markdown that `mrkdwn` cannot express.
 ///

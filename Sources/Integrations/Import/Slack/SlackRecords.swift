@@ -1,5 +1,7 @@
 import ClientProtocol
-import HookPayloads
+import JSON
+import Markdown
+import SlackFormat
 
 /// Turns the records of one Slack channel into messages.
 struct SlackRecords {

@@ -1,5 +1,6 @@
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// Translates a Slack message: its `mrkdwn`, or the blocks that Slack shows instead, and its attachments.
 enum SlackText {

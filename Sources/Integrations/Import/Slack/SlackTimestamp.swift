@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// Slack's `ts`, which is both a message's time and its id in the channel.
 struct SlackTimestamp: Hashable, Comparable {

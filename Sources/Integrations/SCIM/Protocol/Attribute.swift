@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// The definition of an attribute (RFC 7643, section 7). A schema is treated as a complex attribute named by its URN.
 struct Attribute: Sendable, Hashable {

@@ -1,5 +1,5 @@
 import ChatModel
-import ClientProtocol
+import JSON
 
 /// The documents with which the API describes itself.
 struct Discovery {

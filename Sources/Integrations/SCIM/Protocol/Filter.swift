@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// A filter (RFC 7644, section 3.4.2.2) whose attributes are resolved.
 indirect enum Filter: Sendable {

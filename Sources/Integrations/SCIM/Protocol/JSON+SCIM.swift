@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 extension JSONObject {
     /// Leaves out the nil values.

@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 struct PathStep: Sendable {
     let attribute: Attribute

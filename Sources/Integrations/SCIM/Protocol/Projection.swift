@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// Applies `attributes` or `excludedAttributes` to a resource.
 struct Projection: Sendable {

@@ -1,5 +1,6 @@
 import ChatService
 import ClientProtocol
+import JSON
 
 /// An error in the format of RFC 7644, section 3.12.
 struct SCIMError: Error, Hashable {

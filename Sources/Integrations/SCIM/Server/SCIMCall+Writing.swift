@@ -2,6 +2,8 @@ import ChatMachine
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
+import Markdown
 import UseCases
 
 // What changes of users and groups have in common.

@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// What a provider says about a person: OIDC claims, or SAML or LDAP attributes.
 package struct Claims: Sendable, Hashable {

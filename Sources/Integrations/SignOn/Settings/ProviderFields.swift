@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// Typed access to the fields of one provider, or of an object inside it. `null` counts as absent.
 struct ProviderFields {

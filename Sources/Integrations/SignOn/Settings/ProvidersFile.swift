@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import Foundation
+import JSON
 
 /// A mistake in `--providers`. It names the provider and the field, and never quotes a secret.
 package struct ProvidersFileError: Error, Hashable, CustomStringConvertible {

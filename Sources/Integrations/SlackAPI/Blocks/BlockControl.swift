@@ -1,5 +1,6 @@
 import ChatModel
-import ClientProtocol
+import JSON
+import Markdown
 
 /// An interactive element of validated blocks.
 package struct BlockControl: Sendable {

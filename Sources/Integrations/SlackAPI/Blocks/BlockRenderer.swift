@@ -1,7 +1,8 @@
 import ChatModel
 import ChatService
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// Adds to validated blocks what clients need: `markdown` beside Slack's markup, and `initial` on controls. So a client
 /// needs no parser for mrkdwn, and draws an app's text with the same code as a person's.

@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// Why blocks or a view are refused.
 package struct BlocksError: Error, Hashable, Sendable {

@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 extension JSONObject {
     /// Sets a member in its place. nil removes it.

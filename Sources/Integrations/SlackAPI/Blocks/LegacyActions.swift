@@ -1,4 +1,4 @@
-import ClientProtocol
+import JSON
 
 /// The buttons and menus of a legacy attachment. They are shown as an `actions` block, and an app gets them as
 /// `interactive_message`.

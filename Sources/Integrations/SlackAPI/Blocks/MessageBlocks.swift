@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 
 /// `MessageContent.blocks`: one array that shows a whole message of an app, and from which the app gets back what it sent.
 ///

@@ -1,6 +1,6 @@
 import ChatModel
-import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// What an app reads back from its message, and neither the text nor the blocks hold. It is stored as the message's last
 /// attachment.

@@ -3,7 +3,9 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
+import Markdown
+import SlackFormat
 import UseCases
 
 // Whom a text in Slack's format mentions. The translation writes references as `@name`, which is then resolved as in a

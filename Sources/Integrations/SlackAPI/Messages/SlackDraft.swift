@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// A message as a bot has written it, translated and ready to be posted.
 package struct SlackDraft: Sendable {

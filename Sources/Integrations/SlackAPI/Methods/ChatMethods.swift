@@ -1,7 +1,8 @@
 import ChatModel
 import ChatService
 import ClientProtocol
-import HookPayloads
+import JSON
+import SlackFormat
 import UseCases
 
 /// Posting, changing and deleting messages.

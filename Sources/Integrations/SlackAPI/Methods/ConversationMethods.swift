@@ -2,6 +2,8 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
+import JSON
+import Markdown
 import UseCases
 
 /// Finding, creating and changing channels.

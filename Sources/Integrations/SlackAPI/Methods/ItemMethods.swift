@@ -2,7 +2,9 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
-import HookPayloads
+import JSON
+import Markdown
+import SlackFormat
 import UseCases
 
 /// What is attached to a message: reactions, pins and files.

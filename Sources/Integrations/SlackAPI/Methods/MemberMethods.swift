@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
+import JSON
 import UseCases
 
 /// Who is in a channel.

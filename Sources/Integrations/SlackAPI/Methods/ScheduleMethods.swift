@@ -3,7 +3,8 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
+import SlackFormat
 import UseCases
 
 /// Messages that are posted later.

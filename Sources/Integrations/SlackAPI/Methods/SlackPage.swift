@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import Identity
+import JSON
 
 /// One page of a list: `limit` and `cursor` of the call, and `next_cursor` of the response.
 struct SlackPage {

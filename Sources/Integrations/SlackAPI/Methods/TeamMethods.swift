@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
+import JSON
 import UseCases
 
 /// The token, its workspace, and what the workspace has: bots, user groups and emoji.

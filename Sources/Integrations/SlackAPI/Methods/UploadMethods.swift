@@ -3,7 +3,8 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
+import SlackFormat
 import UseCases
 
 /// Slack's way to send files. Its first call does not name the channel, so the bytes wait in the channel that a bot has

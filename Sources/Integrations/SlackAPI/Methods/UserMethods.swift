@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
+import JSON
 import UseCases
 
 /// People and bots: their profiles and their presence.

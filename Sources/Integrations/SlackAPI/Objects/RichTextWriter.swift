@@ -1,5 +1,7 @@
 import ChatModel
 import ClientProtocol
+import JSON
+import Markdown
 
 /// Writes a text as the `rich_text` block that Slack adds to messages. Many apps read mentions and links from it.
 ///

@@ -2,7 +2,9 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
+import Markdown
+import SlackFormat
 
 extension SlackEncoder {
     /// The text in `mrkdwn`.

@@ -3,7 +3,8 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import Foundation
-import HookPayloads
+import JSON
+import SlackFormat
 
 /// Writes Slack's objects. It reads only this node's copy of the directory, and checks no rights.
 package struct SlackEncoder: Sendable {

@@ -3,8 +3,10 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
+import Markdown
 import SlackAPI
+import SlackFormat
 
 /// Writes the `event` objects that Slack would send for one stored event.
 struct EventWriter: Sendable {

@@ -4,6 +4,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import Foundation
+import JSON
 import Logging
 import SlackAPI
 import Synchronization

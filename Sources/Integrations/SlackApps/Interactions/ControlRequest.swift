@@ -1,4 +1,5 @@
 import ClientProtocol
+import JSON
 
 /// The body of a person's request about a control or a view.
 package struct ControlRequest: Sendable {

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
 import SlackAPI
 import UseCases
 

@@ -3,8 +3,9 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
 import SlackAPI
+import SlackFormat
 import UseCases
 
 /// An app's messages for one person in one conversation. They are frames. Only their controls are stored, so that a click

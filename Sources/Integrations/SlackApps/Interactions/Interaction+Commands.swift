@@ -3,8 +3,10 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import HookPayloads
+import JSON
+import Markdown
 import SlackAPI
+import SlackFormat
 import UseCases
 
 // Slash commands, shortcuts and the home tab: what a person starts without a control.

@@ -3,6 +3,7 @@ import ClientProtocol
 import ClusterModel
 import Crypto
 import Identity
+import JSON
 
 /// What a person did, for an app's later calls about it.
 struct InteractionClaim: Sendable, Hashable {

@@ -1,6 +1,7 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
+import JSON
 import SlackAPI
 
 /// A view's id. It names the user and the stack, so any node finds the view without an index.

@@ -4,6 +4,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import Crypto
+import JSON
 import SlackAPI
 import UseCases
 

@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 
 /// A Slack app manifest, translated into a bot and the settings of its app.
 ///

@@ -1,6 +1,7 @@
 import ChatModel
 import ChatService
 import ClientProtocol
+import JSON
 
 /// The body of a request that creates or changes an app. Its fields take precedence over its manifest.
 package struct AppRequest: Sendable {

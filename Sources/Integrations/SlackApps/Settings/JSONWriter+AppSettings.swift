@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 
 extension JSONWriter {
     /// The fields that a request can set, in the form in which it sets them.

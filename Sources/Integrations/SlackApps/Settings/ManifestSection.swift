@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import JSON
 
 /// A part of a manifest that has no effect here.
 package struct IgnoredSetting: Sendable, Hashable {

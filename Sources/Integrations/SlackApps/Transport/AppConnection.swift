@@ -3,6 +3,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import DequeModule
+import JSON
 import NIOCore
 import Synchronization
 

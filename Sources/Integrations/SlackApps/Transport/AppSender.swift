@@ -1,8 +1,8 @@
 import ChatModel
 import ChatService
-import HookDelivery
 import Logging
 import NIOCore
+import OutboundHTTP
 import Telemetry
 
 /// A node's transport: picks HTTP or Socket Mode by the app's settings.

@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 
 /// Sends payloads to apps from any node, by signed HTTP or in Socket Mode. Thread-safe.
 package protocol AppTransport: Sendable {

@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import FoundationEssentials
+import JSON
 import SlackAPI
 
 /// A payload as a Socket Mode frame.

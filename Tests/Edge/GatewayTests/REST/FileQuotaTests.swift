@@ -3,6 +3,7 @@ import ClientProtocol
 import ClusterModel
 import FilesAPI
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

@@ -6,6 +6,7 @@ import ClusterModel
 import Crypto
 import HTTPTypes
 import Hummingbird
+import JSON
 import NIOCore
 import ObjectProtocol
 import Testing

@@ -1,5 +1,6 @@
 import ClientProtocol
 import HTTPTypes
+import JSON
 import RouteKit
 import Testing
 

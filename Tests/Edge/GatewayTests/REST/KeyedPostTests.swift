@@ -3,6 +3,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

@@ -1,7 +1,7 @@
 import ChatMachine
-import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

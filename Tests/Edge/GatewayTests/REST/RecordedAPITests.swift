@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import Foundation
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

@@ -1,8 +1,8 @@
 import ChatMachine
 import ChatModel
-import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

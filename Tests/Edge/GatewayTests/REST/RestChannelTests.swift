@@ -1,8 +1,8 @@
 import ChatModel
 import ChatService
-import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

@@ -3,12 +3,12 @@ import AppsAPI
 import AuthAPI
 import ChatAPI
 import ChatModel
-import ClientProtocol
 import ClusterModel
 import FilesAPI
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import Logging
 import NIOCore
 import NIOEmbedded

@@ -1,6 +1,6 @@
 import ChatModel
-import ClientProtocol
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

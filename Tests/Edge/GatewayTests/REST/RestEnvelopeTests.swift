@@ -1,8 +1,8 @@
 import ChatModel
-import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import JSON
 import NIOCore
 import Testing
 

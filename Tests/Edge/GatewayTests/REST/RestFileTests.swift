@@ -2,6 +2,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

@@ -4,6 +4,7 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import HummingbirdCore
+import JSON
 import NIOCore
 import Testing
 

@@ -1,6 +1,7 @@
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import JSON
 import Testing
 
 @testable import Gateway

@@ -3,6 +3,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import Fanout
+import JSON
 import NIOCore
 import NIOPosix
 import Synchronization

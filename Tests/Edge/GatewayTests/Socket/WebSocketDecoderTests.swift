@@ -1,4 +1,3 @@
-import ClientProtocol
 import ClusterModel
 import NIOCore
 import Testing

@@ -1,5 +1,6 @@
 import ACME
 import ClientProtocol
+import JSON
 
 /// Whether the certificate authority is reachable, and has issued a certificate. It orders nothing.
 struct ACMECheck: DoctorCheck {

@@ -2,6 +2,7 @@ import BackupArchive
 import BackupWriter
 import ClientProtocol
 import ClusterModel
+import JSON
 import Membership
 
 /// Whether the archive can be written, holds a restore point for the key, and has no fault that its writer has noted.

@@ -2,6 +2,7 @@ import ClientProtocol
 import ClusterModel
 import Foundation
 import Gateway
+import JSON
 import NIOCore
 import NIOPosix
 import NIOSSL

@@ -1,6 +1,7 @@
 import ClientProtocol
 import Descriptors
 import Foundation
+import JSON
 import Membership
 
 /// Each connection takes a file descriptor.

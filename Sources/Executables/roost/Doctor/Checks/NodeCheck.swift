@@ -1,5 +1,6 @@
 import ClientProtocol
 import ClusterModel
+import JSON
 import Membership
 
 /// Whether the node runs, and what it says about itself.

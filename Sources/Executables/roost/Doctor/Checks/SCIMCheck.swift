@@ -1,4 +1,5 @@
 import ClientProtocol
+import JSON
 
 /// Whether SCIM still deactivates people who leave, as the running node reports it.
 struct SCIMCheck: DoctorCheck {
