@@ -1,3 +1,5 @@
+import JSON
+
 /// One field that is wrong, for a 422.
 package struct FieldError: Sendable, Hashable {
     package let field: String
