@@ -316,8 +316,8 @@ let package = Package(
 
         // Edge: HTTP and WebSocket.
         .target(name: "CPage", path: "Sources/Edge/CPage", linkerSettings: [.linkedLibrary("z")]),
-        module("Edge", "RouteKit", routeBasics + ["Markdown", nioPosix]),
-        module("Edge", "ChatAPI", routeBasics + ["RouteKit", "Markdown"]),
+        module("Edge", "RouteKit", routeBasics + ["Markdown", "ObjectProtocol", nioPosix]),
+        module("Edge", "ChatAPI", routeBasics + ["RouteKit", "Markdown", "ObjectProtocol"]),
         module("Edge", "AuthAPI", routeBasics + ["RouteKit", "SignOn"]),
         module(
             "Edge", "FilesAPI",
