@@ -22,6 +22,13 @@ import Testing
         #expect(lines.count == ProblemCode.allCases.count)
     }
 
+    @Test func `the page lists exactly the codes of field errors`() throws {
+        let section = try #require(self.page.components(separatedBy: "\n## ").first { $0.hasPrefix("Field errors") })
+        let table = try #require(section.components(separatedBy: "\n| code |").last)
+        let listed = table.matches(of: /\n\| `([a-z_]+)` \|/).map { String($0.1) }
+        #expect(listed == FieldErrorCode.allCases.map(\.rawValue))
+    }
+
     @Test func `every close code stands on the page with what the client does`() {
         for code in CloseCode.allCases {
             let line = self.page.split(separator: "\n").first { $0.hasPrefix("| \(code.rawValue) |") }

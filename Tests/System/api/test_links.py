@@ -54,7 +54,7 @@ def test_a_link_is_shown_as_its_page_describes_itself(site):
         assert preview(ada, f"http://{allowed}/none").status_code == 204
         # The node's own port, which nobody has allowed.
         assert preview(ada, cluster.nodes[0].http + "/").status_code == 204
-        assert preview(ada, "").json()["errors"] == [{"field": "url", "detail": "is required"}]
+        assert preview(ada, "").json()["errors"] == [{"field": "url", "detail": "is required", "code": "required"}]
 
 
 def test_previews_can_be_off(site):

@@ -82,7 +82,7 @@ def test_a_blank_message_is_refused_and_the_refusal_says_so(cluster, ada, room, 
     def check(answer):
         check_problem(answer, 422, "invalid")
         [error] = answer.json()["errors"]
-        assert error["field"] == "text" and "blank" in error["detail"]
+        assert (error["field"], error["code"]) == ("text", "blank") and "blank" in error["detail"]
 
     root = ada.say(room, "root")["id"]
     later = (datetime.now(timezone.utc) + timedelta(hours=1)).isoformat()
@@ -99,7 +99,7 @@ def test_a_blank_message_is_refused_and_the_refusal_says_so(cluster, ada, room, 
             for request in ({"type": "send", "channel_id": room}, {"type": "edit", "message_id": root}):
                 await socket.send(json.dumps(request | {"text": text, "ref": 1}))
                 answer = await frame(socket, "error")
-                assert answer["code"] == "invalid" and "blank" in answer["errors"][0]["detail"]
+                assert answer["code"] == "invalid" and answer["errors"][0]["code"] == "blank"
     run(socket())
 
 

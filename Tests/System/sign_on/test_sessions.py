@@ -155,7 +155,7 @@ def test_a_token_whose_session_has_ended_is_active_on_no_node(cluster, ada, ben)
 def test_an_invalid_registration_names_the_field(cluster, body):
     answer = cleartext.post(cluster.nodes[0].http + "/auth/register", json=body, timeout=20)
     assert answer.status_code == 422, answer.text
-    assert answer.json()["errors"] and all({"field", "detail"} <= set(e) for e in answer.json()["errors"])
+    assert answer.json()["errors"] and all({"field", "detail", "code"} <= set(e) for e in answer.json()["errors"])
 
 
 def test_the_registration_setting_decides():

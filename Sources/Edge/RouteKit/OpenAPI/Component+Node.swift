@@ -23,9 +23,27 @@ extension Component {
                 "With `conflict`: why a bot or an app did not carry out a command or an interaction.")),
         .sometimes(
             "errors",
-            .described(
-                .array(.object([.init("field", .text), .init("detail", .text)])), "One entry for each invalid field.")),
+            .described(.array(Self.fieldErrorSchema), "One entry for each invalid field.")),
     ])
+
+    private static let fieldErrorSchema = Schema.object([
+        .init("field", .text),
+        .init("detail", .text),
+        .sometimes(
+            "code",
+            .described(
+                .choice { (code: FieldErrorCode) in code.rawValue },
+                "What is wrong. Older nodes send none, and newer ones may add codes: show `detail` then.")),
+        .sometimes("min", .described(Self.limitSchema, "The lowest allowed value or size.")),
+        .sometimes("max", .described(Self.limitSchema, "The highest allowed value or size.")),
+        .sometimes(
+            "unit",
+            .described(
+                .choice { (unit: Violation.Unit) in unit.rawValue },
+                "What `min` and `max` count. Absent if they limit the value itself.")),
+    ])
+
+    private static let limitSchema = Schema.integer(Int64.min...Int64.max)
 
     static let clusterStatusSchema = Schema.object([
         .init("cluster_id", .nullable(.text)),
