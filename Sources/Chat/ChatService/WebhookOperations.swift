@@ -38,7 +38,7 @@ package struct WebhookQueue: Hashable, Sendable {
         }
     }
 
-    package enum Reason: UInt8, NamedCase, Sendable, Hashable, ByteCoded {
+    package enum Reason: UInt16, NamedCase, Sendable, Hashable, ByteCoded {
         /// The receiver asked for it.
         case rateLimited = 1
         /// Too many consecutive requests failed.

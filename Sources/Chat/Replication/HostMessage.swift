@@ -27,7 +27,7 @@ package struct SnapshotID: Hashable, Sendable {
 }
 
 /// Why a replica takes no snapshot now.
-package enum SnapshotRefusal: UInt8, Sendable {
+package enum SnapshotRefusal: UInt16, Sendable {
     /// As many arrive there as may at once: ask again in a moment.
     case busy = 1
     /// No such replica lives there.
@@ -117,21 +117,26 @@ extension SnapshotID: Wire {
     package init(from reader: inout ByteReader) throws(WireError) { self.init(try reader.read()) }
 }
 
+extension SnapshotRefusal: ByteCoded {
+    package static var wireName: StaticStringName { "snapshot refusal" }
+}
+
 extension HostMessage.Body: Wire {
     /// For ever.
-    private enum Kind {
-        static let offer: UInt8 = 1
-        static let chunk: UInt8 = 2
-        static let progress: UInt8 = 3
-        static let taken: UInt8 = 4
-        static let refused: UInt8 = 5
-        static let stateWanted: UInt8 = 6
-        static let membershipAsked: UInt8 = 7
-        static let leftOut: UInt8 = 8
-        static let lost: UInt8 = 9
-        static let scrubAsked: UInt8 = 10
-        static let scrubReport: UInt8 = 11
-        static let stateDiffers: UInt8 = 12
+    private enum Kind: UInt16, ByteCoded {
+        case offer = 1
+        case chunk = 2
+        case progress = 3
+        case taken = 4
+        case refused = 5
+        case stateWanted = 6
+        case membershipAsked = 7
+        case leftOut = 8
+        case lost = 9
+        case scrubAsked = 10
+        case scrubReport = 11
+        case stateDiffers = 12
+        static var wireName: StaticStringName { "host message" }
     }
 
     package func encode(into writer: inout ByteWriter) {
@@ -156,7 +161,7 @@ extension HostMessage.Body: Wire {
         case .refused(let id, let refusal):
             writer.write(Kind.refused)
             writer.write(id)
-            writer.write(refusal.rawValue)
+            writer.write(refusal)
         case .stateWanted(let index):
             writer.write(Kind.stateWanted)
             writer.write(index)
@@ -177,31 +182,23 @@ extension HostMessage.Body: Wire {
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
-        let kind = try reader.read(UInt8.self)
-        switch kind {
-        case Kind.offer: self = .offer(try reader.read())
-        case Kind.chunk:
+        switch try reader.read(Kind.self) {
+        case .offer: self = .offer(try reader.read())
+        case .chunk:
             self = .chunk(
                 try reader.read(), offset: try reader.readVariable(),
                 bytes: try reader.readBytes(max: HostMessage.chunkBytesMax))
-        case Kind.progress:
+        case .progress:
             self = .progress(try reader.read(), offset: try reader.readVariable(), rewind: try reader.read(Bool.self))
-        case Kind.taken: self = .taken(try reader.read(), through: try reader.read())
-        case Kind.refused:
-            let id: SnapshotID = try reader.read()
-            let raw = try reader.read(UInt8.self)
-            guard let refusal = SnapshotRefusal(rawValue: raw) else {
-                throw .unknownKind(UInt64(raw), of: "snapshot refusal")
-            }
-            self = .refused(id, refusal)
-        case Kind.stateWanted: self = .stateWanted(above: try reader.read())
-        case Kind.membershipAsked: self = .membershipAsked
-        case Kind.leftOut: self = .leftOut(at: try reader.read())
-        case Kind.lost: self = .lost
-        case Kind.scrubAsked: self = .scrubAsked(at: try reader.read())
-        case Kind.scrubReport: self = .scrubReport(at: try reader.read(), try reader.read())
-        case Kind.stateDiffers: self = .stateDiffers
-        default: throw .unknownKind(UInt64(kind), of: "host message")
+        case .taken: self = .taken(try reader.read(), through: try reader.read())
+        case .refused: self = .refused(try reader.read(), try reader.read())
+        case .stateWanted: self = .stateWanted(above: try reader.read())
+        case .membershipAsked: self = .membershipAsked
+        case .leftOut: self = .leftOut(at: try reader.read())
+        case .lost: self = .lost
+        case .scrubAsked: self = .scrubAsked(at: try reader.read())
+        case .scrubReport: self = .scrubReport(at: try reader.read(), try reader.read())
+        case .stateDiffers: self = .stateDiffers
         }
     }
 }

@@ -77,23 +77,23 @@ extension ForwardedOutcome: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .applied(let result):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(result)
         case .notLeader(let leader):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(leader)
         case .overloaded:
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
         case .storageFull:
-            writer.write(UInt8(4))
+            writer.write(tag: 4)
         case .posted(let seq, let time):
-            writer.write(UInt8(5))
+            writer.write(tag: 5)
             writer.writeVariable(seq)
             writer.write(time)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .applied(try reader.read())
         case 2: self = .notLeader(try reader.readOptional())
         case 3: self = .overloaded
@@ -123,19 +123,19 @@ extension ReadReply: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .answer(let answer):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(answer)
         case .notLeader(let leader):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(leader)
         case .unavailable:
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
         case .overloaded:
-            writer.write(UInt8(4))
+            writer.write(tag: 4)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .answer(try reader.read())
         case 2: self = .notLeader(try reader.readOptional())
         case 3: self = .unavailable
@@ -159,30 +159,30 @@ extension InterestChange: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .subscribe(let channel, let seq):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(channel)
             writer.writeVariable(seq)
         case .unsubscribe(let channel):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(channel)
         case .watch(let user):
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
             writer.write(user)
         case .unwatch(let user):
-            writer.write(UInt8(4))
+            writer.write(tag: 4)
             writer.write(user)
         case .renew:
-            writer.write(UInt8(5))
+            writer.write(tag: 5)
         case .absentChannel(let channel):
-            writer.write(UInt8(6))
+            writer.write(tag: 6)
             writer.write(channel)
         case .absentUser(let user):
-            writer.write(UInt8(7))
+            writer.write(tag: 7)
             writer.write(user)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .subscribe(try reader.read(), after: try reader.readVariable())
         case 2: self = .unsubscribe(try reader.read())
         case 3: self = .watch(try reader.read())

@@ -81,22 +81,22 @@ extension CallError {
 extension CallError: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
-        case .unreachable: writer.write(UInt8(1))
-        case .deadlineExceeded: writer.write(UInt8(2))
-        case .unknownTarget: writer.write(UInt8(3))
-        case .unknownActor: writer.write(UInt8(4))
-        case .badArgument: writer.write(UInt8(5))
-        case .overloaded: writer.write(UInt8(6))
+        case .unreachable: writer.write(tag: 1)
+        case .deadlineExceeded: writer.write(tag: 2)
+        case .unknownTarget: writer.write(tag: 3)
+        case .unknownActor: writer.write(tag: 4)
+        case .badArgument: writer.write(tag: 5)
+        case .overloaded: writer.write(tag: 6)
         case .application(let code, let detail):
-            writer.write(UInt8(7))
+            writer.write(tag: 7)
             writer.write(code)
             writer.write(Self.bounded(detail))
-        case .tooLarge: writer.write(UInt8(8))
+        case .tooLarge: writer.write(tag: 8)
         }
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .unreachable
         case 2: self = .deadlineExceeded
         case 3: self = .unknownTarget

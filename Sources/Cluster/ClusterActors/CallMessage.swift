@@ -31,30 +31,30 @@ enum CallMessage {
     static func write(_ head: Head, into writer: inout ByteWriter) {
         switch head {
         case .call(let id, let target, let instance, let millisecondsLeft):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.writeVariable(id)
             writer.write(target)
             writer.writeVariable(instance)
             writer.write(millisecondsLeft)
         case .oneWay(let target, let instance):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(target)
             writer.writeVariable(instance)
         case .answer(let id):
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
             writer.writeVariable(id)
         case .failure(let id, let error):
-            writer.write(UInt8(4))
+            writer.write(tag: 4)
             writer.writeVariable(id)
             writer.write(error)
         case .part(let id):
-            writer.write(UInt8(5))
+            writer.write(tag: 5)
             writer.writeVariable(id)
         }
     }
 
     static func readHead(_ reader: inout ByteReader) throws(WireError) -> Head {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1:
             return .call(
                 id: try reader.readVariable(), target: try reader.read(), instance: try reader.readVariable(),

@@ -25,18 +25,18 @@ extension JoinAnswer: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .welcome(let registry, let shardCount):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(registry)
             writer.write(shardCount)
         case .later:
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
         case .refused(let code):
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
             writer.write(code)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .welcome(try reader.read(), shardCount: try reader.read())
         case 2: self = .later
         case 3: self = .refused(try reader.read())

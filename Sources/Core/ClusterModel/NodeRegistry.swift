@@ -1,7 +1,7 @@
 // Who is a member: the directory's registry of nodes. Gossip says who answers; this says who belongs.
 
 /// What the registry says of a node. The order is the way through life.
-package enum NodeState: UInt8, Sendable, Hashable, CaseIterable {
+package enum NodeState: UInt16, Sendable, Hashable, CaseIterable {
     /// Registered, catching up as a learner of the directory.
     case joining = 1
     /// Holds replicas.
@@ -103,13 +103,8 @@ extension NodeRegistry {
     }
 }
 
-extension NodeState: Wire {
-    package func encode(into writer: inout ByteWriter) { writer.write(self.rawValue) }
-    package init(from reader: inout ByteReader) throws(WireError) {
-        let raw = try reader.read(UInt8.self)
-        guard let state = NodeState(rawValue: raw) else { throw .unknownKind(UInt64(raw), of: "NodeState") }
-        self = state
-    }
+extension NodeState: ByteCoded {
+    package static var wireName: StaticStringName { "NodeState" }
 }
 
 extension NodeRecord: Wire {

@@ -40,17 +40,17 @@ extension Payload: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .noop:
-            writer.write(UInt8(0))
+            writer.write(tag: 0)
         case .command(let bytes):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(bytes)
         case .configuration(let configuration):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(configuration)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 0: self = .noop
         case 1: self = .command(try reader.readBytes(max: Entry.commandBytesMax))
         case 2: self = .configuration(try reader.read())

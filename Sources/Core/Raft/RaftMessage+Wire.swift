@@ -1,24 +1,24 @@
 import ClusterModel
 
-// The numbers of the message kinds. A number keeps its meaning for ever; 17 to 127 are free.
+// The numbers of the message kinds. A number keeps its meaning for ever, and must not have the bit 0x80.
 extension RaftMessage.Body {
     private enum Kind {
-        static let preVote: UInt8 = 1
-        static let preVoteReply: UInt8 = 2
-        static let vote: UInt8 = 3
-        static let voteReply: UInt8 = 4
-        static let append: UInt8 = 5
-        static let appendAccepted: UInt8 = 6
-        static let appendRejected: UInt8 = 7
-        static let heartbeat: UInt8 = 8
-        static let heartbeatReply: UInt8 = 9
-        static let commit: UInt8 = 10
-        static let timeoutNow: UInt8 = 11
-        static let newerTerm: UInt8 = 12
-        static let removed: UInt8 = 13
-        static let repairQuery: UInt8 = 14
-        static let repairTarget: UInt8 = 15
-        static let damagedHeartbeatReply: UInt8 = 16
+        static let preVote: UInt16 = 1
+        static let preVoteReply: UInt16 = 2
+        static let vote: UInt16 = 3
+        static let voteReply: UInt16 = 4
+        static let append: UInt16 = 5
+        static let appendAccepted: UInt16 = 6
+        static let appendRejected: UInt16 = 7
+        static let heartbeat: UInt16 = 8
+        static let heartbeatReply: UInt16 = 9
+        static let commit: UInt16 = 10
+        static let timeoutNow: UInt16 = 11
+        static let newerTerm: UInt16 = 12
+        static let removed: UInt16 = 13
+        static let repairQuery: UInt16 = 14
+        static let repairTarget: UInt16 = 15
+        static let damagedHeartbeatReply: UInt16 = 16
     }
 
     /// Bounds the array that foreign bytes can make us reserve.
@@ -32,12 +32,12 @@ extension RaftMessage.Body {
 // with every number of variable length: an idle group's heartbeat is about eight bytes. On its own a message
 // begins with the two nodes, 32 bytes more.
 extension RaftMessage {
-    private static let incarnationFollows: UInt8 = 0x80
+    private static let incarnationFollows: UInt16 = 0x80
 
     /// The form without the nodes, which the reader has to know.
     package func encode(withoutNodesInto writer: inout ByteWriter) {
         let hasIncarnation = self.incarnation != .founding
-        writer.write(self.body.kind | (hasIncarnation ? Self.incarnationFollows : 0))
+        writer.write(tag: self.body.kind | (hasIncarnation ? Self.incarnationFollows : 0))
         if hasIncarnation { writer.write(self.incarnation) }
         writer.write(self.from.id)
         writer.write(self.to.id)
@@ -49,7 +49,7 @@ extension RaftMessage {
     package init(
         from reader: inout ByteReader, sender: NodeID, receiver: NodeID
     ) throws(WireError) {
-        let kind = try reader.read(UInt8.self)
+        let kind = try reader.readTag()
         let incarnation: GroupIncarnation = kind & Self.incarnationFollows == 0 ? .founding : try reader.read()
         self.init(
             from: Replica(id: try reader.read(), node: sender), to: Replica(id: try reader.read(), node: receiver),
@@ -72,7 +72,7 @@ extension RaftMessage: Wire {
 }
 
 extension RaftMessage.Body {
-    fileprivate var kind: UInt8 {
+    fileprivate var kind: UInt16 {
         switch self {
         case .preVote: return Kind.preVote
         case .preVoteReply: return Kind.preVoteReply
@@ -98,14 +98,14 @@ extension RaftMessage.Body {
             writer.write(lastIndex)
             writer.write(lastTerm)
         case .preVoteReply(let verdict, let asked):
-            writer.write(verdict.rawValue)
+            writer.write(verdict)
             writer.write(asked)
         case .vote(let lastIndex, let lastTerm, let isTransfer):
             writer.write(lastIndex)
             writer.write(lastTerm)
             writer.write(isTransfer)
         case .voteReply(let verdict):
-            writer.write(verdict.rawValue)
+            writer.write(verdict)
         case .append(let previousIndex, let previousTerm, let entries, let commit):
             writer.write(previousIndex)
             writer.write(previousTerm)
@@ -132,17 +132,17 @@ extension RaftMessage.Body {
         }
     }
 
-    fileprivate init(kind: UInt8, from reader: inout ByteReader) throws(WireError) {
+    fileprivate init(kind: UInt16, from reader: inout ByteReader) throws(WireError) {
         switch kind {
         case Kind.preVote:
             self = .preVote(lastIndex: try reader.readIndex(), lastTerm: try reader.readTerm())
         case Kind.preVoteReply:
-            self = .preVoteReply(try reader.readVerdict(), asked: try reader.readTerm())
+            self = .preVoteReply(try reader.read(), asked: try reader.readTerm())
         case Kind.vote:
             self = .vote(
                 lastIndex: try reader.readIndex(), lastTerm: try reader.readTerm(), isTransfer: try reader.read())
         case Kind.voteReply:
-            self = .voteReply(try reader.readVerdict())
+            self = .voteReply(try reader.read())
         case Kind.append:
             let previousIndex = try reader.readIndex()
             let previousTerm = try reader.readTerm()
@@ -180,9 +180,6 @@ extension RaftMessage.Body {
     }
 }
 
-extension ByteReader {
-    fileprivate mutating func readVerdict() throws(WireError) -> RaftMessage.Verdict {
-        guard let verdict = RaftMessage.Verdict(rawValue: try self.read(UInt8.self)) else { throw .invalid("Verdict") }
-        return verdict
-    }
+extension RaftMessage.Verdict: ByteCoded {
+    package static var wireName: StaticStringName { "Verdict" }
 }

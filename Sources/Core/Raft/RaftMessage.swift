@@ -24,7 +24,7 @@ package struct RaftMessage: Hashable, Sendable {
     }
 
     /// A voter's answer.
-    package enum Verdict: UInt8, Hashable, Sendable {
+    package enum Verdict: UInt16, Hashable, Sendable {
         case denied = 0
         case granted = 1
         /// From a voter whose disk has lost something: counts only if every voter grants, since then the best

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// What a surviving node has of one group.
 package struct ReplicaReport: Hashable, Sendable {
-    package enum Condition: UInt8, Hashable, Sendable {
+    package enum Condition: UInt16, Hashable, Sendable {
         case sound = 1
         /// Its log is whole, so its vote counts, but a part of its history cannot be read.
         case fileDamaged = 2
@@ -157,6 +157,10 @@ package struct RecoveryPlan: Sendable {
     }
 }
 
+extension ReplicaReport.Condition: ByteCoded {
+    package static var wireName: StaticStringName { "replica condition" }
+}
+
 extension ReplicaReport: Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.shard)
@@ -164,7 +168,7 @@ extension ReplicaReport: Wire {
         writer.write(self.lastTerm)
         writer.write(self.lastIndex)
         writer.write(self.configuration)
-        writer.write(self.condition.rawValue)
+        writer.write(self.condition)
         writer.write(self.isLeading)
         writer.write(self.appliedAt)
     }
@@ -175,8 +179,7 @@ extension ReplicaReport: Wire {
         self.lastTerm = try reader.read()
         self.lastIndex = try reader.read()
         self.configuration = try reader.read()
-        guard let condition = Condition(rawValue: try reader.read()) else { throw .invalid("replica condition") }
-        self.condition = condition
+        self.condition = try reader.read()
         self.isLeading = try reader.read()
         self.appliedAt = try reader.read()
     }

@@ -12,13 +12,8 @@ extension Incarnation: Wire {
     }
 }
 
-extension MemberStatus: Wire {
-    package func encode(into writer: inout ByteWriter) { writer.write(self.rawValue) }
-    package init(from reader: inout ByteReader) throws(WireError) {
-        let raw = try reader.read(UInt8.self)
-        guard let status = MemberStatus(rawValue: raw) else { throw .unknownKind(UInt64(raw), of: "MemberStatus") }
-        self = status
-    }
+extension MemberStatus: ByteCoded {
+    package static var wireName: StaticStringName { "MemberStatus" }
 }
 
 extension GossipMember: Wire {

@@ -38,7 +38,7 @@ extension Incarnation: CustomStringConvertible {
 }
 
 /// How a member is believed to be. Of two beliefs of one incarnation the later case wins.
-package enum MemberStatus: UInt8, Sendable, Hashable, CaseIterable {
+package enum MemberStatus: UInt16, Sendable, Hashable, CaseIterable {
     case alive = 1
     /// Did not answer somebody; has seconds to object.
     case suspect = 2

@@ -55,25 +55,25 @@ extension SWIMMessage.Kind: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .ping(let number):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(number)
         case .pingRequest(let number, let target):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(number)
             writer.write(target)
         case .ack(let number):
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
             writer.write(number)
         case .nack(let number):
-            writer.write(UInt8(4))
+            writer.write(tag: 4)
             writer.write(number)
         case .gossip:
-            writer.write(UInt8(5))
+            writer.write(tag: 5)
         case .syncRequest(let rumours):
-            writer.write(UInt8(6))
+            writer.write(tag: 6)
             writer.write(rumours)
         case .syncReply(let rumours):
-            writer.write(UInt8(7))
+            writer.write(tag: 7)
             writer.write(rumours)
         }
     }
@@ -82,7 +82,7 @@ extension SWIMMessage.Kind: Wire {
         func table() throws(WireError) -> [Rumour] {
             try reader.readArray(bytesEach: Rumour.bytesMin, max: SWIMMessage.membersMax)
         }
-        let raw = try reader.read(UInt8.self)
+        let raw = try reader.readTag()
         switch raw {
         case 1: self = .ping(try reader.read())
         case 2: self = .pingRequest(try reader.read(), target: try reader.read())

@@ -3,7 +3,7 @@ import ClusterModel
 
 /// What a node says about its part in the backup.
 package struct WriterReport: Hashable, Sendable {
-    package enum Role: UInt8, Hashable, Sendable, ByteCoded {
+    package enum Role: UInt16, Hashable, Sendable, ByteCoded {
         /// The node has no `--backup-to`.
         case off = 1
         case standby = 2
@@ -56,7 +56,7 @@ package struct PointRequest: Hashable, Sendable, Wire {
 }
 
 /// What an operator can ask of the writer besides a point.
-package enum WriterOrder: UInt8, Hashable, Sendable, ByteCoded {
+package enum WriterOrder: UInt16, Hashable, Sendable, ByteCoded {
     case accept = 1
     case scrub = 2
     package static var wireName: StaticStringName { "WriterOrder" }

@@ -55,7 +55,7 @@ extension FileGrant {
     package init?(accessKey: String) {
         let letters = Array(accessKey)
         guard (81...96).contains(letters.count), let purpose = Purpose(rawValue: letters[0]),
-            let role = letters[1].wholeNumberValue.flatMap({ Role(rawValue: UInt8($0)) }),
+            let role = letters[1].wholeNumberValue.flatMap(UInt16.init(exactly:)).flatMap(Role.init(rawValue:)),
             let seconds = Int64(String(letters[80...]), radix: 36), (0...Int64(UInt32.max)).contains(seconds)
         else { return nil }
         func pair(_ start: Int) -> (UInt64, UInt64)? { Base32.pair(String(letters[start..<start + 26]).utf8) }

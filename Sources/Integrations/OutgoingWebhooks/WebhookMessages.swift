@@ -81,19 +81,19 @@ package enum PingReply: Wire, Equatable {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .sent(let outcome):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(outcome.status ?? 0)
             writer.write(outcome.failure)
             writer.write(outcome.milliseconds)
             writer.write(outcome.answer)
         case .notLeader(let leader):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(leader)
         }
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1:
             let status = try reader.read(UInt16.self)
             self = .sent(

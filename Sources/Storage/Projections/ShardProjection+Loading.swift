@@ -56,8 +56,8 @@ extension ShardProjection {
         let rows = try Row.fetchCursor(db, sql: "SELECT kind, key, value FROM record ORDER BY kind, key")
         while let row = try rows.next() {
             let raw: Int64 = row[0]
-            guard let kind = UInt8(exactly: raw).flatMap(RecordKind.init(rawValue:)) else {
-                throw RestoreError.unknownKind(UInt8(truncatingIfNeeded: raw))
+            guard let kind = UInt16(exactly: raw).flatMap(RecordKind.init(rawValue:)) else {
+                throw RestoreError.unknownKind(raw)
             }
             try machine.restore(.record(kind, key: Self.bytes(row, 1), value: Self.bytes(row, 2)))
         }

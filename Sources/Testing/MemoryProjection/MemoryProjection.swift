@@ -8,10 +8,10 @@ import ClusterModel
 package struct MemoryProjection: Sendable {
     /// A row's place in the tables `record` and `item`.
     package struct Place: Hashable, Comparable, Sendable {
-        package let kind: UInt8
+        package let kind: UInt16
         package let key: [UInt8]
 
-        package init(kind: UInt8, key: [UInt8]) {
+        package init(kind: UInt16, key: [UInt8]) {
             self.kind = kind
             self.key = key
         }
@@ -98,7 +98,7 @@ package struct MemoryProjection: Sendable {
         into machine: inout ShardMachine, appliedIndex: LogIndex, stateHash: UInt64
     ) throws(RestoreError) {
         for (place, value) in self.records.sorted(by: { $0.key < $1.key }) {
-            guard let kind = RecordKind(rawValue: place.kind) else { throw .unknownKind(place.kind) }
+            guard let kind = RecordKind(rawValue: place.kind) else { throw .unknownKind(Int64(place.kind)) }
             try machine.restore(.record(kind, key: place.key, value: value))
         }
         var keys: [(key: StoredKey, event: DurableEvent)] = []
@@ -119,12 +119,12 @@ package struct MemoryProjection: Sendable {
 
 extension ItemKind {
     /// Whose keys begin with a channel and a seq.
-    fileprivate static let ofMessages: Set<UInt8> = [Self.messageText.rawValue, Self.edit.rawValue]
+    fileprivate static let ofMessages: Set<UInt16> = [Self.messageText.rawValue, Self.edit.rawValue]
 }
 
 extension RecordKind {
     /// Whose keys begin with a channel and a seq.
-    fileprivate static let ofMessages: Set<UInt8> = [
+    fileprivate static let ofMessages: Set<UInt16> = [
         Self.messageState.rawValue, Self.reaction.rawValue, Self.thread.rawValue, Self.follow.rawValue,
     ]
 }

@@ -108,7 +108,7 @@ final class NodeProjection: ReplicaProjection, @unchecked Sendable {
         for table in [self.rows.records, self.rows.items] {
             writer.writeVariable(UInt64(table.count))
             for (place, value) in table.sorted(by: { $0.key < $1.key }) {
-                writer.write(place.kind)
+                writer.write(tag: place.kind)
                 writer.write(place.key)
                 writer.write(value)
             }
@@ -147,7 +147,7 @@ final class NodeProjection: ReplicaProjection, @unchecked Sendable {
     private static func table(_ reader: inout ByteReader) throws(WireError) -> [Place: [UInt8]] {
         var table: [Place: [UInt8]] = [:]
         for _ in 0..<(try reader.readCount(bytesEach: 3)) {
-            let kind = try reader.read(UInt8.self)
+            let kind = try reader.readTag()
             let key = try reader.readBytes(max: 1 << 20)
             table[Place(kind: kind, key: key)] = try reader.readBytes(max: 1 << 20)
         }

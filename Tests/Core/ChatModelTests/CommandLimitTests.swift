@@ -92,7 +92,7 @@ import Testing
         // Nothing in the full layout: no log holds it.
         let empty = MessageContent(text: "hello", clientID: "c", thread: nil)
         #expect(throws: WireError.self) {
-            try EventBody(encoded: [EventKind.richMessageCreated.rawValue] + empty.encoded)
+            try EventBody(encoded: EventKind.richMessageCreated.encoded + empty.encoded)
         }
     }
 

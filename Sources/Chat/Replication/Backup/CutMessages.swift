@@ -16,18 +16,18 @@ package enum CutRequest: Hashable, Sendable {
 extension CutRequest: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
-        case .survey: writer.write(UInt8(1))
+        case .survey: writer.write(tag: 1)
         case .hold(let round, let milliseconds):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(round)
             writer.write(milliseconds)
         case .release(let round):
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
             writer.write(round)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .survey
         case 2: self = .hold(round: try reader.read(), milliseconds: try reader.read())
         case 3: self = .release(round: try reader.read())

@@ -17,19 +17,19 @@ package enum ScrubReport: Hashable, Sendable {
 extension ScrubReport: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
-        case .idle: writer.write(UInt8(1))
-        case .busy: writer.write(UInt8(2))
-        case .running: writer.write(UInt8(3))
+        case .idle: writer.write(tag: 1)
+        case .busy: writer.write(tag: 2)
+        case .running: writer.write(tag: 3)
         case .digest(let digest):
-            writer.write(UInt8(4))
+            writer.write(tag: 4)
             writer.write(digest)
-        case .repaired: writer.write(UInt8(5))
-        case .damaged: writer.write(UInt8(6))
+        case .repaired: writer.write(tag: 5)
+        case .damaged: writer.write(tag: 6)
         }
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .idle
         case 2: self = .busy
         case 3: self = .running

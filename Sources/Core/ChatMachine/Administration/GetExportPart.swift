@@ -25,7 +25,7 @@ package enum GetExportPart: Query {
         }
     }
 
-    private enum Part: UInt8, ByteCoded {
+    private enum Part: UInt16, ByteCoded {
         case channels = 1
         case channel = 2
         case members = 3

@@ -24,7 +24,7 @@ package struct LoggedPost: Sendable {
     ///   mean is said by `LoggedCommand`.
     package init?(encoded bytes: [UInt8], in range: Range<Int>) {
         guard range.count > Self.kindOffset,
-            bytes[range.lowerBound + Self.kindOffset] == CommandKind.postMessage.rawValue
+            UInt16(bytes[range.lowerBound + Self.kindOffset]) == CommandKind.postMessage.rawValue
         else { return nil }
         var reader = ByteReader(bytes, in: range)
         do throws(WireError) {
@@ -38,7 +38,7 @@ package struct LoggedPost: Sendable {
     /// - Parameter bytes: the binary form of a `LoggedCommand`, and nothing else.
     package init?(encoded bytes: [UInt8]) { self.init(encoded: bytes, in: 0..<bytes.count) }
 
-    /// Behind the schema's version and the time.
+    /// After the schema's version and the time. A post's tag is one byte, with which no longer tag begins.
     private static let kindOffset = 9
 
     private init(from reader: inout ByteReader) throws(WireError) {
@@ -50,7 +50,7 @@ package struct LoggedPost: Sendable {
     init(commandFrom reader: inout ByteReader, at: Timestamp, rules: FeatureVersion) throws(WireError) {
         self.rules = rules
         self.at = at
-        _ = try reader.read(UInt8.self)
+        _ = try reader.readTag()
         self.channel = try reader.read()
         let start = reader.position
         self.text = try reader.readRange(max: WireLimits.text)

@@ -13,7 +13,7 @@ package struct ReceivedPost: Sendable {
     package init?(from reader: inout ByteReader) {
         let start = reader.position
         let bytes = reader.array
-        guard reader.remaining > 0, bytes[start] == CommandKind.postMessage.rawValue else { return nil }
+        guard reader.remaining > 0, UInt16(bytes[start]) == CommandKind.postMessage.rawValue else { return nil }
         do throws(WireError) {
             guard try LoggedPost(commandFrom: &reader, at: .zero, rules: .first).isWellFormed(in: bytes) else {
                 throw .invalid("ReceivedPost")

@@ -2,7 +2,7 @@ import ChatModel
 import ClusterModel
 
 /// The numbers of queries between nodes, for ever, and whose they are: two lines for each.
-package enum QueryKind: UInt8, Sendable, Hashable, CaseIterable, ByteCoded {
+package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case nameOwner = 1
     case listedChannels = 2
     case account = 3

@@ -44,12 +44,13 @@ enum RecordKey {
         return key
     }
 
-    static func of(_ name: UniqueName) -> [UInt8] { [name.kind.rawValue] + Array(name.name.utf8) }
+    static func of(_ name: UniqueName) -> [UInt8] { name.kind.tagBytes + name.name.utf8 }
 
     /// The inverse of `of` for names; nil for bytes that no name has.
     static func name(_ key: [UInt8]) -> UniqueName? {
-        guard let first = key.first, let kind = NameKind(rawValue: first),
-            let text = String(validating: key.dropFirst(), as: UTF8.self)
+        var reader = ByteReader(key)
+        guard let kind = try? reader.read(NameKind.self),
+            let text = String(validating: key[reader.position...], as: UTF8.self)
         else { return nil }
         return UniqueName(kind: kind, name: text)
     }

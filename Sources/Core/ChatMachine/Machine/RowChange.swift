@@ -4,7 +4,7 @@ import ClusterModel
 // What apply changes, row by row: enough to build the same state again without the log.
 
 /// The number of a record's kind; docs/internals/schema.md says what stands in each.
-package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
+package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case clock = 1
     case epoch = 2
     case node = 3
@@ -119,7 +119,7 @@ package enum RecordKind: UInt8, Hashable, Sendable, CaseIterable {
 }
 
 /// The number of an item's kind; docs/internals/schema.md says what stands in each.
-package enum ItemKind: UInt8, Hashable, Sendable, CaseIterable {
+package enum ItemKind: UInt16, Hashable, Sendable, CaseIterable {
     case messageText = 1
     case edit = 2
     case audit = 3

@@ -9,7 +9,7 @@ package enum RestoreError: Error, Equatable, Sendable {
     /// A key that does not belong to its kind, or that points to nothing.
     case inconsistent(RecordKind)
     /// A kind of record that this version does not know.
-    case unknownKind(UInt8)
+    case unknownKind(Int64)
 }
 
 /// One thing that a projection knows.

@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// What a timer leads to.
-enum TimerKind: UInt8, Sendable, Hashable {
+enum TimerKind: UInt16, Sendable, Hashable {
     case scheduled = 1
     case reminder = 2
     case statusEnd = 3

@@ -8,11 +8,16 @@ extension ContentHash {
         self.feed(id.high)
         self.feed(id.low)
     }
+
+    /// Bits 8 to 15 mark the sort of change, so the high byte of a kind goes above them.
+    mutating func feed(kind: UInt16, mark: UInt16) {
+        self.feed(UInt64(kind & 0xFF) | UInt64(mark) | UInt64(kind >> 8) << 16)
+    }
 }
 
 extension ContentHash {
     fileprivate mutating func feed(_ kind: EventKind, _ id: MessageID, _ at: Timestamp, by actor: UserID) {
-        self.feed(UInt64(kind.rawValue) | 1 << 9)
+        self.feed(kind: kind.rawValue, mark: 1 << 9)
         self.feed(id.channel)
         self.feed(id.seq)
         self.feed(UInt64(bitPattern: at.milliseconds))
@@ -56,11 +61,11 @@ extension RowChange {
         var hash = ContentHash(before)
         switch self {
         case .put(let kind, let key, let value):
-            hash.feed(UInt64(kind.rawValue))
+            hash.feed(kind: kind.rawValue, mark: 0)
             hash.feed(key)
             hash.feed(value)
         case .delete(let kind, let key):
-            hash.feed(UInt64(kind.rawValue) | 1 << 8)
+            hash.feed(kind: kind.rawValue, mark: 1 << 8)
             hash.feed(key)
         case .event(let event, let key):
             hash.feed(event.body.kind, event.messageID, event.at, by: event.actor)
@@ -78,14 +83,14 @@ extension RowChange {
             }
             hash.feed(key)
         case .keep(let kind, let key, let value):
-            hash.feed(UInt64(kind.rawValue) | 1 << 10)
+            hash.feed(kind: kind.rawValue, mark: 1 << 10)
             hash.feed(key)
             hash.feed(value)
         case .drop(let kind, let key):
-            hash.feed(UInt64(kind.rawValue) | 1 << 11)
+            hash.feed(kind: kind.rawValue, mark: 1 << 11)
             hash.feed(key)
         case .clear(let kind, let prefix):
-            hash.feed(UInt64(kind.rawValue) | 1 << 12)
+            hash.feed(kind: kind.rawValue, mark: 1 << 12)
             hash.feed(prefix)
         case .erase(let channel, let seqs):
             hash.feed(UInt64(seqs.count) | 1 << 44)

@@ -154,7 +154,7 @@ package struct MessageOverlay: Sendable {
         case thread
 
         /// The number of the kind in its table.
-        package var place: (isItem: Bool, kind: UInt8) {
+        package var place: (isItem: Bool, kind: UInt16) {
             switch self {
             case .text: (true, ItemKind.messageText.rawValue)
             case .state: (false, RecordKind.messageState.rawValue)

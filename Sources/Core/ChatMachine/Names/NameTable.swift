@@ -86,7 +86,7 @@ struct NameTable: Sendable, Equatable {
     }
 
     private mutating func countSkeleton(of key: [UInt8], _ change: Int) {
-        guard key.first == NameKind.user.rawValue else { return }
+        guard key.first.map(UInt16.init) == NameKind.user.rawValue else { return }
         let skeleton = UsernameSkeleton.of(key.dropFirst())
         let count = self.skeletons[skeleton, default: 0] + change
         self.skeletons[skeleton] = count > 0 ? count : nil

@@ -35,19 +35,19 @@ package struct Scrub: Command {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.shard)
         switch self.step {
-        case .request: writer.write(UInt8(1))
-        case .begin: writer.write(UInt8(2))
+        case .request: writer.write(tag: 1)
+        case .begin: writer.write(tag: 2)
         case .repair(let outliers):
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
             writer.write(outliers)
-        case .agree: writer.write(UInt8(4))
-        case .conflict: writer.write(UInt8(5))
+        case .agree: writer.write(tag: 4)
+        case .conflict: writer.write(tag: 5)
         }
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
         self.shard = try reader.read()
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self.step = .request
         case 2: self.step = .begin
         case 3: self.step = .repair(outliers: try reader.readArray(bytesEach: 16))

@@ -3,7 +3,7 @@ import ClusterModel
 
 /// A shard's last scrub and the one in progress.
 package struct ScrubState: Hashable, Sendable {
-    package enum Result: UInt8, Hashable, Sendable, CaseIterable {
+    package enum Result: UInt16, Hashable, Sendable, CaseIterable {
         case ok = 1
         case repaired = 2
         case conflict = 3
@@ -48,7 +48,7 @@ extension ScrubState: Wire {
             writer.write(running.index)
             writer.write(running.since)
         }
-        writer.write(self.last?.result.rawValue ?? 0)
+        writer.write(tag: self.last?.result.rawValue ?? 0)
         if let last = self.last { writer.write(last.at) }
     }
 
@@ -56,7 +56,7 @@ extension ScrubState: Wire {
         self.isRequested = try reader.read(Bool.self)
         self.repairs = try reader.read()
         if try reader.read(Bool.self) { self.running = Run(index: try reader.read(), since: try reader.read()) }
-        let number: UInt8 = try reader.read()
+        let number = try reader.readTag()
         guard number != 0 else { return }
         guard let result = Result(rawValue: number) else { throw .unknownKind(UInt64(number), of: "scrub result") }
         self.last = Outcome(at: try reader.read(), result: result)

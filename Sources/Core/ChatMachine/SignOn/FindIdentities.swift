@@ -23,24 +23,24 @@ package enum FindIdentities: DirectoryQuery {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .ofUser(let user):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(user)
         case .withIdentity(let key):
-            writer.write(UInt8(2))
+            writer.write(tag: 2)
             writer.write(key)
         case .withSession(let handle):
-            writer.write(UInt8(3))
+            writer.write(tag: 3)
             writer.write(handle)
         case .withUsername(let digest):
-            writer.write(UInt8(4))
+            writer.write(tag: 4)
             writer.write(digest)
         case .withSCIMUser(let id):
-            writer.write(UInt8(5))
+            writer.write(tag: 5)
             writer.write(id)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .ofUser(try reader.read())
         case 2: self = .withIdentity(try reader.read())
         case 3: self = .withSession(try reader.read())

@@ -89,11 +89,11 @@ extension ShardMachine {
 }
 
 extension Surface.Key {
-    /// `user · slot u64 · kind u8`
-    func recordKey(of user: UserID) -> [UInt8] { ItemKey.of(user, self.slot) + [self.kind.rawValue] }
+    /// `user · slot u64 · kind`
+    func recordKey(of user: UserID) -> [UInt8] { ItemKey.of(user, self.slot) + self.kind.tagBytes }
 
     init?(recordKey key: [UInt8]) {
-        guard key.count == 25, let kind = Surface.Kind(rawValue: key[24]) else { return nil }
+        guard key.count > 24, let kind = try? Surface.Kind(encoded: key, in: 24..<key.count) else { return nil }
         self.init(kind, key[16..<24].reduce(0) { $0 << 8 | UInt64($1) })
     }
 }

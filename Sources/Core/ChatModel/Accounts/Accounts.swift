@@ -3,7 +3,7 @@ import ClusterModel
 // What the directory keeps beside names and nodes: accounts, invites, the workspace, emoji, flags, the audit log.
 
 /// What becomes of a deactivated user's messages.
-package enum ContentPolicy: UInt8, Sendable, Hashable, NamedCase {
+package enum ContentPolicy: UInt16, Sendable, Hashable, NamedCase {
     case keep = 1
     case anonymise = 2
     case redact = 3
@@ -18,7 +18,7 @@ package enum ContentPolicy: UInt8, Sendable, Hashable, NamedCase {
 }
 
 /// Who may address all of a channel (`@channel`, `@here`); guests never.
-package enum BroadcastRight: UInt8, Sendable, Hashable, NamedCase {
+package enum BroadcastRight: UInt16, Sendable, Hashable, NamedCase {
     case everyone = 1
     case owners = 2
     case nobody = 3
@@ -33,7 +33,7 @@ package enum BroadcastRight: UInt8, Sendable, Hashable, NamedCase {
 }
 
 /// What a moderator did about a flag.
-package enum FlagAction: UInt8, Sendable, Hashable, NamedCase {
+package enum FlagAction: UInt16, Sendable, Hashable, NamedCase {
     case dismissed = 1
     case deleted = 2
 

@@ -2,21 +2,6 @@ import ClusterModel
 
 // The binary forms of users, sessions and the cluster's secrets. docs/internals/schema.md lists every number.
 
-/// An enumeration whose binary form is its raw byte.
-package protocol ByteCoded: RawRepresentable, Wire where RawValue == UInt8 {
-    /// Names the type in a decoding error.
-    static var wireName: StaticStringName { get }
-}
-
-extension ByteCoded {
-    package func encode(into writer: inout ByteWriter) { writer.write(self.rawValue) }
-    package init(from reader: inout ByteReader) throws(WireError) {
-        let raw = try reader.read(UInt8.self)
-        guard let value = Self(rawValue: raw) else { throw .unknownKind(UInt64(raw), of: Self.wireName) }
-        self = value
-    }
-}
-
 /// How long the texts of a value may be in bytes for it to be decoded at all.
 ///
 /// Wider than what apply lets through (`FormLimits`), so that a later version can widen a limit

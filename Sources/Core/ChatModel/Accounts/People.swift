@@ -3,7 +3,7 @@ import ClusterModel
 // Users, their roles and sessions, as the user's shard keeps them.
 
 /// What a person may do in the workspace. The order is by power.
-package enum Role: UInt8, Sendable, Hashable, Comparable, CaseIterable {
+package enum Role: UInt16, Sendable, Hashable, Comparable, CaseIterable {
     /// Sees only the channels it was put in; creates and browses nothing.
     case guest = 1
     case member = 2
@@ -90,7 +90,7 @@ package struct SessionRecord: Hashable, Sendable {
 }
 
 /// Who may sign up.
-package enum Registration: UInt8, Sendable, Hashable, CaseIterable {
+package enum Registration: UInt16, Sendable, Hashable, CaseIterable {
     case invite = 1
     case open = 2
     case closed = 3

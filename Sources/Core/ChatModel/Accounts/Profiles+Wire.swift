@@ -94,11 +94,11 @@ extension QuietHours: Wire {
 }
 
 extension UserSettings: Wire {
-    /// Set in the level's byte if the fields of data version 4 follow.
-    private static let extendedFlag: UInt8 = 0x80
+    /// Set in the level's tag if the fields of data version 4 follow.
+    private static let extendedFlag: UInt16 = 0x80
 
     package func encode(into writer: inout ByteWriter) {
-        writer.write(self.isExtended ? self.level.rawValue | Self.extendedFlag : self.level.rawValue)
+        writer.write(tag: self.isExtended ? self.level.rawValue | Self.extendedFlag : self.level.rawValue)
         writer.write(self.overrides)
         writer.write(self.quiet)
         writer.write(self.theme)
@@ -109,9 +109,9 @@ extension UserSettings: Wire {
         writer.write(self.wantsMail)
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        let first: UInt8 = try reader.read()
+        let first = try reader.readTag()
         self.init(
-            level: try NotifyLevel(encoded: [first & ~Self.extendedFlag]),
+            level: try NotifyLevel(tag: first & ~Self.extendedFlag),
             overrides: try reader.readArray(bytesEach: 18), quiet: try reader.readOptional(),
             theme: try reader.read(String.self, max: WireLimits.name),
             language: try reader.read(String.self, max: WireLimits.name))
@@ -168,15 +168,15 @@ extension StoredAnswer: Wire {
 extension Change: Wire where Value: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
-        case .keep: writer.write(UInt8(0))
+        case .keep: writer.write(tag: 0)
         case .set(let value):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(value)
-        case .clear: writer.write(UInt8(2))
+        case .clear: writer.write(tag: 2)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 0: self = .keep
         case 1: self = .set(try reader.read())
         case 2: self = .clear

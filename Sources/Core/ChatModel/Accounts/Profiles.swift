@@ -3,7 +3,7 @@ import ClusterModel
 // What a person shows of itself and how it wants to be told of things.
 
 /// What leads to a notification.
-package enum NotifyLevel: UInt8, Sendable, Hashable, NamedCase {
+package enum NotifyLevel: UInt16, Sendable, Hashable, NamedCase {
     case all = 1
     case mentions = 2
     case none = 3
@@ -18,7 +18,7 @@ package enum NotifyLevel: UInt8, Sendable, Hashable, NamedCase {
 }
 
 /// Whether a person can be reached.
-package enum PresenceStatus: UInt8, Sendable, Hashable, NamedCase {
+package enum PresenceStatus: UInt16, Sendable, Hashable, NamedCase {
     case online = 1
     case away = 2
     case dnd = 3

@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// Who must sign in with a second factor.
-package enum SecondFactorPolicy: UInt8, Sendable, Hashable, NamedCase, ByteCoded {
+package enum SecondFactorPolicy: UInt16, Sendable, Hashable, NamedCase, ByteCoded {
     case optional = 1
     case admins = 2
     case everyone = 3
@@ -18,7 +18,7 @@ package enum SecondFactorPolicy: UInt8, Sendable, Hashable, NamedCase, ByteCoded
 }
 
 /// Who may sign in with a password that Roost keeps.
-package enum PasswordLoginPolicy: UInt8, Sendable, Hashable, NamedCase, ByteCoded {
+package enum PasswordLoginPolicy: UInt16, Sendable, Hashable, NamedCase, ByteCoded {
     case everyone = 1
     case admins = 2
     /// Guests come from outside, and have no identity at the company's provider.
@@ -44,7 +44,7 @@ package enum PasswordLoginPolicy: UInt8, Sendable, Hashable, NamedCase, ByteCode
 }
 
 /// When a push notification contains the text of its message.
-package enum PushTextPolicy: UInt8, Sendable, Hashable, NamedCase, ByteCoded {
+package enum PushTextPolicy: UInt16, Sendable, Hashable, NamedCase, ByteCoded {
     /// Only where the push service cannot read it, which is Web Push.
     case encrypted = 1
     case always = 2
@@ -156,7 +156,7 @@ extension WorkspaceSettings {
 }
 
 extension WorkspaceOption: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case defaultChannels = 1
         case secondFactor = 2
         case pushText = 3

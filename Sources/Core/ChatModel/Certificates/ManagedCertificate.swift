@@ -34,7 +34,7 @@ package struct ManagedCertificate: Hashable, Sendable {
 
     /// The latest attempt to get a certificate.
     package struct Attempt: Hashable, Sendable {
-        package enum Outcome: UInt8, Hashable, Sendable, CaseIterable, ByteCoded {
+        package enum Outcome: UInt16, Hashable, Sendable, CaseIterable, ByteCoded {
             case running = 1
             case succeeded = 2
             case failed = 3

@@ -2,8 +2,8 @@ import ClusterModel
 
 // The binary forms of events and notices. docs/internals/schema.md lists every number.
 
-/// The number of an event's kind: first byte of its body, and a column of the projection.
-package enum EventKind: UInt8, Sendable, Hashable, CaseIterable {
+/// The number of an event's kind: the tag of its body, and its bit in `EventKinds`.
+package enum EventKind: UInt16, Sendable, Hashable, CaseIterable {
     case messageCreated = 1
     case messageEdited = 2
     case messageDeleted = 3
@@ -124,7 +124,7 @@ extension DurableEvent: Wire {
 }
 
 extension UserNotice: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case channelJoined = 1
         case channelLeft = 2
         case sessionRevoked = 3

@@ -3,7 +3,7 @@ import ClusterModel
 // The binary form of what a replica sends to a node's feed.
 
 extension FeedItem: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case event = 1
         case reset = 2
         case notice = 3

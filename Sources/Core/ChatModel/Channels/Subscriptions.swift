@@ -37,7 +37,7 @@ extension ChannelID {
 }
 
 /// What a `channelUpdated` event changed. The event itself has only the new state.
-package enum ChannelUpdate: UInt8, Sendable, Hashable, ByteCoded {
+package enum ChannelUpdate: UInt16, Sendable, Hashable, ByteCoded {
     case name = 1
     case topic = 2
     package static var wireName: StaticStringName { "ChannelUpdate" }

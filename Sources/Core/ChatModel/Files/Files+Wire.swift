@@ -3,7 +3,7 @@ import ClusterModel
 // The binary forms of what a shard's log knows of files.
 
 extension FileHome: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case channel = 1
         case person = 2
         case workspace = 3

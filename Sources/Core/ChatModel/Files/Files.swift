@@ -23,7 +23,7 @@ package enum FileHome: Hashable, Sendable {
     case workspace
 }
 
-package enum FileState: UInt8, Sendable, Hashable, CaseIterable, ByteCoded, NamedCase {
+package enum FileState: UInt16, Sendable, Hashable, CaseIterable, ByteCoded, NamedCase {
     /// Some of its bytes are missing.
     case pending = 1
     /// All bytes are here; nobody has looked through them yet.

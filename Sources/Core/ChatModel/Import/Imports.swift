@@ -32,14 +32,14 @@ package struct ImportedAccount: Hashable, Sendable {
 }
 
 package struct AccountImportOutcome: Hashable, Sendable {
-    package enum Status: UInt8, Hashable, Sendable, CaseIterable {
+    package enum Status: UInt16, Hashable, Sendable, CaseIterable {
         case created = 1
         case exists = 2
         case nameTaken = 3
     }
 
     /// Whether the export gives the person less than earlier ones did, and than their account still has.
-    package enum Loss: UInt8, Hashable, Sendable, CaseIterable {
+    package enum Loss: UInt16, Hashable, Sendable, CaseIterable {
         case nothing = 0
         /// An import may take it away.
         case due = 1

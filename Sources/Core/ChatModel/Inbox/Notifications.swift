@@ -4,7 +4,7 @@ import ClusterModel
 
 /// What a notification is about. A message notifies a user once, as the first that applies of `mention`, `direct`,
 /// `thread`, `keyword` and `message`.
-package enum NotificationKind: UInt8, Sendable, Hashable, NamedCase {
+package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
     case mention = 1
     case direct = 2
     case thread = 3

@@ -15,7 +15,7 @@ extension OutboxPosition: Wire {
 }
 
 extension ShardEffect: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case setMembership = 1
         case revokeSession = 2
         case setVerifiedSessions = 192

@@ -2,10 +2,15 @@ import ClusterModel
 
 // The binary forms of results, as they travel from a shard's leader to the node that asked.
 
+/// A variable-length integer and no tag: it has always had room, and numbers above 127 are released in this form.
 extension Refusal: Wire {
     package func encode(into writer: inout ByteWriter) { writer.writeVariable(UInt64(self.rawValue)) }
     package init(from reader: inout ByteReader) throws(WireError) {
+        let start = reader.position
         let raw = try reader.readVariable()
+        guard reader.position == start + 1 || reader.array[reader.position - 1] != 0 else {
+            throw .invalid("padded number of a refusal")
+        }
         guard let value = UInt16(exactly: raw).flatMap(Refusal.init(rawValue:)) else {
             throw .unknownKind(raw, of: "Refusal")
         }
@@ -14,7 +19,7 @@ extension Refusal: Wire {
 }
 
 extension CommandResult: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case done = 1
         case refused = 2
         case reserved = 3

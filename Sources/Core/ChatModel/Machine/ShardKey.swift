@@ -10,7 +10,7 @@ package enum ShardKey: Hashable, Sendable {
 }
 
 extension ShardKey: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case directory = 1
         case user = 2
         case channel = 3

@@ -39,11 +39,11 @@ extension ByteWriter {
     }
     package mutating func write(change: Change<UInt32>) {
         switch change {
-        case .keep: self.write(UInt8(0))
+        case .keep: self.write(tag: 0)
         case .set(let number):
-            self.write(UInt8(1))
+            self.write(tag: 1)
             self.write(number)
-        case .clear: self.write(UInt8(2))
+        case .clear: self.write(tag: 2)
         }
     }
 }
@@ -69,7 +69,7 @@ extension ByteReader {
         try self.read(Bool.self) ? try self.readArray() : nil
     }
     package mutating func readChange32() throws(WireError) -> Change<UInt32> {
-        switch try self.read(UInt8.self) {
+        switch try self.readTag() {
         case 0: return .keep
         case 1: return .set(try self.read(UInt32.self))
         case 2: return .clear

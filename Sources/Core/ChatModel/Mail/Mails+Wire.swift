@@ -97,7 +97,7 @@ extension InviteMail: Wire {
 }
 
 extension MailReport.Outcome: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case sent = 1
         case dropped = 2
         case retry = 3
@@ -123,7 +123,7 @@ extension MailReport.Outcome: Wire {
 }
 
 extension MailReport: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case account = 1
         case invite = 2
         case seal = 3

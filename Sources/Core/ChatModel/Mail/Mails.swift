@@ -73,7 +73,7 @@ package struct MailAttempts: Hashable, Sendable {
 
 /// A mail with a link that a user has asked for.
 package struct AccountMail: Hashable, Sendable {
-    package enum Kind: UInt8, Sendable, Hashable {
+    package enum Kind: UInt16, Sendable, Hashable {
         case verify = 1
         case reset = 2
 
@@ -120,7 +120,7 @@ package struct SealedDigest: Hashable, Sendable {
 
 /// The address that an invite is for, and what became of the mail to it.
 package struct InviteMail: Hashable, Sendable {
-    package enum State: UInt8, Sendable, Hashable, NamedCase {
+    package enum State: UInt16, Sendable, Hashable, NamedCase {
         case waiting = 1
         case sent = 2
         case failed = 3

@@ -3,7 +3,7 @@ import ClusterModel
 // The binary forms of what Messages.swift declares. docs/internals/schema.md lists every number.
 
 extension Broadcast: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case channel = 1
         case here = 2
         static var wireName: StaticStringName { "Broadcast" }

@@ -5,7 +5,7 @@ import ClusterModel
 extension SearchOrder: ByteCoded { package static var wireName: StaticStringName { "SearchOrder" } }
 
 extension SearchWords: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case word = 1
         case prefix = 2
         case phrase = 3

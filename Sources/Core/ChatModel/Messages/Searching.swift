@@ -3,7 +3,7 @@ import ClusterModel
 // What a shard is asked to find, and what it finds.
 
 /// The order of hits.
-package enum SearchOrder: UInt8, Sendable, Hashable, NamedCase {
+package enum SearchOrder: UInt16, Sendable, Hashable, NamedCase {
     case newest = 1
     case relevance = 2
 

@@ -1,6 +1,6 @@
 import ClusterModel
 
-package enum NameKind: UInt8, Sendable, Hashable {
+package enum NameKind: UInt16, Sendable, Hashable {
     case user = 1
     case channel = 2
 }

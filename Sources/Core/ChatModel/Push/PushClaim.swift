@@ -22,7 +22,7 @@ package struct PushClaim: Hashable, Sendable {
         // An APNs token is hexadecimal, and apps write it in either case.
         if device.address.platform == .apns { target = target.map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 } }
         self.init(
-            DigestHash.digest(of: [device.address.platform.rawValue] + target), user: user, device: device.id,
+            DigestHash.digest(of: device.address.platform.tagBytes + target), user: user, device: device.id,
             legacyTime: legacyTime)
     }
 }

@@ -10,7 +10,7 @@ package struct DeviceID: PrefixedID {
     }
 }
 
-package enum PushPlatform: UInt8, Sendable, Hashable, NamedCase, ByteCoded {
+package enum PushPlatform: UInt16, Sendable, Hashable, NamedCase, ByteCoded {
     case webPush = 1
     case apns = 2
     case fcm = 3

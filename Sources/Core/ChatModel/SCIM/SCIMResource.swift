@@ -36,7 +36,7 @@ package struct SCIMID: PrefixedID {
 
 /// A user or a group as the identity provider sent it, without a group's members. Since data version 4.
 package struct SCIMResource: Hashable, Sendable {
-    package enum Kind: UInt8, Hashable, Sendable, CaseIterable, ByteCoded {
+    package enum Kind: UInt16, Hashable, Sendable, CaseIterable, ByteCoded {
         case user = 1
         case group = 2
 

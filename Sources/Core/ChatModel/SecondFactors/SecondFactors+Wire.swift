@@ -62,7 +62,7 @@ extension FactorRequest: Wire {
 }
 
 extension CodeProof: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case totp = 1
         case recovery = 2
         case wrong = 3
@@ -91,7 +91,7 @@ extension CodeProof: Wire {
 }
 
 extension FactorProof: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case code = 1
         case passkey = 2
         static var wireName: StaticStringName { "FactorProof" }
@@ -118,7 +118,7 @@ extension FactorProof: Wire {
 }
 
 extension FactorChange: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case beginTOTP = 1
         case confirmTOTP = 2
         case removeTOTP = 3

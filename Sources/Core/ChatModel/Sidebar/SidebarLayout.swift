@@ -7,7 +7,7 @@ package struct SidebarLayout: Hashable, Sendable {
     /// The section that always exists. It is not in `sections`.
     package static let favoritesID = "favorites"
 
-    package enum Sort: UInt8, Sendable, Hashable, NamedCase {
+    package enum Sort: UInt16, Sendable, Hashable, NamedCase {
         /// Channels by name and direct messages by activity.
         case standard = 1
         case name = 2

@@ -3,7 +3,7 @@ import ClusterModel
 /// What the directory knows about who decides over an account. Since data version 5.
 package struct ManagedAccount: Hashable, Sendable {
     /// Who keeps the account deactivated, apart from a provider, whose linked identity records that.
-    package enum Deactivator: UInt8, Hashable, Sendable, ByteCoded {
+    package enum Deactivator: UInt16, Hashable, Sendable, ByteCoded {
         /// Nobody, or somebody before data version 5.
         case unrecorded = 0
         /// Only an administrator undoes this.

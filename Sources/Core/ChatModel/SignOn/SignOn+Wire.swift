@@ -38,13 +38,13 @@ extension AccountManager: Wire {
     package func encode(into writer: inout ByteWriter) {
         switch self {
         case .provider(let name):
-            writer.write(UInt8(1))
+            writer.write(tag: 1)
             writer.write(name)
-        case .scim: writer.write(UInt8(2))
+        case .scim: writer.write(tag: 2)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self = .provider(try reader.read(String.self, max: IdentityKey.providerBytesMax))
         case 2: self = .scim
         default: throw .invalid("account manager")

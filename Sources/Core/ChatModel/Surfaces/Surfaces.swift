@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Something that a bot shows to one user outside the channels' history. The cluster stores it and does not read it.
 package struct Surface: Hashable, Sendable {
-    package enum Kind: UInt8, Hashable, Sendable, CaseIterable, ByteCoded {
+    package enum Kind: UInt16, Hashable, Sendable, CaseIterable, ByteCoded {
         case form = 1
         case page = 2
         /// A message for one person that has controls.

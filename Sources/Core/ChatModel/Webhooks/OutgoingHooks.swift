@@ -133,7 +133,7 @@ package struct HookDelivery: Hashable, Sendable {
     /// When it was first tried; of one that is new, when it is due.
     package var at: Timestamp { self.attempts.first?.at ?? self.next ?? .zero }
 
-    package enum State: UInt8, NamedCase, Sendable, Hashable, ByteCoded {
+    package enum State: UInt16, NamedCase, Sendable, Hashable, ByteCoded {
         case delivered = 1
         case waiting = 2
         case failed = 3

@@ -65,8 +65,8 @@ struct NoArgument: Wire {
 
 extension RecoveryCall: Wire {
     func encode(into writer: inout ByteWriter) {
-        func write(_ kind: UInt8, _ values: [some Wire]) {
-            writer.write(kind)
+        func write(_ kind: UInt16, _ values: [some Wire]) {
+            writer.write(tag: kind)
             writer.write(values)
         }
         writer.write(self.run)
@@ -76,13 +76,13 @@ extension RecoveryCall: Wire {
         case .force(let shards): write(3, shards)
         case .recreate(let lives): write(4, lives)
         case .resume(let lives): write(5, lives)
-        case .end: writer.write(UInt8(6))
+        case .end: writer.write(tag: 6)
         }
     }
 
     init(from reader: inout ByteReader) throws(WireError) {
         self.run = try reader.read()
-        switch try reader.read(UInt8.self) {
+        switch try reader.readTag() {
         case 1: self.step = .survey(lost: try reader.readArray(bytesEach: 16))
         case 2: self.step = .ban(try reader.readArray(bytesEach: 16))
         case 3: self.step = .force(try reader.readArray(bytesEach: 2))

@@ -6,10 +6,11 @@ import ClusterModel
 /// Claims are numbered, and a conditional write decides who gets each number. The holder takes the next number before each
 /// change. A newcomer takes it to ask whether the holder still runs, and becomes the holder if no answer comes.
 package actor ArchiveClaim {
-    private enum Kind: UInt8, Hashable, Sendable {
+    private enum Kind: UInt16, Hashable, ByteCoded {
         case held = 1
         case asked = 2
         case released = 3
+        static var wireName: StaticStringName { "kind of claim" }
     }
 
     private struct Record: Hashable, Sendable, Wire {
@@ -19,12 +20,11 @@ package actor ArchiveClaim {
 
         init(_ kind: Kind) { (self.kind, self.token) = (kind, .random(in: 0 ... .max)) }
         func encode(into writer: inout ByteWriter) {
-            writer.write(self.kind.rawValue)
+            writer.write(self.kind)
             writer.write(self.token)
         }
         init(from reader: inout ByteReader) throws(WireError) {
-            guard let kind = Kind(rawValue: try reader.read()) else { throw .invalid("kind of claim") }
-            self.kind = kind
+            self.kind = try reader.read()
             self.token = try reader.read()
         }
     }

@@ -7,7 +7,7 @@ import JSON
 
 /// What a person did, for an app's later calls about it.
 struct InteractionClaim: Sendable, Hashable {
-    enum Source: UInt8, Sendable, Hashable, ByteCoded {
+    enum Source: UInt16, Sendable, Hashable, ByteCoded {
         case command = 1
         case message = 2
         case ephemeral = 3

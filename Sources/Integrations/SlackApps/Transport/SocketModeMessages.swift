@@ -5,7 +5,7 @@ import ChatService
 import ClusterModel
 
 /// What a node can do for an app, from worst to best.
-enum Availability: UInt8, ByteCoded, Comparable {
+enum Availability: UInt16, ByteCoded, Comparable {
     case absent = 0
     /// Its connections do not answer pings.
     case stalled = 1
