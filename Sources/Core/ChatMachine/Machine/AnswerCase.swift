@@ -4,9 +4,39 @@ import ClusterModel
 /// A case of `QueryAnswer` and the type that it carries: the one place where the two meet.
 package struct AnswerCase<Answer>: Sendable {
     package let wrap: @Sendable (Answer) -> QueryAnswer
-    /// nil for any other case.
+    /// nil for any other case, and for a value of another type.
     package let unwrap: @Sendable (QueryAnswer) -> Answer?
 }
+
+// MARK: Results of any type
+
+extension AnswerCase where Answer: Sendable {
+    package static func value() -> Self where Answer: Wire {
+        Self(write: { $1.write($0) }, read: { reader throws(WireError) in try reader.read() })
+    }
+
+    package static func list<Element: Wire>() -> Self where Answer == [Element] {
+        Self(write: { $1.write($0) }, read: { reader throws(WireError) in try reader.readArray() })
+    }
+
+    package static func optional<Wrapped: Wire>() -> Self where Answer == Wrapped? {
+        Self(write: { $1.write($0) }, read: { reader throws(WireError) in try reader.readOptional() })
+    }
+
+    private init(
+        write: @escaping @Sendable (Answer, inout ByteWriter) -> Void,
+        read: @escaping @Sendable (inout ByteReader) throws(WireError) -> Answer
+    ) {
+        self.init(
+            wrap: { .value(AnswerValue($0, write: write)) },
+            unwrap: { answer in
+                guard case .value(let value) = answer else { return nil }
+                return try? value.value(read: read)
+            })
+    }
+}
+
+// MARK: Results with tags of their own
 
 extension AnswerCase<NameOwner?> {
     package static var nameOwner: Self {

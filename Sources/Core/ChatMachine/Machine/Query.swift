@@ -11,7 +11,7 @@ package protocol Query: Sendable {
 
     /// Its number between nodes, for ever.
     static var kind: QueryKind { get }
-    /// How its answer travels between nodes.
+    /// How its answer travels between nodes. A new query uses `.value()`, `.list()` or `.optional()`.
     static var result: AnswerCase<Answer> { get }
     /// Where it belongs.
     var shardKey: ShardKey { get }

@@ -3,8 +3,9 @@ import ClusterModel
 // The binary form of what a shard answers to queries.
 
 extension QueryAnswer: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case refused = 1
+        case value = 39
         case nameOwner = 2
         case listedChannels = 3
         case user = 4
@@ -76,6 +77,9 @@ extension QueryAnswer: Wire {
         case .refused(let refusal):
             writer.write(Kind.refused)
             writer.write(refusal)
+        case .value(let value):
+            writer.write(Kind.value)
+            writer.write(value)
         case .nameOwner(let owner):
             writer.write(Kind.nameOwner)
             writer.write(owner)
@@ -284,6 +288,7 @@ extension QueryAnswer: Wire {
     package init(from reader: inout ByteReader) throws(WireError) {
         switch try reader.read(Kind.self) {
         case .refused: self = .refused(try reader.read())
+        case .value: self = .value(try reader.read())
         case .nameOwner: self = .nameOwner(try reader.readOptional())
         case .listedChannels: self = .listedChannels(try reader.readArray(bytesEach: 17))
         case .user: self = .user(try reader.read())

@@ -33,6 +33,8 @@ package struct ListedChannel: Hashable, Sendable {
 
 package enum QueryAnswer: Hashable, Sendable {
     case refused(Refusal)
+    /// The result of every new query. The other cases remain for the tags that released nodes know.
+    case value(AnswerValue)
     case nameOwner(NameOwner?)
     case listedChannels([ListedChannel])
     case user(UserRecord)
@@ -112,7 +114,7 @@ package enum QueryAnswer: Hashable, Sendable {
 }
 
 extension HistoryPosition: Wire {
-    private enum Kind: UInt8, ByteCoded {
+    private enum Kind: UInt16, ByteCoded {
         case newest = 1
         case before = 2
         case after = 3
