@@ -14,22 +14,7 @@ package struct TellUser: UserCommand {
         self.notice = notice
     }
 
-    /// All other notices follow from what a shard decides.
-    package var isWellFormed: Bool {
-        switch self.notice {
-        case .commandInvoked(let invocation):
-            invocation.id.fits(1...CommandInvocation.idBytesMax)
-                && invocation.command.fits(1...BotCommand.nameBytesMax)
-                && invocation.text.fits(0...MessageContent.textBytesMax)
-        case .commandAnswered(let answer):
-            answer.id.fits(1...CommandInvocation.idBytesMax) && answer.text.fits(1...MessageContent.textBytesMax)
-        case .channelJoined, .channelLeft, .sessionRevoked, .notificationCreated, .notificationsRead, .settingsUpdated,
-            .draftUpdated,
-            .savedUpdated, .surfaceChanged,
-            .sidebarUpdated, .userUpdated, .readUpdated, .threadReadUpdated:
-            false
-        }
-    }
+    package var isWellFormed: Bool { self.notice.isRelayable }
 
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.user)

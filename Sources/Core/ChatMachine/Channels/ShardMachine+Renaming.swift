@@ -73,22 +73,10 @@ extension ShardMachine {
     /// The last that the directory is to hear of this name.
     private func isTelling(of folded: String, _ channel: ChannelID, isKept: Bool) -> Bool {
         let last = self.outbox.last { entry in
-            switch entry.effect {
-            case .keepName(let name, let id, _), .leaveName(let name, let id, _):
-                id == channel && name.name.utf8.elementsEqual(folded.utf8)
-            case .setMembership, .revokeSession, .listAccount, .setStanding, .confirmName, .releaseName, .notify,
-                .updateWatches, .beginWatches, .shardRecreated, .audit, .createImportedUser,
-                .eraseUser, .redactImported, .beginPushClaims, .claimPushAddresses, .releasePushAddress, .dropDevice,
-                .fileFlag, .postScheduled, .scheduledFailed, .setNameListed, .redactAuthor, .workspaceChanged,
-                .joinDefaultChannel, .setVerifiedSessions, .setProviderSessions, .provisioningStopped, .releaseAddress,
-                .setUsername, .sessionLimitsChanged,
-                .hookChanged, .userGroupChanged, .emojiNamesChanged, .holdFiles:
-                false
-            }
+            guard let told = entry.effect.channelName else { return false }
+            return told.channel == channel && told.name.name.utf8.elementsEqual(folded.utf8)
         }
-        guard let last else { return false }
-        if case .keepName = last.effect { return isKept }
-        return !isKept
+        return last?.effect.channelName?.isKept == isKept
     }
 
     private mutating func tellDirectory(

@@ -2,7 +2,7 @@ import ClusterModel
 
 // Channels, members and events, as the channel's shard keeps them.
 
-package enum ChannelType: UInt8, Sendable, Hashable, CaseIterable {
+package enum ChannelType: UInt16, Sendable, Hashable, CaseIterable {
     case `public` = 1
     case `private` = 2
     case direct = 3
@@ -30,7 +30,7 @@ package enum ChannelType: UInt8, Sendable, Hashable, CaseIterable {
     }
 }
 
-package enum ChannelRole: UInt8, Sendable, Hashable, NamedCase {
+package enum ChannelRole: UInt16, Sendable, Hashable, NamedCase {
     case member = 1
     case owner = 2
 
@@ -152,4 +152,39 @@ package enum UserNotice: Hashable, Sendable {
     indirect case commandAnswered(CommandAnswer)
     /// A complete frame about what a bot shows to the user. Since data version 4.
     case surfaceChanged(frame: [UInt8])
+}
+
+extension UserNotice {
+    /// What a notice asks of a user's socket.
+    package enum Handling: Hashable, Sendable {
+        case join(ChannelID, seq: UInt64)
+        case leave(ChannelID)
+        case revoke(SessionID)
+        case notify(NotificationRecord)
+        /// The socket only sends the notice's frame.
+        case forward
+    }
+
+    package var handling: Handling {
+        switch self {
+        case .channelJoined(let channel, let seq): .join(channel, seq: seq)
+        case .channelLeft(let channel): .leave(channel)
+        case .sessionRevoked(let session): .revoke(session)
+        case .notificationCreated(let notification): .notify(notification)
+        default: .forward
+        }
+    }
+
+    /// Whether a command may carry this notice as it is. All others follow from what a shard decides.
+    package var isRelayable: Bool {
+        switch self {
+        case .commandInvoked(let invocation):
+            invocation.id.fits(1...CommandInvocation.idBytesMax)
+                && invocation.command.fits(1...BotCommand.nameBytesMax)
+                && invocation.text.fits(0...MessageContent.textBytesMax)
+        case .commandAnswered(let answer):
+            answer.id.fits(1...CommandInvocation.idBytesMax) && answer.text.fits(1...MessageContent.textBytesMax)
+        default: false
+        }
+    }
 }

@@ -83,6 +83,17 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case emojiNamesChanged(EmojiNames)
 }
 
+extension ShardEffect {
+    /// What the effect tells the directory about a channel's name, if anything.
+    package var channelName: (name: UniqueName, channel: ChannelID, isKept: Bool)? {
+        switch self {
+        case .keepName(let name, let channel, _): (name, channel, true)
+        case .leaveName(let name, let channel, _): (name, channel, false)
+        default: nil
+        }
+    }
+}
+
 /// An effect on its way, kept in the source shard until the target has applied it.
 package struct OutboxEntry: Hashable, Sendable {
     package let source: ShardID

@@ -281,23 +281,20 @@ extension SocketLoop {
     func take(_ notice: UserNotice, for socket: ClientSocket) {
         guard socket.isOpen else { return }
         guard socket.hasEntered else { return socket.noticesWaiting.append(notice) }
-        switch notice {
-        case .channelJoined(let channel, let seq):
+        switch notice.handling {
+        case .join(let channel, let seq):
             guard let membership = socket.membership(of: channel) else {
                 return self.startJoining(channel, for: socket)
             }
             if membership.joinedSeq < seq { socket.noteRejoin(channel) }
-        case .channelLeft(let channel):
+        case .leave(let channel):
             // Who reads the channel meets its own `member.left` there, in order; only who does not must be told.
             guard let membership = socket.membership(of: channel), membership.place == nil else { return }
             socket.end(channel)
-        case .sessionRevoked(let session):
+        case .revoke(let session):
             socket.revoke(session)
-        case .notificationCreated(let notification): self.tell(notification, to: socket)
-        case .notificationsRead, .settingsUpdated, .draftUpdated, .sidebarUpdated, .savedUpdated, .userUpdated,
-            .readUpdated,
-            .threadReadUpdated,
-            .commandInvoked, .commandAnswered, .surfaceChanged:
+        case .notify(let notification): self.tell(notification, to: socket)
+        case .forward:
             let accounts = self.services.service.directory.accounts
             let (bot, hasSecondFactor) = (accounts.bot(socket.user), accounts.hasSecondFactor(socket.user))
             if let frame = ServerFrame.notice(notice, bot: bot, hasSecondFactor: hasSecondFactor) {
