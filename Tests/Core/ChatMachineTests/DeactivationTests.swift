@@ -1,0 +1,16 @@
+import Testing
+
+@testable import ChatMachine
+
+@Suite struct DeactivationTests {
+    @Test func `all of a user's state is either dropped at deactivation or kept on purpose`() {
+        let dropped = ["drafts", "scheduled", "reminders", "saved", "surfaces", "presenceChoice"]
+        let endedWithSessions = ["details", "devices"]
+        let erasedByPolicy = ["profile", "sidebar"]
+        let kept = ["listingVersion", "standingVersion", "settings", "inbox", "mail", "keys"]
+        let fields = Set(Mirror(reflecting: UserExtras()).children.compactMap(\.label))
+        #expect(
+            fields.symmetricDifference(dropped + endedWithSessions + erasedByPolicy + kept).isEmpty,
+            "Decide in ShardMachine+Standing.swift what deactivation does with the field, and list it here.")
+    }
+}
