@@ -36,6 +36,7 @@ export default {
     range: (min, max) => `Eine ganze Zahl von ${min} bis ${max} eingeben.`,
     usernameLetters: "Nur Buchstaben (a–z), Ziffern, Punkte, Binde- und Unterstriche verwenden.",
     usernameStart: "Mit einem Buchstaben oder einer Ziffer beginnen.",
+    usernameEnd: "Mit einem Buchstaben oder einer Ziffer enden.",
     reserved: "Dieser Name ist reserviert. Bitte einen anderen wählen.",
     invisible: "Bitte die unsichtbaren Zeichen entfernen.",
     outerSpace: "Bitte die Leerzeichen am Anfang und am Ende entfernen.",

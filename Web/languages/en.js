@@ -27,6 +27,7 @@ export default {
     range: (min, max) => `Enter a whole number from ${min} to ${max}.`,
     usernameLetters: "Use letters, numbers, dots, dashes or underscores.",
     usernameStart: "Start with a letter or a number.",
+    usernameEnd: "End with a letter or a number.",
     reserved: "This name is reserved. Choose another one.",
     invisible: "Remove the invisible characters.",
     outerSpace: "Remove the spaces at the start and the end.",

@@ -36,6 +36,7 @@ export default {
     range: (min, max) => `${min}〜${max}の整数を入力してください。`,
     usernameLetters: "半角の英数字、ピリオド、ハイフン、アンダースコアが使えます。",
     usernameStart: "英字または数字で始めてください。",
+    usernameEnd: "英字または数字で終えてください。",
     reserved: "この名前は予約されています。別の名前を選んでください。",
     invisible: "不可視文字を削除してください。",
     outerSpace: "先頭と末尾の空白を削除してください。",

@@ -64,6 +64,15 @@ def test_a_language_says_why_the_server_refuses(language):
     assert set(codes(language)) <= documented
 
 
+def test_each_pattern_for_a_failed_delivery_matches_a_text_of_the_server():
+    """The delivery log stores these texts without a code, so a reworded one would lose its translation."""
+    source = "".join(path.read_text() for path in (ROOT / "Sources" / "Integrations").rglob("*.swift"))
+    texts = [re.sub(r"\\\([^)]*\)", "value", text) for text in re.findall(r'"(.*\.)"', source)]
+    patterns = re.findall(r"^  \[/(.*)/,", (WEB / "source" / "ui" / "app-settings" / "failures.js").read_text(), re.M)
+    assert patterns
+    assert [pattern for pattern in patterns if not any(re.match(pattern, text) for text in texts)] == []
+
+
 def test_english_has_the_words_of_other_chat_products():
     texts = " ".join(re.findall(r'["`](.*)["`]', text_of("en")))
     usual = ("Message #", "Next unread: ", "Jump to latest", "Direct messages", "Create an account", "Create webhook",

@@ -1,43 +1,60 @@
-// Turns the server's field errors, which are English fragments for programmers, into sentences in the user's language.
+// @ts-check
+// Turns the server's field errors into sentences in the user's language, by their code.
 
-import { phrases } from "../phrases.js"
+/**
+ * @typedef {{ field: string, detail: string, code?: string, min?: number, max?: number, unit?: string }} FieldError
+ * @typedef {typeof import("../../languages/en.js").default} Phrases
+ */
 
-const texts = phrases.fieldErrors
-
-const sentences = [
-  [/^is required$/, () => texts.required],
-  [/^must have (?:(\d+) to|at most) (\d+) (characters|bytes)$/, length],
-  [/^must be from (\d+) to (\d+)$/, (_, min, max) => texts.range(Number(min), Number(max))],
-  [/^must contain only the letters a to z/, () => texts.usernameLetters],
-  [/^must start with a letter or digit$/, () => texts.usernameStart],
-  [/^is not your password$/, () => texts.wrongPassword],
-  [/^is wrong, or the user ?name is unknown$/, () => phrases.refusals.invalid_credentials],
-  [/^is (a )?reserved/, () => texts.reserved],
-  [/^must not contain (control|invisible) characters$/, () => texts.invisible],
-  [/^must not start or end with whitespace$/, () => texts.outerSpace],
-  [/^must not be blank/, () => texts.blank],
-  [/^must be an email address/, () => texts.email],
-  [/^must (be a URL|start with http)/, () => texts.url],
-  [/^must (contain at least one|be an array with at least one|have from 1 to \d+ channel)/, () => texts.chooseOne],
-  [/^must contain only origins/, () => texts.origins],
-  [/^must be in the future$/, () => texts.future],
-  [/^must be (?:in the future, by )?at most (\d+) days/, (_, days) => texts.withinDays(Number(days))],
-  [/^must be a list of at most (\d+) different channel/, (_, max) => texts.tooManyChannels(Number(max))],
-  [/^must contain only public channels/, () => texts.publicChannels],
-]
-
-function length(field, min, max, unit) {
-  if (field === "text") return phrases.tooLong
-  if (unit === "bytes" && !field.endsWith("password")) return texts.tooManyBytes(Number(max))
-  return min > 1 ? texts.length(Number(min), Number(max)) : texts.tooLong(Number(max))
+/**
+ * A translation returns nothing if it has no sentence for this field or these limits.
+ * @type {Record<string, (error: FieldError, texts: Phrases["fieldErrors"], phrases: Phrases) => string | undefined>}
+ */
+const translations = {
+  required: (_, texts) => texts.required,
+  too_short: ({ min = 1, max }, texts) => min <= 1 ? texts.blank : max ? texts.length(min, max) : texts.tooShort(min),
+  too_long({ field, min = 1, max, unit }, texts, phrases) {
+    if (field === "text") return phrases.tooLong
+    if (max === undefined) return undefined
+    if (unit === "bytes" && !field.endsWith("password")) return texts.tooManyBytes(max)
+    return min > 1 ? texts.length(min, max) : texts.tooLong(max)
+  },
+  too_few: (_, texts) => texts.chooseOne,
+  out_of_range: ({ min, max }, texts) => min === undefined || max === undefined ? undefined : texts.range(min, max),
+  invalid_list({ field, max }, texts) {
+    if (field === "channel_ids") return texts.chooseOne
+    return field === "default_channels" && max ? texts.tooManyChannels(max) : undefined
+  },
+  blank: (_, texts) => texts.blank,
+  invisible_characters: (_, texts) => texts.invisible,
+  outer_whitespace: (_, texts) => texts.outerSpace,
+  username_characters: (_, texts) => texts.usernameLetters,
+  username_start: (_, texts) => texts.usernameStart,
+  username_end: (_, texts) => texts.usernameEnd,
+  reserved: (_, texts) => texts.reserved,
+  invalid_email: (_, texts) => texts.email,
+  invalid_url: (_, texts) => texts.url,
+  invalid_origin: (_, texts) => texts.origins,
+  not_in_future: (_, texts) => texts.future,
+  outside_time_window: ({ max }, texts) => max ? texts.withinDays(max) : undefined,
+  not_public_channel: (_, texts) => texts.publicChannels,
+  wrong_password: (_, texts) => texts.wrongPassword,
+  wrong_credentials: (_, _texts, phrases) => phrases.refusals.invalid_credentials,
 }
 
-/** An error without a translation keeps the server's words. */
-export function describeFieldError({ field, detail }) {
-  for (const [pattern, sentence] of sentences) {
-    const match = pattern.exec(detail)
-    if (match) return sentence(field, ...match.slice(1))
-  }
+/**
+ * An error keeps the server's words if its code has no translation, or if an older node sent it without a code.
+ * @param {FieldError} error
+ * @param {Phrases} phrases
+ */
+export function describeFieldError(error, phrases) {
+  const { code = "" } = error
+  const translate = Object.hasOwn(translations, code) ? translations[code] : undefined
+  return translate?.(error, phrases.fieldErrors, phrases) ?? asSentence(error)
+}
+
+/** @param {FieldError} error */
+function asSentence({ field, detail }) {
   if (/^[A-Z]/.test(detail)) return detail // It is a sentence already.
   const text = `${field.replaceAll("_", " ").replace(/\burl\b/, "URL")} ${detail}`.trim().replace(/\.?$/, ".")
   return text[0].toUpperCase() + text.slice(1)

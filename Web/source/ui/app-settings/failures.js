@@ -4,6 +4,7 @@ import { phrases } from "../../all-phrases.js"
 
 const texts = phrases.appSettings.failures
 
+// The delivery log stores a failure as English text without a code. A test compares these patterns with the server's texts.
 const sentences = [
   [/^The app did not acknowledge/, () => texts.notAcknowledged],
   [/^No response within/, () => texts.timeout],
@@ -12,7 +13,8 @@ const sentences = [
   [/^(\S+) refused the connection/, texts.refused],
   [/^Host (\S+) not found/, texts.unknownHost],
   [/^(\S+) closed the connection/, texts.closed],
-  [/^(?:The connection to (\S+) failed|(\S+) is unreachable)/, (one, other) => texts.unreachable(one ?? other)],
+  [/^The connection to (\S+) failed/, texts.unreachable],
+  [/^(\S+) is unreachable/, texts.unreachable],
 ]
 
 /** Undefined for an attempt that succeeded. An error without a translation keeps the node's words. */
