@@ -242,7 +242,7 @@ let package = Package(
             "Integrations", "OutgoingWebhooks",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "ClusterActors",
-                "Placement", "Replication", "Routing", "Telemetry", nioCore, log,
+                "Placement", "Replication", "Routing", "Telemetry", "UseCases", nioCore, log,
             ]),
         module(
             "Integrations", "Deliveries",

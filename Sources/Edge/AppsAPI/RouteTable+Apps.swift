@@ -11,14 +11,13 @@ extension RouteTable {
         webhooks: (any WebhookOperations)?, apps: (any AppTransport)?, socketMode: SocketMode?, version: String
     ) -> RouteTable {
         let (actions, authenticator, limits) = (dispatcher.actions, dispatcher.authenticator, dispatcher.limits)
-        let hooks = OutgoingHookRoutes(actions: actions, posts: posts, webhooks: webhooks)
         let interactions = InteractionRoutes(actions: actions, limits: limits, apps: apps)
         return RouteTable(
             [
                 HookRoutes(actions: actions).routes,
                 HookEntranceRoutes(actions: actions, budget: limits.makeBudget(HookEntrance.policy)).routes,
-                hooks.routes,
-                DeliveryRoutes(actions: actions, webhooks: webhooks, hooks: hooks).routes,
+                OutgoingHookRoutes(actions: actions, posts: posts, webhooks: webhooks).routes,
+                DeliveryRoutes(actions: actions, webhooks: webhooks).routes,
                 AppDeliveryRoutes(actions: actions).routes,
                 BotRoutes(actions: actions, authenticator: authenticator).routes,
                 BotCommandRoutes(actions: actions, interactions: interactions).routes,

@@ -69,13 +69,13 @@ package struct ChatTools: Sendable {
             $0.extra.folded.utf8.starts(with: prefix.utf8)
         }
         var hasMore = false
-        if self.actor.role != .guest {
-            let page = ListPublicChannels(prefix: prefix, after: "", limit: UInt32(Self.channelsMax))
-            let listed = try await self.actions.answer(page).map(\.id)
+        if self.actor.mayBrowseChannels {
+            let (listed, next) = try await self.actions.publicChannels(
+                prefix: prefix, limit: UInt32(Self.channelsMax), viewer: self.actor)
+            try listed.requireComplete()
             let known = Set(joined)
-            hasMore = listed.count == Self.channelsMax
-            let others = listed.filter { !known.contains($0) }
-            views += try await self.actions.channels(others, viewer: self.actor.browsing, .linearizable)
+            hasMore = next != nil
+            views += listed.available.filter { !known.contains($0.channel.id) }
         }
         views.removeAll { $0.channel.archivedAt != nil }
         views.sort { ($0.member == nil ? 1 : 0, $0.extra.folded) < ($1.member == nil ? 1 : 0, $1.extra.folded) }
@@ -128,19 +128,11 @@ package struct ChatTools: Sendable {
         let channel = try await self.channel(&fields, containing: [named])
         var root: MessageID?
         if let named {
-            guard let view = try await self.actions.answer(GetMessage(named, viewer: self.actor)) else {
-                throw Problem(.notFound)
-            }
-            root = view.content.thread ?? named
+            root = try await self.actions.threadRoot(of: named, for: self.actor)
+            guard root != nil else { throw Problem(.notFound) }
         }
         let draft = MessageDraft(channel: channel, content: MessageContent(text: text, clientID: nil, thread: root))
-        do throws(ServiceError) {
-            let addressed = try await MessageChanges(self.actions.chat).addressed(draft, by: self.actor)
-            let event = try await self.actions.chat.perform(addressed.command(by: self.actor, key: nil))
-            return "Posted \(event.messageID)."
-        } catch {
-            throw Problem(ofPost: error)
-        }
+        return "Posted \(try await self.actions.post(draft, by: self.actor).event.messageID)."
     }
 
     /// Call it after reading all other arguments. No error may tell a private channel's name from an unused one.

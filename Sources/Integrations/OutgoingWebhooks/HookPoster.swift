@@ -6,6 +6,7 @@ import ClusterModel
 import NIOCore
 import Replication
 import Routing
+import UseCases
 
 /// Posts one event to one webhook, and what the receiver answers into the channel.
 struct HookPoster: Sendable {
@@ -83,7 +84,7 @@ struct HookPoster: Sendable {
         case .unusable(let reason): return reason
         case .message(let message): content = message
         }
-        let (hookID, shard) = (hook.id, errand.shard)
+        let shard = errand.shard
         guard await errand.onLoop({ !$0.host.isHookAnswer(event, in: shard) }) else {
             return "The response was not posted: the event is itself a webhook's response."
         }
@@ -91,8 +92,14 @@ struct HookPoster: Sendable {
         guard await errand.onLoop({ _ in errand.hasAccess }) else {
             return "The response was not posted: \(ServiceError.refused(.notFound).reason)."
         }
+        let command: PostHookAnswer
+        do throws(Problem) {
+            command = try Posting(errand.router).command(for: content, by: hook, answering: event.messageID)
+        } catch {
+            return "The response was not posted: \(error.text)"
+        }
         do throws(ServiceError) {
-            _ = try await errand.router.perform(PostHookAnswer(content, of: hookID, to: event.messageID))
+            _ = try await errand.router.perform(command)
             return nil
         } catch {
             return "The response was not posted: \(error.reason)."

@@ -42,12 +42,8 @@ extension ChatActions {
             guard holder == user else { throw Problem(.emailTaken) }
             return
         }
-        // First, so that no change goes unrecorded. The audit log cannot be erased, so it does not get the address.
-        try await self.performRepeatedly(
-            RecordAudit(
-                AuditNote(
-                    actor: actor.user, action: "user.verify_email", target: user.description, details: [],
-                    at: self.now())))
+        // The audit log cannot be erased, so it does not get the address.
+        try await self.audit("user.verify_email", of: user, by: actor)
         var patch = ProfilePatch()
         patch.email = .set(address)
         try await self.performRepeatedly(UpdateProfile(user, patch, by: actor))

@@ -17,7 +17,7 @@ extension ChatActions {
         name: String, type: ChannelType, topic: String, by actor: Principal, _ key: IdempotencyKey?, _ logger: Logger
     ) async throws -> ChannelRecord {
         // A guest must not even occupy a name; that it may create nothing, apply decides again.
-        guard actor.role != .guest else { throw Problem(.forbidden) }
+        try actor.requireNotGuest()
         let id = key.map { ChannelID.derived(user: actor.user, idempotencyKey: $0.key) } ?? self.newID()
         let unique = UniqueName(kind: .channel, name: FoldedName.channel(name))
         // One that was made under this key has its name, and by now perhaps another one.
@@ -55,7 +55,7 @@ extension ChatActions {
     package func openDirect(with others: [UserID], by actor: Principal) async throws -> (
         channel: ChannelRecord, isNew: Bool
     ) {
-        guard actor.role > .guest else { throw Problem(.forbidden) }
+        try actor.requireNotGuest()
         let people = Set(others + [actor.user]).sorted()
         guard people.count <= FormLimits.directPeopleMax else {
             throw Problem([

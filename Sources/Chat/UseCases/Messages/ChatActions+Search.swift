@@ -55,4 +55,21 @@ extension ChatActions {
         }
         return nil
     }
+
+    /// The messages that match and that the viewer may see now, from the shards that are available.
+    ///
+    /// - Returns: also their order, which is the newest first if the text wants no word.
+    package func searchMessages(
+        _ text: SearchText, order: SearchOrder = .newest, after position: SearchPosition? = nil, limit: UInt32,
+        zone: SearchZone? = nil, viewer: Principal, _ consistency: Consistency = .linearizable
+    ) async throws -> (hits: [SearchHit], order: SearchOrder, hasAllShards: Bool) {
+        guard
+            var request = try await self.searchRequest(
+                for: text, after: position, limit: limit, zone: zone, viewer: viewer.user, consistency)
+        else { return ([], order, true) }
+        if text.terms.contains(where: { !$0.isExcluded }) { request.order = order }
+        let found = try await self.chat.searchAvailable(request, viewer: viewer, consistency: consistency)
+        guard found.isIndexed else { throw Problem(.searchBehind) }
+        return (found.hits, request.order, found.hasAllShards)
+    }
 }

@@ -17,7 +17,7 @@ package struct OutgoingHookView: Sendable {
     /// The channels that are not delivered because the creator no longer manages them.
     package var pausedChannels: [ChannelID] = []
 
-    package init(_ hook: OutgoingHook, viewer: Principal, managedChannels: [ChannelID]) {
+    init(_ hook: OutgoingHook, viewer: Principal, managedChannels: [ChannelID]) {
         self.hook = hook
         self.viewer = viewer
         self.managedChannels = managedChannels
@@ -47,6 +47,11 @@ package struct OutgoingHookView: Sendable {
             ? !self.managedChannels.isEmpty : self.managedChannels == channels
     }
 
+    /// The counts of the queue show the activity of all the webhook's channels, so the viewer must manage them all.
+    package var canSeeQueue: Bool {
+        self.canEdit && (self.hook.channels ?? []).allSatisfy(self.managedChannels.contains)
+    }
+
     /// Whether the viewer may pause and delete the whole webhook.
     package var canStop: Bool { self.hook.isManaged(by: self.viewer) || self.managedChannels == self.hook.channels }
 }
@@ -54,12 +59,12 @@ package struct OutgoingHookView: Sendable {
 extension Principal {
     /// The directory knows no channels, so it leaves other people's webhooks to administrators. Use this only after
     /// checking that the account manages the webhook's channels. The directory still checks the account itself.
-    package var managingWebhooks: Principal { Principal(user: self.user, role: .admin, session: self.session) }
+    var managingWebhooks: Principal { Principal(user: self.user, role: .admin, session: self.session) }
 }
 
 extension ChatActions {
     /// The outgoing webhooks that the viewer created or whose channels the viewer manages; all for an administrator.
-    package func outgoingHooks(
+    func outgoingHooks(
         viewer: Principal, _ consistency: Consistency = .linearizable, where isWanted: (OutgoingHook) -> Bool
     ) async throws -> [OutgoingHookView] {
         let hooks = try await self.answer(ListOutgoingHooks(viewer: viewer.managingWebhooks), consistency)
@@ -84,7 +89,7 @@ extension ChatActions {
     }
 
     /// - Returns: nil while the incoming webhook may post.
-    package func lostRight(
+    func lostRight(
         of hook: HookRecord, in channel: ChannelID, _ consistency: Consistency = .linearizable
     ) async throws -> LostRight? {
         let creator = try await self.creator(hook.createdBy)

@@ -7,8 +7,9 @@ import Placement
 /// The state machine of one shard of any kind: directory, users and channels, by key.
 ///
 /// Deterministic and total: the same log gives the same state, results and hash on every replica, and no
-/// command can trap it. It reads no clock and iterates over nothing unordered. Who may do what is decided
-/// here and nowhere else, on the state at the command's place in the log.
+/// command can trap it. It reads no clock and iterates over nothing unordered. Rights that depend on this shard's
+/// state are decided here, at the command's place in the log. Those that need another shard's state are checked
+/// before, in `UseCases`; a token's scopes and a route's role are checked at the edge.
 ///
 /// All state can be built again from the rows in `ApplyEffects.changes`; see `ShardMachine+Restoring.swift`.
 package struct ShardMachine: Sendable, Equatable {

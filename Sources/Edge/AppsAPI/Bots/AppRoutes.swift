@@ -34,8 +34,7 @@ struct AppRoutes: Sendable {
             },
             RestRoute(.patch, path, .bearer(.account), doc: .updateBotApp) { try await self.updateApp($0) },
             RestRoute(.delete, path, .bearer(.account), doc: .deleteBotApp) { call in
-                let app = try await self.actions.existingApp(of: try call.pathID(), for: try call.actor)
-                try await self.actions.performRepeatedly(RemoveBotApp(app.bot, by: try call.actor))
+                try await self.actions.removeApp(of: try call.pathID(), by: try call.actor)
                 return .noContent
             },
             RestRoute(.post, "\(path)/rotate", .bearer(.account), keying: .ignored, doc: .rotateBotApp) { call in
@@ -49,7 +48,7 @@ struct AppRoutes: Sendable {
 
     private func createApp(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        guard actor.role != .guest else { throw Problem(.forbidden) }
+        try actor.requireNotGuest()
         let object = try await call.object()
         let request = try AppRequest(object, botScopes: nil, by: actor, posts: self.posts)
         let (bot, secrets) = try await self.actions.createApp(
@@ -59,7 +58,7 @@ struct AppRoutes: Sendable {
 
     private func readManifest(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        guard actor.role != .guest else { throw Problem(.forbidden) }
+        try actor.requireNotGuest()
         guard let value = try await call.object()["manifest"], value != .null else {
             throw Problem([FieldError(field: "manifest", .required)])
         }

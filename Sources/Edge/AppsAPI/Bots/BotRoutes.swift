@@ -36,8 +36,7 @@ struct BotRoutes: Sendable {
 
     private func createBot(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        // Whoever may make none is told so before anything is wrong with the request.
-        guard actor.role != .guest else { throw Problem(.forbidden) }
+        try actor.requireNotGuest()
         let request = try BotRequest(try await call.object())
         let bot = try await self.actions.createBot(
             try self.actions.newID(for: call), request, by: actor, call.context.logger)

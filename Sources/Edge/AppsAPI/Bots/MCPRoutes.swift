@@ -67,11 +67,9 @@ struct MCPRoutes: Sendable {
     private func hits(for text: SearchText, limit: UInt32, _ call: RestCall) async throws -> [SearchHit] {
         let viewer = try call.actor
         try self.dispatcher.limits.searches.spend(viewer.user, call.context)
-        guard let request = try await self.actions.searchRequest(for: text, limit: limit, viewer: viewer.user) else {
-            return []
-        }
-        let (hits, isComplete) = try await self.actions.answer(SearchMessages(.directory, request, viewer: viewer))
-        guard isComplete else { throw Problem(.searchBehind) }
-        return hits
+        let found = try await self.actions.searchMessages(text, limit: limit, viewer: viewer)
+        // A tool's result cannot mark what is missing.
+        guard found.hasAllShards else { throw ServiceError.unavailable(retryAfterSeconds: 1) }
+        return found.hits
     }
 }

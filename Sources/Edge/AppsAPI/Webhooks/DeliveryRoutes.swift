@@ -14,7 +14,6 @@ import UseCases
 struct DeliveryRoutes: Sendable {
     let actions: ChatActions
     let webhooks: (any WebhookOperations)?
-    let hooks: OutgoingHookRoutes
 
     var routes: [RestRoute] {
         let path = "/v1/webhooks/outgoing/:id"
@@ -30,14 +29,12 @@ struct DeliveryRoutes: Sendable {
                 doc: .redeliver
             ) { call in
                 let event = try call.pathEvent(after: self.restoration)
-                let hook = try await self.redeliveringHook(call, in: event.channel)
-                let known = try await self.event(event, for: hook)
-                try await self.actions.performRepeatedly(
-                    RedeliverEvent(event, known.body.kind, to: hook.id, by: try call.actor))
-                await self.webhooks?.redeliver(event, to: hook.id)
+                let hook: HookID = try call.pathID()
+                let kind = try await self.actions.redeliver(event, toHook: hook, by: try call.actor)
+                await self.webhooks?.redeliver(event, to: hook)
                 return .json(.accepted) { writer in
                     writer.delivery(
-                        HookDelivery(event: event, kind: known.body.kind, attempts: [], next: self.actions.now()),
+                        HookDelivery(event: event, kind: kind, attempts: [], next: self.actions.now()),
                         after: self.restoration)
                 }
             },
@@ -50,122 +47,46 @@ struct DeliveryRoutes: Sendable {
 
     private var restoration: Restoration? { self.actions.chat.directory.restoration }
 
-    /// What one request sends again at most.
-    private static let redeliveriesMax = 1_000
-
-    /// - Parameter channel: of the event that is to be sent again; nil for a request that names none.
-    /// - Throws: 404 unless the webhook covers the channel and the caller manages it; 409 if nothing would be sent.
-    private func redeliveringHook(_ call: RestCall, in channel: ChannelID?) async throws -> OutgoingHook {
-        let view = try await self.hooks.editableHookView(call)
-        if let channel {
-            let isCovered =
-                view.hook.channels == nil
-                ? try await self.actions.channel(channel, viewer: view.viewer).channel.type == .public
-                : view.managedChannels.contains(channel)
-            guard isCovered else { throw Problem(.notFound) }
-        }
-        let isPaused = channel.map(view.pausedChannels.contains) ?? false
-        if let lost = view.lostRight ?? (isPaused ? .channel : nil) { throw Problem(.conflict, detail: lost.reason) }
-        return view.hook
-    }
-
     private func listDeliveries(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let hook = try await self.hooks.outgoingHook(call)
+        let hook: HookID = try call.pathID()
         let limit = try call.limit()
         let state = try call.deliveryState()
         let day = try call.day()
         let names = ["day", "state"].map { call.query[$0] ?? "" }.joined(separator: " ")
         let page = ListPage(
-            name: "deliveries \(hook.id) \(names)", reader: actor.user,
+            name: "deliveries \(hook) \(names)", reader: actor.user,
             cursors: SignedCursors(try self.actions.secrets()))
         let before = try page.position(call.query["cursor"]) { Int64($0).map { Timestamp(milliseconds: $0) } }
-        let found = try await self.deliveries(
-            of: hook, before: before ?? day?.upperBound, since: day?.lowerBound, state, limit: limit, actor)
-        var shown = Array(found.prefix(Int(limit)))
-        // The next page goes on before this time: none of the same may be left out.
-        while shown.count < found.count, found[shown.count].at == shown.last?.at { shown.append(found[shown.count]) }
-        let next = shown.count < found.count ? shown.last.map { "\($0.at.milliseconds)" } : nil
-        let items = try await self.readable(shown, by: actor)
+        let (items, end) = try await self.actions.deliveries(
+            ofHook: hook, before: before ?? day?.upperBound, since: day?.lowerBound, state: state, limit: limit,
+            viewer: actor)
+        let next = end.map { "\($0.milliseconds)" }
         let restoration = self.restoration
         return .json { writer in page.write(items, next: next, to: &writer) { $0.delivery($1, after: restoration) } }
     }
 
-    /// Newest first, of all shards that may have some; a little more than `limit` shows whether more follow.
-    private func deliveries(
-        of hook: OutgoingHook, before: Timestamp?, since: Timestamp?, _ state: HookDelivery.State?, limit: UInt32,
-        _ actor: Principal
-    ) async throws -> [HookDelivery] {
-        let shards =
-            hook.channels.map { Set($0.map { self.actions.chat.shard(of: $0) }) }
-            ?? Set(self.actions.chat.channelShards)
-        return try await withThrowingTaskGroup(of: [HookDelivery].self) { tasks in
-            for shard in shards {
-                tasks.addTask {
-                    try await self.actions.answer(
-                        ListDeliveries(
-                            shard, hook.id, before: before, since: since, state, limit: limit + 32, viewer: actor))
-                }
-            }
-            var all: [HookDelivery] = []
-            for try await deliveries in tasks { all += deliveries }
-            return all.sorted { ($1.at, $1.event) < ($0.at, $0.event) }
-        }
-    }
-
-    /// The log keeps the receiver's responses, which may quote messages.
-    private func readable(_ deliveries: [HookDelivery], by actor: Principal) async throws -> [HookDelivery] {
-        let managed = try await self.actions.managed(deliveries.map(\.event.channel), by: actor)
-        return deliveries.filter { managed.contains($0.event.channel) }
-    }
-
     private func getDelivery(_ call: RestCall) async throws -> RestAnswer {
-        let hook = try await self.hooks.outgoingHook(call)
-        let id = try call.pathEvent(after: self.restoration)
-        let log = try await self.actions.answer(
-            ListDeliveries(
-                self.actions.chat.shard(of: id.channel), hook.id, before: nil, since: nil, nil, limit: 1_000,
-                viewer: try call.actor))
-        guard let delivery = log.first(where: { $0.event == id }) else { throw Problem(.notFound) }
-        // Who has left a private channel reads no more of it here either.
-        let channel = try await self.actions.answer(GetChannel(id.channel, viewer: try call.actor)).channel.name
-        let event = try await self.event(id, for: hook)
+        let (delivery, event, channel) = try await self.actions.delivery(
+            of: try call.pathEvent(after: self.restoration), toHook: try call.pathID(), viewer: try call.actor)
         let account = self.actions.chat.directory.accounts[event.actor]
         return .json { writer in
             writer.delivery(
                 delivery, after: self.restoration,
                 payload: HookPayload.body(
-                    of: event, channelName: channel, actor: account, isBot: self.actions.chat.isBot))
+                    of: event, channelName: channel.name, actor: account, isBot: self.actions.chat.isBot))
         }
-    }
-
-    /// What the webhook was told, if it is there still.
-    private func event(_ id: MessageID, for hook: OutgoingHook) async throws -> DurableEvent {
-        let query = GetHookEvents(hook.id, id.channel, after: id.seq - 1, limit: 1)
-        guard let event = try await self.actions.answer(query).events.first, event.seq == id.seq else {
-            throw Problem(.notFound)
-        }
-        return event
     }
 
     private func redeliverFailed(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let hook = try await self.redeliveringHook(call, in: nil)
+        let hook: HookID = try call.pathID()
         var fields = FieldReader(try await call.object())
         let since = fields.optionalTime("since")
         if since == nil { fields.refuse("since", .required) }
         let until = fields.optionalTime("until")
         if let problem = fields.problem { throw problem }
-        let failed = try await self.deliveries(
-            of: hook, before: until, since: since, .failed, limit: UInt32(Self.redeliveriesMax), actor)
-        let allowed = try await self.readable(failed, by: actor)
-        var seen: Set<MessageID> = []
-        // The oldest first, as they happened.
-        for delivery in allowed.prefix(Self.redeliveriesMax).reversed() where seen.insert(delivery.event).inserted {
-            try await self.actions.performRepeatedly(
-                RedeliverEvent(delivery.event, delivery.kind, to: hook.id, by: actor))
-        }
-        let count = seen.count
+        let count = try await self.actions.redeliverFailed(ofHook: hook, since: since, until: until, by: actor)
         return .json(.accepted) { writer in
             writer.beginObject()
             writer.field("count", count)

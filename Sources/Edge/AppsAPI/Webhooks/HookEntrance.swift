@@ -59,13 +59,12 @@ struct HookEntranceRoutes: Sendable {
             return answer
         }
         do {
-            let hook = try await self.actions.answer(GetHook(token.channel, secret: secret))
-            if let lost = try await self.actions.lostRight(of: hook, in: token.channel) {
-                return .hook(.notFound, "no_service", lost.reason)
-            }
+            let hook = try await self.actions.incomingHook(of: token.channel, secret: secret)
             guard let post = try await self.post(call, format, dialect, token) else { return .hook(.ok, "ok") }
             try await self.deliver(post, of: hook, token, call)
             return .hook(.ok, "ok")
+        } catch let disabled as IncomingHook.Disabled {
+            return .hook(.notFound, "no_service", disabled.reason)
         } catch let refusal as HookRefusal {
             return .hook(.badRequest, refusal.word, refusal.detail)
         } catch is HookSignature.Mismatch {
@@ -99,19 +98,17 @@ struct HookEntranceRoutes: Sendable {
     }
 
     /// Posts the message, and the rest of a long text into its thread.
-    private func deliver(_ post: HookPost, of hook: HookRecord, _ token: HookToken, _ call: RestCall) async throws {
-        let (channel, secret) = (token.channel, token.digest)
-        let creator = Principal(user: hook.createdBy, role: .member, session: SessionID(high: 0, low: 0))
+    private func deliver(_ post: HookPost, of hook: IncomingHook, _ token: HookToken, _ call: RestCall) async throws {
+        let (channel, creator, record) = (hook.channel, hook.creator, hook.record)
         var thread: MessageID?
         if let named = post.thread.flatMap({ MessageID($0) }), named.channel == channel {
             thread = try await self.actions.threadRoot(of: named, for: creator)
         }
         for (part, piece) in ([post] + post.continuations).enumerated() {
             let content = await self.actions.content(
-                of: piece, in: channel, thread: thread, attachments: piece.attachments(hook.id, name: hook.name),
+                of: piece, in: channel, thread: thread, attachments: piece.attachments(record.id, name: record.name),
                 by: creator)
-            let event = try await self.actions.perform(
-                PostByHook(channel, content, secret: secret, call.deliveryKey(secret, part: part)))
+            let event = try await self.actions.post(content, by: hook, key: call.deliveryKey(token.digest, part: part))
             thread = thread ?? event.messageID
         }
     }

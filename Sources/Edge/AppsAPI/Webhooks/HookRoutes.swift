@@ -49,19 +49,8 @@ struct HookRoutes: Sendable {
     private func rotateHook(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let place = try call.pathHook()
-        let hooks = try await self.actions.answer(ListHooks(place.channel, viewer: actor))
-        guard let hook = hooks.first(where: { $0.id == place.hook }) else { throw Problem(.notFound) }
-        // Before the fourth version the webhook keeps its creator, so the new token would not work either.
-        if self.actions.chat.directory.registry.activeVersion < .fourth,
-            let lost = try await self.actions.lostRight(of: hook, in: place.channel)
-        {
-            throw Problem(
-                .unsupportedVersion, detail: "\(lost.reason) Create another webhook, or finalize the cluster's upgrade."
-            )
-        }
         let token = HookToken(place.channel, try self.newSecret(of: place.hook, for: call))
-        try await self.actions.performRepeatedly(
-            PutHook(place.channel, place.hook, name: nil, secret: token.digest, by: actor))
+        let hook = try await self.actions.rotateIncomingHook(place.hook, of: place.channel, to: token.digest, by: actor)
         return self.shown(place, name: hook.name, token, .ok, call)
     }
 
@@ -95,24 +84,18 @@ struct HookRoutes: Sendable {
             throw Problem([FieldError(field: "channel_id", .required)])
         }
         guard let channel = ChannelID(text) else { throw Problem(.notFound) }
-        let hooks = try await self.actions.answer(ListHooks(channel, viewer: try call.actor), call.consistency)
-        var found: [UserID: LostRight?] = [:]
-        for hook in hooks where found[hook.createdBy] == nil {
-            let lost = try await self.actions.lostRight(of: hook, in: channel, call.consistency)
-            found.updateValue(lost, forKey: hook.createdBy)
-        }
-        let lostRights = found.compactMapValues { $0 }
+        let hooks = try await self.actions.incomingHooks(of: channel, viewer: try call.actor, call.consistency)
         return .json { writer in
             writer.beginObject()
             writer.key("items")
             writer.beginArray()
-            for hook in hooks {
+            for (hook, lostRight) in hooks {
                 writer.beginObject()
                 writer.field("id", HookPlace(channel, hook.id).description)
                 writer.field("channel_id", channel)
                 writer.field("name", hook.name)
-                writer.field("enabled", lostRights[hook.createdBy] == nil)
-                writer.field("disabled_reason", lostRights[hook.createdBy]?.reason)
+                writer.field("enabled", lostRight == nil)
+                writer.field("disabled_reason", lostRight?.reason)
                 writer.field("created_by", hook.createdBy)
                 writer.field("created_at", hook.createdAt)
                 writer.endObject()

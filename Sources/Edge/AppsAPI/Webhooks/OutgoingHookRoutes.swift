@@ -26,7 +26,7 @@ struct OutgoingHookRoutes: Sendable {
                 try await self.listOutgoingHooks($0)
             },
             RestRoute(.get, "\(path)/:id", .bearer([.read, .manage]), doc: .getOutgoingHook) { call in
-                let view = try await self.outgoingHookView(call)
+                let view = try await self.actions.outgoingHook(try call.pathID(), viewer: try call.actor)
                 let queue = await self.queues(of: [view])[view.hook.id]
                 return .json { $0.outgoingHook(view, queue: queue) }
             },
@@ -34,7 +34,8 @@ struct OutgoingHookRoutes: Sendable {
                 try await self.updateOutgoingHook(call)
             },
             RestRoute(.delete, "\(path)/:id", .bearer(.manage), doc: .removeOutgoingHook) { call in
-                try await self.removeOutgoingHook(call)
+                try await self.actions.removeOutgoingHook(try call.pathID(), by: try call.actor)
+                return .noContent
             },
             RestRoute(
                 .post, "\(path)/:id/rotate", .bearer([.read, .manage]), keying: .byCommand, doc: .rotateOutgoingHook
@@ -48,65 +49,25 @@ struct OutgoingHookRoutes: Sendable {
         ]
     }
 
-    /// For how long posts carry signatures of both secrets after a rotation.
-    private static let rotationMilliseconds: Int64 = 86_400_000
-
-    /// - Throws: 404 unless the caller may edit the webhook.
-    func outgoingHook(_ call: RestCall) async throws -> OutgoingHook { try await self.editableHookView(call).hook }
-
-    func editableHookView(_ call: RestCall) async throws -> OutgoingHookView {
-        let view = try await self.outgoingHookView(call)
-        guard view.canEdit else { throw Problem(.notFound) }
-        return view
-    }
-
-    private func outgoingHookView(_ call: RestCall) async throws -> OutgoingHookView {
-        let id: HookID = try call.pathID()
-        guard let view = try await self.actions.outgoingHooks(viewer: try call.actor, where: { $0.id == id }).first
-        else { throw Problem(.notFound) }
-        return view
-    }
-
     private func createOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
-        let actor = try call.actor
         var fields = FieldReader(try await call.object())
-        let url = fields.hookURL(by: self.posts)
         if fields.object["url"] == nil { fields.refuse("url", .required) }
-        let name = fields.optionalString("name", .displayName)
-        let events = fields.eventKinds()
-        let channels = fields.channelIDs()
-        let retries = fields.retrySeconds()
-        let postsAnswers = fields.optionalFlag("post_answers")
+        let patch = fields.outgoingHookPatch(self.posts)
         if let problem = fields.problem { throw problem }
-        try self.checkScopes(postsAnswers: postsAnswers, of: actor)
         let id: HookID = try self.actions.newID(for: call)
-        try await self.checkRights(in: channels, of: actor)
-        let hook = OutgoingHook(
-            id: id, name: name ?? "", url: url ?? "", events: events ?? EventKinds(.messageCreated),
-            channels: channels, secret: try self.newSecret("new \(id)", for: call),
-            retrySeconds: retries ?? OutgoingHook.usualRetrySeconds, postsAnswers: postsAnswers ?? false,
-            createdBy: actor.user, createdAt: self.actions.now())
-        if call.isRepetition,
-            let known = try await self.actions.outgoingHooks(viewer: actor, where: { $0.id == id }).first, known.canEdit
-        {
-            return .json(.created) { $0.outgoingHook(known, showsSecret: true) }
-        }
-        try await self.actions.performRepeatedly(PutOutgoingHook(hook, by: actor))
-        let view = OutgoingHookView(hook, viewer: actor, managedChannels: channels ?? [])
+        let view = try await self.actions.createOutgoingHook(
+            id, patch, secret: try self.newSecret("new \(id)", for: call), by: try call.actor,
+            isRetry: call.isRepetition)
         return .json(.created) { $0.outgoingHook(view, showsSecret: true) }
     }
 
     private func listOutgoingHooks(_ call: RestCall) async throws -> RestAnswer {
-        let actor = try call.actor
-        var channel: ChannelRecord?
+        var channel: ChannelID?
         if let text = call.query["channel_id"] {
-            guard let id = ChannelID(text) else { throw Problem(.notFound) }
-            channel = try await self.actions.answer(GetChannel(id, viewer: actor)).channel
+            channel = ChannelID(text)
+            guard channel != nil else { throw Problem(.notFound) }
         }
-        let found = try await self.actions.outgoingHooks(viewer: actor, call.consistency) { hook in
-            guard let channel else { return true }
-            return hook.channels?.contains(channel.id) ?? (channel.type == .public)
-        }
+        let found = try await self.actions.outgoingHooks(of: channel, viewer: try call.actor, call.consistency)
         let queues = await self.queues(of: found)
         return .json { writer in
             writer.beginObject()
@@ -121,93 +82,19 @@ struct OutgoingHookRoutes: Sendable {
     }
 
     private func updateOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
-        let object = try await call.object()
-        var fields = FieldReader(object)
-        let url = fields.hookURL(by: self.posts)
-        let name = fields.optionalString("name", .displayName)
-        let events = fields.eventKinds()
-        let channels = fields.channelIDs()
-        let retries = fields.retrySeconds()
-        let postsAnswers = fields.optionalFlag("post_answers")
-        let isEnabled = fields.optionalFlag("enabled")
+        var fields = FieldReader(try await call.object())
+        var patch = fields.outgoingHookPatch(self.posts)
+        patch.isEnabled = fields.optionalFlag("enabled")
         if let problem = fields.problem { throw problem }
-        let actor = try call.actor
-        try self.checkScopes(postsAnswers: postsAnswers, of: actor)
-        if let channels { try await self.checkRights(in: channels, of: actor) }
-        let onlyPauses = isEnabled == false && object.members.count == 1
-        let canTakeOver = self.actions.chat.directory.registry.activeVersion >= .fourth
-        try await self.change(call) { view, hook in
-            guard view.canEdit || (onlyPauses && view.canStop) else { throw Problem(.notFound) }
-            if let url, url != hook.url {
-                hook.url = url
-                // Whoever chooses the receiver reads the channels through it, so it must stop with their rights.
-                if canTakeOver { hook.createdBy = actor.user }
-            }
-            if let name { hook.name = name }
-            if let events { hook.events = events }
-            if object["channel_ids"] != nil { hook.channels = channels }
-            if let retries { hook.retrySeconds = retries }
-            if let postsAnswers { hook.postsAnswers = postsAnswers }
-            if let isEnabled { hook.pause = isEnabled ? nil : hook.pause ?? "Paused by hand." }
-            if isEnabled == true, hook.createdBy != actor.user, let lost = view.lostRight {
-                throw Problem(.conflict, detail: "\(lost.reason) Give the webhook a new URL, or create another one.")
-            }
-        }
-        let view = try await self.outgoingHookView(call)
+        let view = try await self.actions.updateOutgoingHook(try call.pathID(), patch, by: try call.actor)
         return .json { $0.outgoingHook(view) }
-    }
-
-    /// A caller who manages only some of the webhook's channels takes those out of it.
-    private func removeOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
-        let view = try await self.outgoingHookView(call)
-        if view.canStop {
-            try await self.actions.perform(RemoveOutgoingHook(view.hook.id, by: view.viewer.managingWebhooks))
-        } else {
-            try await self.change(call) { view, hook in hook.channels?.removeAll(where: view.managedChannels.contains) }
-        }
-        return .noContent
     }
 
     private func rotateOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
         let id: HookID = try call.pathID()
-        let secret = try self.newSecret("rotated \(id)", for: call)
-        let until = self.actions.now().advanced(byMilliseconds: Self.rotationMilliseconds)
-        try await self.change(call) { view, hook in
-            guard view.canEdit else { throw Problem(.notFound) }
-            guard hook.secret != secret else { return }
-            hook.replaced = OutgoingHook.ReplacedSecret(hook.secret, until: until)
-            hook.secret = secret
-        }
-        let view = try await self.editableHookView(call)
+        let view = try await self.actions.rotateOutgoingHook(
+            id, to: try self.newSecret("rotated \(id)", for: call), by: try call.actor)
         return .json { $0.outgoingHook(view, showsSecret: true) }
-    }
-
-    /// Applies `body`, which checks the caller's rights, to the current webhook. Starts again after a concurrent change.
-    private func change(_ call: RestCall, _ body: (OutgoingHookView, inout OutgoingHook) throws -> Void) async throws {
-        var triesLeft = 5
-        while true {
-            let view = try await self.outgoingHookView(call)
-            var hook = view.hook
-            try body(view, &hook)
-            guard hook != view.hook else { return }
-            hook.version += 1
-            do {
-                return try await self.actions.performRepeatedly(PutOutgoingHook(hook, by: view.viewer.managingWebhooks))
-            } catch let problem as Problem where problem.code == .conflict && triesLeft > 0 {
-                triesLeft -= 1
-            }
-        }
-    }
-
-    /// A webhook of all public channels is for administrators, which the log checks; one of some channels is for those
-    /// who manage each of them.
-    private func checkRights(in channels: [ChannelID]?, of actor: Principal) async throws {
-        for channel in channels ?? [] { _ = try await self.actions.answer(ListHooks(channel, viewer: actor)) }
-    }
-
-    private func checkScopes(postsAnswers: Bool?, of actor: Principal) throws(Problem) {
-        guard postsAnswers == true, let bot = self.actions.bot(actor.user) else { return }
-        if let problem = Problem(of: bot.scopes, without: .write) { throw problem }
     }
 
     /// The same for every repetition of a request with a key.
@@ -229,6 +116,17 @@ struct OutgoingHookRoutes: Sendable {
 }
 
 extension FieldReader {
+    fileprivate mutating func outgoingHookPatch(_ posts: (any OutgoingPosts)?) -> OutgoingHookPatch {
+        var patch = OutgoingHookPatch()
+        patch.url = self.hookURL(by: posts)
+        patch.name = self.optionalString("name", .displayName)
+        patch.events = self.eventKinds()
+        if self.object["channel_ids"] != nil { patch.channels = .some(self.channelIDs()) }
+        patch.retrySeconds = self.retrySeconds()
+        patch.postsAnswers = self.optionalFlag("post_answers")
+        return patch
+    }
+
     fileprivate mutating func hookURL(by posts: (any OutgoingPosts)?) -> String? {
         guard let url = self.optionalString("url") else { return nil }
         guard url.utf8.count <= FormLimits.urlBytesMax else {

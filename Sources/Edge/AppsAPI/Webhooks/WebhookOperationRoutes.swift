@@ -9,14 +9,12 @@ import UseCases
 // The parts of the webhook API that the delivering nodes answer.
 
 extension OutgoingHookRoutes {
-    /// The counts show the activity of all of a webhook's channels, so they are only for callers who manage them all.
     func queues(of views: [OutgoingHookView]) async -> [HookID: WebhookQueue] {
-        let visible = views.filter { $0.canEdit && ($0.hook.channels ?? []).allSatisfy($0.managedChannels.contains) }
-        return await self.webhooks?.queues(of: visible.map(\.hook)) ?? [:]
+        await self.webhooks?.queues(of: views.filter(\.canSeeQueue).map(\.hook)) ?? [:]
     }
 
     func pingOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
-        let hook = try await self.outgoingHook(call)
+        let hook = try await self.actions.editableOutgoingHook(try call.pathID(), by: try call.actor).hook
         guard let webhooks = self.webhooks else { throw Problem(.unavailable) }
         let outcome = try await webhooks.ping(hook)
         return .json { writer in

@@ -90,26 +90,8 @@ struct SecondFactorRoutes: Sendable {
         }
     }
 
-    /// The audit entry comes first, so that no reset goes unrecorded.
     private func resetSecondFactor(_ call: RestCall) async throws -> RestAnswer {
-        let actor = try call.actor
-        let account = try await self.actions.account(try call.pathID())
-        // Otherwise a stolen token would be enough to remove the factors.
-        guard account.id != actor.user else {
-            throw Problem(
-                .forbidden,
-                detail: "You cannot reset your own second factor. Remove it in your settings, or ask another "
-                    + "administrator.")
-        }
-        guard self.actions.chat.directory.registry.activeVersion >= .fourth else {
-            throw Problem(ProblemCode.unsupportedVersion)
-        }
-        try await self.actions.performRepeatedly(
-            RecordAudit(
-                AuditNote(
-                    actor: actor.user, action: "user.reset_second_factor", target: account.id.description, details: [],
-                    at: self.actions.now())))
-        try await self.actions.performRepeatedly(ResetSecondFactors(account.id))
+        try await self.actions.resetSecondFactors(of: try call.pathID(), by: try call.actor)
         return .noContent
     }
 }

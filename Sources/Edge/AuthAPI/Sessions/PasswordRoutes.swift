@@ -33,25 +33,12 @@ struct PasswordRoutes: Sendable {
         return .noContent
     }
 
-    /// Signs the person out everywhere, and is written into the audit log first.
     private func resetPassword(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let request = try PasswordResetRequest(try await call.object())
-        let account = try await self.actions.account(try call.pathID())
-        // Otherwise a stolen token would be enough to take the account over.
-        guard account.id != actor.user else {
-            throw Problem(
-                .forbidden,
-                detail: "You cannot reset your own password. Use PUT /v1/users/me/password with the current one.")
+        try await self.actions.resetPassword(of: try call.pathID(), by: actor) {
+            try await self.signIn.hash(request.newPassword)
         }
-        guard self.actions.bot(account.id) == nil else { throw Problem(.forbidden, detail: "A bot has no password.") }
-        let hash = try await self.signIn.hash(request.newPassword)
-        try await self.actions.performRepeatedly(
-            RecordAudit(
-                AuditNote(
-                    actor: actor.user, action: "user.reset_password", target: account.id.description, details: [],
-                    at: self.actions.now())))
-        try await self.actions.performRepeatedly(ChangePassword(account.id, to: hash, replacing: nil, keeping: nil))
         return .noContent
     }
 }

@@ -24,8 +24,9 @@ struct SessionListRoutes: Sendable {
                 try await self.actions.performRepeatedly(EndSessions(actor.user, keeping: actor.session))
                 return .noContent
             },
-            RestRoute(.delete, "/auth/sessions/:id", .bearer(.account), doc: .endSession) {
-                try await self.endOwnSession($0)
+            RestRoute(.delete, "/auth/sessions/:id", .bearer(.account), doc: .endSession) { call in
+                try await self.actions.endSession(try call.pathID(), of: try call.actor.user)
+                return .noContent
             },
         ]
     }
@@ -58,19 +59,5 @@ struct SessionListRoutes: Sendable {
                 $0.session($1, current: actor.session)
             }
         }
-    }
-
-    /// Its sockets close, and no node takes its tokens any more: the answer waits for the directory.
-    private func endOwnSession(_ call: RestCall) async throws -> RestAnswer {
-        let user = try call.actor.user
-        let session: SessionID = try call.pathID()
-        do throws(ServiceError) {
-            _ = try await self.actions.chat.answer(GetSession(user, session))
-        } catch .refused(.sessionEnded) {
-            // Somebody else's, ended or never there: the caller has no such session.
-            throw Problem(.notFound)
-        }
-        try await self.actions.performRepeatedly(EndSession(user, session))
-        return .noContent
     }
 }

@@ -35,8 +35,7 @@ struct ChannelRoutes: Sendable {
 
     private func createChannel(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        // Whoever may create nothing is told so before anything is wrong with the request.
-        guard actor.role != .guest else { throw Problem(.forbidden) }
+        try actor.requireNotGuest()
         let request = try CreateChannelRequest(try await call.object())
         let key = try call.idempotencyKey().map {
             IdempotencyKey(user: actor.user, key: $0, fingerprint: request.fingerprint)
@@ -69,7 +68,7 @@ struct ChannelRoutes: Sendable {
     /// The public directory in the order of names, by prefix; archived channels only when asked for.
     private func listChannels(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        guard actor.role != .guest else { throw Problem(.forbidden) }
+        guard actor.mayBrowseChannels else { throw Problem(.forbidden) }
         let limit = try call.limit()
         let prefix = FoldedName.channel(call.query["query"] ?? "")
         guard prefix.utf8.count <= 512 else {
@@ -78,11 +77,9 @@ struct ChannelRoutes: Sendable {
         let page = ListPage(
             name: "channels \(prefix)", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let after = try page.position(call.query["cursor"]) { $0 } ?? ""
-        let query = ListPublicChannels(prefix: prefix, after: after, limit: limit)
-        let listed = try await self.actions.answer(query, call.consistency)
         let showsArchived = try call.flag("archived")
-        let views = try await self.actions.availableChannels(listed.map(\.id), viewer: actor.browsing, call.consistency)
-        let last = listed.count == Int(limit) ? listed.last?.name : nil
+        let (views, last) = try await self.actions.publicChannels(
+            prefix: prefix, after: after, limit: limit, viewer: actor, call.consistency)
         return .json { writer in
             let shown = views.available.filter { showsArchived || $0.channel.archivedAt == nil }
             page.write(shown, next: last, lacks: .channels(views.unavailable), to: &writer) { $0.channel($1) }

@@ -18,7 +18,7 @@ struct DirectRoutes: Sendable {
 
     private func openDirect(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        guard actor.role > .guest else { throw Problem(.forbidden) }
+        try actor.requireNotGuest()
         let request = try OpenDirectRequest(try await call.object())
         var (channel, isNew) = try await self.actions.openDirect(with: request.users, by: actor)
         let isMadeHere = isNew || (call.isRepetition && self.isRecent(channel, by: actor))

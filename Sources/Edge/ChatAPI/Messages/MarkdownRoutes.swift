@@ -26,15 +26,8 @@ struct MarkdownRoutes: Sendable {
         if let problem = fields.problem { throw problem }
         guard let channel, let text else { throw Problem(.invalid) }
         let draft = MessageDraft(channel: channel, content: MessageContent(text: text, clientID: nil, thread: nil))
-        // A preview must not show a guest which usernames exist, nor show anyone who is online.
-        var content =
-            call.mayRead
-            ? try await self.actions.messageChanges.addressed(draft, by: actor, findsOnline: false).content
-            : draft.content
-        let named = MessageChanges.absent(content.mentions, in: draft.content)
-        let hidden = Set(named).subtracting(await self.actions.messageChanges.known(named, to: actor))
-        content.mentions.removeAll { hidden.contains($0.user) }
-        return await .json(texts: text.utf8.count) { [content] writer in
+        let content = call.mayRead ? try await self.actions.preview(of: draft, by: actor) : draft.content
+        return await .json(texts: text.utf8.count) { writer in
             writer.beginObject()
             writer.textFields(of: content)
             writer.endObject()

@@ -46,7 +46,6 @@ struct MessageChangeRoutes: Sendable {
         ]
     }
 
-    /// All texts, oldest first; a message that was never edited has its one, a tombstone none.
     private func messageHistory(_ call: RestCall) async throws -> RestAnswer {
         let message = try call.pathMessageID()
         let viewer = try call.actor
@@ -54,19 +53,7 @@ struct MessageChangeRoutes: Sendable {
             name: "edits \(message)", reader: viewer.user, cursors: SignedCursors(try self.actions.secrets()))
         let limit = Int(try call.limit())
         let after = try page.position(call.query["cursor"]) { UInt64($0) } ?? 0
-        var edits = try await self.actions.answer(ListEdits(message, viewer: viewer), call.consistency)
-        if edits.isEmpty {
-            guard let view = try await self.actions.answer(GetMessage(message, viewer: viewer), call.consistency) else {
-                throw Problem(.notFound)
-            }
-            if view.deletedAt == nil {
-                edits = [
-                    MessageEdit(
-                        seq: view.version == 0 ? view.id.seq : view.version, by: view.author,
-                        at: view.editedAt ?? view.createdAt, text: view.content.text)
-                ]
-            }
-        }
+        let edits = try await self.actions.edits(of: message, viewer: viewer, call.consistency)
         let left = edits.drop { $0.seq <= after }
         let items = Array(left.prefix(limit))
         let next = items.count < left.count ? items.last.map { "\($0.seq)" } : nil

@@ -39,23 +39,12 @@ struct MessageRoutes: Sendable {
         return try await self.post(draft, call)
     }
 
-    /// - Parameter whenInvalid: throws what is meant by a draft that the channel finds invalid; else that is said.
-    func post(
-        _ draft: MessageDraft, _ call: RestCall, whenInvalid: @Sendable () async throws -> Void = {}
-    ) async throws -> RestAnswer {
-        let actor = try call.actor
+    func post(_ draft: MessageDraft, _ call: RestCall) async throws -> RestAnswer {
         let key = draft.content.clientID == nil ? try call.idempotencyKey() : nil
-        let addressed = try await self.actions.messageChanges.addressed(draft, by: actor)
-        do throws(ServiceError) {
-            let event = try await self.actions.chat.perform(addressed.command(by: actor, key: key))
-            let absent = MessageChanges.absent(addressed.content.mentions, in: event)
-            let known = await self.actions.messageChanges.known(absent, to: actor)
-            return .json(.accepted) {
-                $0.message(event, showsClientID: true, absent: known, isBot: self.actions.chat.isBot)
-            }
-        } catch {
-            if error == .refused(.invalid) { try await whenInvalid() }
-            throw Problem(ofPost: error, key: key == nil ? "client_id" : "Idempotency-Key")
+        let (event, absent) = try await self.actions.post(
+            draft, by: try call.actor, key: key.map { ($0, "Idempotency-Key") })
+        return .json(.accepted) {
+            $0.message(event, showsClientID: true, absent: absent, isBot: self.actions.chat.isBot)
         }
     }
 

@@ -34,25 +34,13 @@ struct SearchRoutes: Sendable {
             name: "messages found by \(Self.searchParameters.map { "\($0)=\(call.query[$0] ?? "")" })",
             reader: viewer.user, cursors: SignedCursors(try self.actions.secrets()))
         let position = try page.position(call.query["cursor"], SearchPosition.init(cursor:))
-        guard
-            var request = try await self.actions.searchRequest(
-                for: text, after: position, limit: limit, zone: call.searchZone, viewer: viewer.user, call.consistency)
-        else {
-            // Nobody of that name, no such channel: nothing fits.
-            return .json { page.write([] as [SearchHit], next: nil, lacks: .shards(false), to: &$0) { _, _ in } }
-        }
-        // Without a word that is wanted nothing fits better than anything else.
-        if call.query["sort"] == SearchOrder.relevance.name, text.terms.contains(where: { !$0.isExcluded }) {
-            request.order = .relevance
-        }
-        let order = request.order
-        let found = try await self.actions.chat.searchAvailable(request, viewer: viewer, consistency: call.consistency)
-        guard found.isIndexed else { throw Problem(.searchBehind) }
-        let hits = found.hits
+        let (hits, order, hasAllShards) = try await self.actions.searchMessages(
+            text, order: call.query["sort"] == SearchOrder.relevance.name ? .relevance : .newest, after: position,
+            limit: limit, zone: call.searchZone, viewer: viewer, call.consistency)
         let last = hits.count == Int(limit) ? hits.last.map { SearchPosition($0, in: order).cursor } : nil
         let marks = SearchMarks(text.terms)
         return await .json(texts: hits.map(\.message).textBytes) { writer in
-            page.write(hits, next: last, lacks: .shards(!found.hasAllShards), to: &writer) {
+            page.write(hits, next: last, lacks: .shards(!hasAllShards), to: &writer) {
                 $0.hit($1, marks, in: order, for: viewer.user, isBot: self.actions.chat.isBot)
             }
         }

@@ -61,9 +61,12 @@ struct ThreadRoutes: Sendable {
         let draft = MessageDraft(&fields, replyTo: root)
         if let problem = fields.problem { throw problem }
         guard let draft else { throw Problem(.invalid) }
-        return try await self.messages.post(draft, call) {
-            // There is a channel; is there such a message in it? What the path does not name is a 404.
+        do {
+            return try await self.messages.post(draft, call)
+        } catch let problem as Problem where problem.errors.first?.field == "thread_id" {
+            // The path names the root, so a missing one is a 404.
             _ = try await self.actions.answer(GetMessage(root, viewer: try call.actor))
+            throw problem
         }
     }
 

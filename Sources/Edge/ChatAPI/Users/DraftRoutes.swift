@@ -16,7 +16,7 @@ struct DraftRoutes: Sendable {
     var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/users/me/drafts", .bearer(.read), doc: .listDrafts) { call in
-                let drafts = try await self.visibleDrafts(of: try call.actor, call.consistency)
+                let drafts = try await self.actions.visibleDrafts(of: try call.actor, call.consistency)
                 return await .json(texts: drafts.reduce(0) { $0 + $1.text.utf8.count }) { writer in
                     writer.beginObject()
                     writer.key("items")
@@ -39,17 +39,6 @@ struct DraftRoutes: Sendable {
         ]
     }
 
-    /// Those of channels that one still sees. The others are kept: one may come back.
-    private func visibleDrafts(of actor: Principal, _ consistency: Consistency) async throws -> [Draft] {
-        let drafts = try await self.actions.answer(ListDrafts(actor.user), consistency)
-        guard !drafts.isEmpty else { return [] }
-        let channels = Array(Set(drafts.map(\.channel)))
-        let found = try await self.actions.availableChannels(channels, viewer: actor, consistency)
-        // The text is the user's own, and a client would take a missing draft for a deleted one.
-        let visible = Set(found.available.map(\.channel.id) + found.unavailable)
-        return drafts.filter { visible.contains($0.channel) }
-    }
-
     /// A blank text removes the draft, wherever it is.
     private func putDraft(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
@@ -64,9 +53,8 @@ struct DraftRoutes: Sendable {
         let text = fields.string("text", .messageText)
         if let problem = fields.problem { throw problem }
         guard let text else { throw Problem(.invalid) }
-        _ = try await self.actions.answer(GetChannel(channel, viewer: actor))
         let draft = Draft(channel: channel, thread: thread, text: text, at: self.actions.now())
-        try await self.actions.performRepeatedly(PutDraft(actor.user, draft))
+        try await self.actions.put(draft, by: actor)
         return .json { $0.draft(draft) }
     }
 }

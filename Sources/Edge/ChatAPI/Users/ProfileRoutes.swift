@@ -19,49 +19,14 @@ struct ProfileRoutes: Sendable {
                 let actor = try call.actor
                 let object = try await call.object()
                 let patch = try ProfilePatch(object, now: self.actions.now())
-                let command = UpdateProfile(actor.user, patch, by: actor)
-                let details = try ProfileDetailsPatch(object)
-                if actor.isBot, let name = patch.displayName,
-                    name != self.actions.chat.directory.accounts[actor.user]?.displayName
-                {
-                    try await self.actions.checkBotName(name)
-                }
-                if case .set(let avatar) = patch.avatar { try await self.checkAvatar(avatar, by: actor) }
-                do {
-                    let (user, profile) =
-                        details.isEmpty
-                        ? try await self.actions.performRepeatedly(command)
-                        : try await self.actions.performRepeatedly(UpdateProfileDetails(command, details))
-                    return .json {
-                        $0.user(
-                            user, profile, bot: self.actions.bot(user.id),
-                            hasSecondFactor: self.actions.hasSecondFactor(user.id),
-                            view: .full)
-                    }
-                } catch let problem as Problem {
-                    // The log does not know what a request calls the file.
-                    guard let error = problem.errors.first, error.field.isEmpty else { throw problem }
-                    throw Problem([FieldError(field: "avatar_file_id", error.violation)])
+                let (user, profile) = try await self.actions.updateProfile(
+                    patch, try ProfileDetailsPatch(object), by: actor)
+                return .json {
+                    $0.user(
+                        user, profile, bot: self.actions.bot(user.id),
+                        hasSecondFactor: self.actions.hasSecondFactor(user.id), view: .full)
                 }
             }
         ]
-    }
-
-    /// Refuses a file that `/media` could not serve. Whose file it is, and for what purpose, is the shard's decision.
-    private func checkAvatar(_ id: FileID, by actor: Principal) async throws {
-        let file: FileRecord
-        do {
-            file = try await self.actions.answer(GetFile(id, for: actor))
-        } catch let problem as Problem where [.notFound, .forbidden].contains(problem.code) {
-            return
-        }
-        guard file.home == .person(actor.user), file.state != .pending, file.state != .infected else { return }
-        if file.state == .unscanned { throw Problem.unscannedFile }
-        if file.preview != nil || FileHeaders.isPicture(file.contentType) { return }
-        // Only the scan tells whether this node can convert a format such as HEIC.
-        if file.state == .scanning, file.contentType.hasPrefix("image/") { throw Problem(.scanning) }
-        let violation = Violation.invalidReference(
-            "must be an image that can be shown, such as a JPEG or PNG; this \(file.contentType) cannot")
-        throw Problem([FieldError(field: "avatar_file_id", violation)])
     }
 }

@@ -40,19 +40,12 @@ struct ReminderRoutes: Sendable {
         let actor = try call.actor
         let id: ReminderID = try self.actions.newID(for: call)
         // What the first of these requests has set stays set, though its message may be gone now.
-        if call.isRepetition, let known = try await self.reminder(id, of: actor.user) {
+        if call.isRepetition, let known = try await self.actions.reminder(id, of: actor.user) {
             return .json(.created) { $0.reminder(known) }
         }
         let request = try ReminderRequest(try await call.object(), now: self.actions.now())
-        if let message = request.message { _ = try await self.actions.answer(GetMessage(message, viewer: actor)) }
-        let reminder = Reminder(id: id, message: request.message, text: request.text, at: request.at)
-        let set = try await self.actions.performRepeatedly(
-            SetReminder(actor.user, reminder), onInvalid: .outsideOfTime("at", daysMax: FormLimits.reminderDaysMax))
+        let set = try await self.actions.setReminder(
+            Reminder(id: id, message: request.message, text: request.text, at: request.at), by: actor)
         return .json(.created) { $0.reminder(set) }
-    }
-
-    private func reminder(_ id: ReminderID, of user: UserID) async throws -> Reminder? {
-        let all = try await self.actions.answer(ListReminders(user))
-        return all.first { $0.id == id }
     }
 }

@@ -133,7 +133,9 @@ extension RouteDoc {
                 .init("send_at", .described(.time, "Must be in the future.")),
             ]),
         answers: [.created(.ref(.scheduledMessage))],
-        refusals: [.notFound, .forbidden, .quota, .userDeactivated, .alreadyExists, .unsupportedVersion],
+        refusals: [
+            .notFound, .forbidden, .quota, .userDeactivated, .alreadyExists, .channelArchived, .unsupportedVersion,
+        ],
         details: .init(
             subject: "channel or thread", forbidden: "You must be a member of the channel to schedule a message in it.",
             quota: "You can have at most \(CountLimits.scheduledPerUser) scheduled messages. Cancel one first."))
@@ -146,7 +148,10 @@ extension RouteDoc {
             .optional("send_at", .described(.time, "Must be in the future.")),
         ]),
         answers: [.ok(.ref(.scheduledMessage), "The updated scheduled message.")],
-        details: .init(subject: "scheduled message"))
+        refusals: [.forbidden, .channelArchived],
+        details: .init(
+            subject: "scheduled message",
+            forbidden: "You must be a member of the channel to schedule a message in it."))
 
     static let cancelScheduled = RouteDoc(
         "cancelScheduled", .own, "Cancel a scheduled message.",

@@ -29,13 +29,7 @@ struct SavedRoutes: Sendable {
                 }
             },
             RestRoute(.put, "/v1/saved/:id", .bearer(.write), doc: .saveMessage) { call in
-                let (message, actor) = (try call.pathMessageID(), try call.actor)
-                guard let view = try await self.actions.answer(GetMessage(message, viewer: actor)),
-                    view.deletedAt == nil
-                else {
-                    throw Problem(.notFound)
-                }
-                try await self.actions.performRepeatedly(SetSaved(actor.user, message, isSaved: true))
+                try await self.actions.save(try call.pathMessageID(), by: try call.actor)
                 return .noContent
             },
             RestRoute(.delete, "/v1/saved/:id", .bearer(.write), doc: .unsaveMessage) { call in

@@ -31,11 +31,8 @@ struct UserRoutes: Sendable {
 
     private func profile(_ id: UserID, _ call: RestCall) async throws -> RestAnswer {
         let viewer = try call.actor
-        guard try await SharedPeople(self.actions.chat).known(of: [id], to: viewer).contains(id) else {
-            throw Problem(.notFound)
-        }
         let view = UserView(of: id, by: viewer)
-        let (user, profile) = try await self.actions.profile(of: id, call.consistency)
+        let (user, profile) = try await self.actions.profile(of: id, viewer: viewer, call.consistency)
         let factors =
             view == .full ? try await self.actions.chat.secondFactors(of: id, consistency: call.consistency) : nil
         return .json {

@@ -19,28 +19,13 @@ extension UserSearchRoutes {
         guard names.count <= Self.namedUsersMax else {
             throw Problem([FieldError(field: "ids", .tooMany(max: Self.namedUsersMax))])
         }
-        var seen: Set<UserID> = []
-        let ids = names.compactMap { UserID($0) }.filter { seen.insert($0).inserted }
-        let known = try await SharedPeople(self.actions.chat).known(of: ids, to: actor)
-        let found = try await withThrowingTaskGroup(of: GetProfile.Answer?.self) { tasks in
-            for id in ids where known.contains(id) {
-                tasks.addTask {
-                    do {
-                        return try await self.actions.listedProfile(of: id, call.consistency)
-                    } catch let problem as Problem where problem.code == .notFound {
-                        return nil
-                    }
-                }
-            }
-            return try await tasks.reduce(into: [UserID: GetProfile.Answer]()) { found, person in
-                if let person { found[person.user.id] = person }
-            }
-        }
+        let people = try await self.actions.profiles(
+            of: names.compactMap { UserID($0) }, viewer: actor, call.consistency)
         return .json { writer in
             writer.beginObject()
             writer.key("items")
             writer.beginArray()
-            for person in ids.compactMap({ found[$0] }) {
+            for person in people {
                 writer.user(
                     person.user, person.profile, bot: self.actions.bot(person.user.id),
                     hasSecondFactor: self.actions.hasSecondFactor(person.user.id),

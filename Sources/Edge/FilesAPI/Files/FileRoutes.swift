@@ -39,7 +39,7 @@ struct FileRoutes: Sendable {
                 return .json { $0.file(record, received: Self.received(record, pieces)) }
             },
             RestRoute(.delete, "/v1/files/:id", .bearer(.write), doc: .deleteFile) { call in
-                try await self.removeFile(try self.storage.fileID(call), by: try call.actor)
+                try await self.actions.removeFile(try self.storage.fileID(call), by: try call.actor)
                 return .noContent
             },
             RestRoute(.post, "/v1/admin/files/:id/scan", .admin(.account), doc: .rescanFile) { call in
@@ -57,14 +57,6 @@ struct FileRoutes: Sendable {
 
     private func file(_ call: RestCall) async throws -> FileRecord {
         try await self.actions.answer(GetFile(try self.storage.fileID(call), for: try call.actor), call.consistency)
-    }
-
-    /// Before data version 4 a message keeps the name of its deleted file.
-    private func removeFile(_ file: FileID, by actor: Principal) async throws {
-        guard self.actions.chat.directory.registry.activeVersion >= .fourth,
-            let message = try await self.actions.answer(GetFile(file, for: actor)).message
-        else { return try await self.actions.performRepeatedly(RemoveFile(file, by: actor)) }
-        try await self.actions.messageChanges.remove(file, from: message, by: actor)
     }
 
     private static func received(_ file: FileRecord, _ pieces: [FilePiece]) -> UInt64 {

@@ -33,7 +33,7 @@ struct MediaRoutes: Sendable {
         let preview = file.home == .workspace ? nil : file.preview
         let type = preview?.contentType ?? file.contentType
         let chunks = preview?.chunks ?? pieces.flatMap(\.chunks)
-        guard FileHeaders.isPicture(type) else { throw Problem(.notFound) }
+        guard PictureTypes.contains(type) else { throw Problem(.notFound) }
         var answer = RestAnswer(status: .ok, contentType: type, body: [])
         answer.headers = FileHeaders.fields(contentType: type, name: nil)
         answer.headers[.cacheControl] = "public, max-age=31536000, immutable"

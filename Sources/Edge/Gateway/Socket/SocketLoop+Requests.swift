@@ -168,9 +168,14 @@ extension SocketLoop {
 
     /// Any thread.
     private func propose(_ draft: MessageDraft, _ ref: FrameRef?, by actor: Principal, socket id: UInt64) {
-        let named = draft.content.mentions
-        self.services.service.perform(draft.command(by: actor)) { result in
-            self.enqueue(.posted(socket: id, ref, result, naming: named))
+        let (service, named) = (self.services.service, draft.content.mentions)
+        do throws(Problem) {
+            service.perform(try Posting(service).command(for: draft, by: actor)) { result in
+                self.enqueue(.posted(socket: id, ref, result, naming: named))
+            }
+        } catch {
+            let frame = ServerFrame.error(ref, error)
+            self.call { $0.sockets[id]?.step(.answered(frame)) }
         }
     }
 

@@ -1,26 +1,20 @@
 import ChatModel
 import HTTPTypes
 import ObjectProtocol
+import UseCases
 
 /// How a browser may treat a file: as little as possible of what somebody uploaded runs or is shown on the page's origin.
 package enum FileHeaders {
-    /// Types that are shown where they stand. All others are bytes to be saved.
-    private static let shown: Set = [
-        "image/png", "image/jpeg", "image/gif", "image/webp", "image/avif", "application/pdf",
-    ]
     private static let kinds = ["audio/", "video/"]
     /// In a tab, Chromium's player loads the file again, which an opaque origin may not do. Scripts stay forbidden.
     private static let mediaPolicy = "sandbox allow-same-origin; default-src 'none'; media-src 'self'"
 
+    /// Types that are shown inline. All others are bytes to be saved.
     static func isShown(_ contentType: String) -> Bool {
-        Self.shown.contains(contentType) || Self.isMedia(contentType)
+        PictureTypes.contains(contentType) || contentType == "application/pdf" || Self.isMedia(contentType)
     }
 
     private static func isMedia(_ contentType: String) -> Bool { Self.kinds.contains { contentType.hasPrefix($0) } }
-
-    package static func isPicture(_ contentType: String) -> Bool {
-        contentType.hasPrefix("image/") && Self.isShown(contentType)
-    }
 
     /// - Parameter contentType: by the file's content.
     package static func fields(contentType: String, name: String?, asAttachment: Bool = false) -> HTTPFields {

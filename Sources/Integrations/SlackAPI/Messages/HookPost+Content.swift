@@ -93,15 +93,4 @@ extension ChatActions {
             return (post.mentions(among: self.chat.directory.accounts), nil)
         }
     }
-
-    /// The message that a reply to `message` belongs under: its thread's root, or the message itself.
-    ///
-    /// - Returns: nil if `actor` cannot see such a message.
-    package func threadRoot(of message: MessageID, for actor: Principal) async throws -> MessageID? {
-        do {
-            return try await self.answer(GetMessage(message, viewer: actor)).map { $0.content.thread ?? message }
-        } catch let problem as Problem where problem.code == .notFound {
-            return nil
-        }
-    }
 }

@@ -67,7 +67,7 @@ extension SlackActions {
         content.files = files.map { AttachedFile($0) }
         let event: DurableEvent
         do {
-            event = try await self.actions.postJoining(PostMessage(channel, content, by: self.actor))
+            event = try await self.actions.postJoining(MessageDraft(channel: channel, content: content), by: self.actor)
         } catch let problem as Problem where problem.code == .invalid && thread != nil {
             throw SlackRefusal.noThread
         }
@@ -103,26 +103,6 @@ extension SlackActions {
             isAlsoInChannel: isAlsoInChannel && thread != nil && hasFourthVersion, by: self.actor)
         content.blocks = draft.blocks.stored
         return content
-    }
-}
-
-extension ChatActions {
-    /// Tools post into public channels that nobody has added their bot to, so it joins them.
-    @discardableResult
-    package func postJoining(_ command: PostMessage) async throws -> DurableEvent {
-        try await self.joining(command.channel, by: command.actor) { try await self.perform(command) }
-    }
-
-    package func joining<Result>(
-        _ channel: ChannelID, by actor: Principal, _ work: () async throws -> Result
-    ) async throws -> Result {
-        do {
-            return try await work()
-        } catch let problem as Problem where problem.code == .forbidden || problem.code == .notFound && actor.isConfined
-        {
-            try await self.performRepeatedly(JoinChannel(channel, by: actor))
-            return try await work()
-        }
     }
 }
 

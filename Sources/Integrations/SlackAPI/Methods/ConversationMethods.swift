@@ -71,21 +71,17 @@ enum ConversationMethods {
     private static func list(_ call: SlackCall) async throws -> JSONObject {
         let (filter, actions) = (try Filter(call.arguments), call.slack.actions)
         let page = try SlackPage(call, list: "conversations")
-        // A guest sees only the channels that it is in.
-        let listsPublic = filter.types.contains(.public) && call.actor.role > .guest
+        let listsPublic = filter.types.contains(.public) && call.actor.mayBrowseChannels
         let position = page.position ?? "#"
         let after = String(position.unicodeScalars.dropFirst())
         let isAmongPublic = position.utf8.first == UInt8(ascii: "#")
         var views: [ChannelView] = []
         if listsPublic, isAmongPublic {
-            let listed = try await actions.answer(
-                ListPublicChannels(prefix: "", after: after, limit: UInt32(page.limit)))
-            views = try await actions.channels(listed.map(\.id), viewer: call.actor.browsing, .linearizable).filter {
-                $0.channel.type == .public && filter.admits($0)
-            }
-            if listed.count == page.limit, let last = listed.last {
-                return page.answer(["channels": try await call.encode(views)], next: "#" + last.name)
-            }
+            let (listed, last) = try await actions.publicChannels(
+                after: after, limit: UInt32(page.limit), viewer: call.actor)
+            try listed.requireComplete()
+            views = listed.available.filter(filter.admits)
+            if let last { return page.answer(["channels": try await call.encode(views)], next: "#" + last) }
         }
         var next: String?
         if !listsPublic || filter.types != [.public] {

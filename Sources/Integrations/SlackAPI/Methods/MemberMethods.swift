@@ -36,7 +36,7 @@ enum MemberMethods {
             let view = try await call.namedChannel()
             guard view.member != nil else { return JSONObject(fields: ["not_in_channel": true]) }
             try await SlackRefusal.translating([.lastOwner: "last_member"]) {
-                try await call.slack.actions.removeMember(call.actor.user, from: view.channel.id, by: call.actor)
+                try await call.slack.actions.leave(view.channel.id, by: call.actor)
             }
             return JSONObject()
         },
@@ -44,7 +44,7 @@ enum MemberMethods {
         SlackMethod("conversations.kick", .manage) { call in
             let (channel, user) = (try await call.namedChannel().channel.id, try await call.user(orSelf: false))
             guard user != call.actor.user else { throw SlackRefusal("cant_kick_self", "Use conversations.leave.") }
-            guard try await Self.isMember(user, of: channel, call) else {
+            guard try await call.slack.actions.member(user, of: channel, viewer: call.actor) != nil else {
                 throw SlackRefusal("not_in_channel", "The user is not a member of the channel.")
             }
             try await SlackRefusal.translating([.lastOwner: "restricted_action"]) {
@@ -63,14 +63,14 @@ enum MemberMethods {
         guard names.count <= SlackPage.limitMax else {
             throw SlackRefusal("invalid_arguments", "'users' can have at most \(SlackPage.limitMax) ids.")
         }
-        let checked = try await names.concurrentMap { name -> Result<UserID, SlackRefusal> in
+        let checked = try await names.concurrentMap { name -> Result<MemberCandidate, SlackRefusal> in
             do {
                 return .success(try await Self.invitee(name, to: channel, call))
             } catch let refusal as SlackRefusal {
                 return .failure(refusal)
             }
         }
-        var users: [UserID] = []
+        var users: [MemberCandidate] = []
         var failures: [(name: String, refusal: SlackRefusal)] = []
         for (name, result) in zip(names, checked) {
             switch result {
@@ -84,31 +84,26 @@ enum MemberMethods {
             refusal.fields = JSONObject(fields: ["errors": errors])
             throw refusal
         }
-        _ = try await users.concurrentMap {
-            try await call.slack.actions.performRepeatedly(AddMember(channel, $0, by: call.actor)).seq
-        }
+        _ = try await users.concurrentMap { try await call.slack.actions.add($0, to: channel, by: call.actor) }
         var answer = try await call.answer(with: channel)
         answer.add(["errors": errors.isEmpty ? nil : errors])
         return answer
     }
 
-    private static func invitee(_ name: String, to channel: ChannelID, _ call: SlackCall) async throws -> UserID {
+    private static func invitee(_ name: String, to channel: ChannelID, _ call: SlackCall) async throws
+        -> MemberCandidate
+    {
         let user = try await call.user(named: name)
         guard user != call.actor.user else { throw SlackRefusal("cant_invite_self", "A bot cannot invite itself.") }
-        // The channel's shard does not know who is deactivated.
-        guard try await call.slack.actions.user(user).deactivatedAt == nil else {
+        let candidate: MemberCandidate
+        do {
+            candidate = try await call.slack.actions.candidate(user)
+        } catch let problem as Problem where problem.code == .userDeactivated {
             throw SlackRefusal("cant_invite", "The user is deactivated.")
         }
-        guard try await !Self.isMember(user, of: channel, call) else {
+        guard try await call.slack.actions.member(user, of: channel, viewer: call.actor) == nil else {
             throw SlackRefusal("already_in_channel", "The user is a member of the channel.")
         }
-        return user
-    }
-
-    /// Reads a page of one member, which starts after the preceding id.
-    private static func isMember(_ user: UserID, of channel: ChannelID, _ call: SlackCall) async throws -> Bool {
-        let after = UserID(high: user.high &- (user.low == 0 ? 1 : 0), low: user.low &- 1)
-        let query = ListMembers(channel, viewer: call.actor, after: after, limit: 1)
-        return try await call.slack.actions.answer(query).first?.user == user
+        return candidate
     }
 }

@@ -13,9 +13,9 @@ enum ScheduleMethods {
         SlackMethod("chat.scheduleMessage", .write) { try await Self.schedule($0) },
         SlackMethod("chat.scheduledMessages.list", .read) { try await Self.list($0) },
         SlackMethod("chat.deleteScheduledMessage", .write) { call in
-            let id = ScheduledID(slack: try call.arguments.required("scheduled_message_id"))
-            let waiting = try await call.slack.actions.answer(ListScheduled(call.actor.user))
-            guard let message = waiting.first(where: { $0.id == id }) else {
+            guard let id = ScheduledID(slack: try call.arguments.required("scheduled_message_id")),
+                let message = try await call.slack.actions.scheduled(id, of: call.actor.user)
+            else {
                 throw SlackRefusal("invalid_scheduled_message_id", "No such message is waiting to be posted.")
             }
             try await SlackRefusal.translating([.notFound: "invalid_scheduled_message_id"]) {
@@ -32,18 +32,15 @@ enum ScheduleMethods {
         let place = try await call.slack.destination(
             call.arguments.text("channel"), thread: call.threadTS)
         let channel = place.channel
-        guard channel.archivedAt == nil else { throw Problem(.channelArchived) }
-        // As `chat.postMessage` does. Only a member's message will be posted.
-        if channel.type == .public { try await actions.performRepeatedly(JoinChannel(channel.id, by: call.actor)) }
-        var content = await call.slack.content(
+        let written = await call.slack.content(
             of: draft, in: channel.id, thread: place.root?.id, isAlsoInChannel: call.arguments.flag("reply_broadcast"))
-        // Those who are online now are not those who will be.
-        if case .here = content.broadcast { content.broadcast = nil }
-        let message = ScheduledMessage(
-            id: actions.newID(), channel: channel.id, content: content, sendAt: time, createdAt: actions.now())
-        try await SlackRefusal.translating([.quota: "restricted_too_many"]) {
-            try await actions.performRepeatedly(ScheduleMessage(call.actor.user, message, by: call.actor))
+        let message = try await SlackRefusal.translating([.quota: "restricted_too_many"]) {
+            try await actions.joining(channel.id, by: call.actor) {
+                try await actions.schedule(
+                    MessageDraft(channel: channel.id, content: written), at: time, id: actions.newID(), by: call.actor)
+            }
         }
+        let content = message.content
         var shown = JSONObject(fields: [
             "type": "message", "user": call.ids.user(call.actor.user), "bot_id": call.ids.bot(call.actor.user),
             "text": call.encoder.text(content),

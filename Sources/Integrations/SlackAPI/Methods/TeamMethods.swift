@@ -28,12 +28,14 @@ enum TeamMethods {
         SlackMethod("usergroups.list", .read) { call in
             let listsUsers = call.arguments.flag("include_users")
             return JSONObject(fields: [
-                "usergroups": Self.groups(call).map { call.encoder.group($0, listsUsers: listsUsers) }
+                "usergroups": call.slack.actions.userGroups(viewer: call.actor).map {
+                    call.encoder.group($0, listsUsers: listsUsers)
+                }
             ])
         },
         SlackMethod("usergroups.users.list", .read) { call in
             let id = UserGroupID(slack: try call.arguments.required("usergroup"))
-            guard let group = Self.groups(call).first(where: { $0.id == id }) else {
+            guard let group = call.slack.actions.userGroups(viewer: call.actor).first(where: { $0.id == id }) else {
                 throw SlackRefusal("no_such_subteam", "There is no such user group.")
             }
             return JSONObject(fields: ["users": group.members.map(call.ids.user)])
@@ -60,11 +62,6 @@ enum TeamMethods {
             answer.add(["team_id": call.encoder.team, "app_id": call.ids.app(user.id), "is_enterprise_install": false])
         }
         return answer
-    }
-
-    /// A guest sees none.
-    private static func groups(_ call: SlackCall) -> [UserGroup] {
-        call.actor.role > .guest ? call.encoder.directory.userGroups : []
     }
 }
 

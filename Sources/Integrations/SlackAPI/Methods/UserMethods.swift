@@ -44,14 +44,13 @@ enum UserMethods {
     private static func list(_ call: SlackCall) async throws -> JSONObject {
         guard call.actor.role > .guest else { throw SlackRefusal("user_is_restricted", "A guest cannot list users.") }
         let page = try SlackPage(call, list: "users")
-        let accounts = try await call.slack.actions.answer(
-            FindAccounts(
-                prefix: "", after: page.position ?? "", limit: UInt32(page.limit),
-                includesDeactivated: call.actor.role == .admin))
+        let (accounts, next) = try await call.slack.actions.accounts(
+            prefix: "", after: page.position ?? "", limit: UInt32(page.limit),
+            includesDeactivated: call.actor.mayListDeactivatedUsers, viewer: call.actor, .linearizable)
         let members = try await accounts.concurrentMap { try await Self.user($0.id, call) }
         return page.answer(
             ["members": members, "cache_ts": call.slack.actions.now().unixSeconds],
-            next: accounts.count == page.limit ? accounts.last?.username : nil)
+            next: next)
     }
 
     private static func lookUp(_ call: SlackCall) async throws -> JSONObject {

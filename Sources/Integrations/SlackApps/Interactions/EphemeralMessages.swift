@@ -28,7 +28,7 @@ struct EphemeralMessages: Sendable {
         else { throw SlackRefusal.noUser }
         let place = try await call.slack.destination(
             call.arguments.text("channel"), thread: call.arguments.text("thread_ts"))
-        guard place.channel.archivedAt == nil else { throw Problem(.channelArchived) }
+        try place.channel.requireNotArchived()
         guard try await call.slack.actions.visible(place.channel.id, to: person)?.member != nil else {
             throw SlackRefusal("user_not_in_channel", "The user is not a member of the channel.")
         }

@@ -138,20 +138,3 @@ extension InteractionClaim {
     /// Not a secret, unlike the tokens.
     var commandID: String { "cmd_" + self.nonce.paddedHex }
 }
-
-extension ChatActions {
-    /// A message that the person can see, in a channel that is not archived.
-    func usableMessage(_ id: MessageID, by person: Principal) async throws -> (ChannelRecord, MessageView) {
-        let channel = try await self.usableChannel(id.channel, by: person)
-        guard let view = try await self.answer(GetMessage(id, viewer: person)), view.deletedAt == nil else {
-            throw Problem(.notFound)
-        }
-        return (channel, view)
-    }
-
-    func usableChannel(_ id: ChannelID, by person: Principal) async throws -> ChannelRecord {
-        let channel = try await self.channel(id, viewer: person).channel
-        guard channel.archivedAt == nil else { throw Problem(.channelArchived) }
-        return channel
-    }
-}

@@ -168,24 +168,6 @@ extension ChatActions {
         return InteractionTokens(purpose, secrets)
     }
 
-    /// nil unless the viewer is in the channel or could join it.
-    func visible(_ channel: ChannelID, to viewer: Principal) async throws -> ChannelView? {
-        try await self.channels([channel], viewer: viewer.browsing, .linearizable).first
-    }
-
-    /// With the user's current role; nil for an unknown or deactivated user.
-    func activeActor(_ user: UserID) async throws -> Principal? {
-        if let account = self.chat.directory.accounts[user] {
-            return account.deactivatedAt == nil ? Principal(user, as: account.role) : nil
-        }
-        do {
-            let record = try await self.user(user)
-            return record.deactivatedAt == nil ? Principal(user, as: record.role) : nil
-        } catch let problem as Problem where problem.code == .notFound {
-            return nil
-        }
-    }
-
     /// Sends a frame to the user's sockets.
     func announce(_ frame: JSONObject, to user: UserID) async throws {
         try await self.performRepeatedly(AnnounceSurface(user, frame: frame.bytes))

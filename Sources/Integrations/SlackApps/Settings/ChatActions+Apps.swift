@@ -24,6 +24,11 @@ extension ChatActions {
         return app
     }
 
+    package func removeApp(of bot: UserID, by actor: Principal) async throws {
+        _ = try await self.existingApp(of: bot, for: actor)
+        try await self.performRepeatedly(RemoveBotApp(bot, by: actor))
+    }
+
     package func requireApps() throws(Problem) {
         guard self.hasFourthVersion else { throw Problem(.unsupportedVersion) }
     }

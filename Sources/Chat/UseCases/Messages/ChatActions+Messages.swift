@@ -1,0 +1,69 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+
+extension ChatActions {
+    /// A message that the viewer can see and that is not deleted.
+    func liveMessage(_ id: MessageID, viewer: Principal) async throws -> MessageView {
+        guard let view = try await self.answer(GetMessage(id, viewer: viewer)), view.deletedAt == nil else {
+            throw Problem(.notFound)
+        }
+        return view
+    }
+
+    /// A message that the person can see, in a channel that is not archived.
+    package func usableMessage(_ id: MessageID, by person: Principal) async throws -> (ChannelRecord, MessageView) {
+        (try await self.usableChannel(id.channel, by: person), try await self.liveMessage(id, viewer: person))
+    }
+
+    package func save(_ message: MessageID, by actor: Principal) async throws {
+        _ = try await self.liveMessage(message, viewer: actor)
+        try await self.performRepeatedly(SetSaved(actor.user, message, isSaved: true))
+    }
+
+    /// All texts, oldest first. A message that was never edited has one, and a deleted message has none.
+    package func edits(of message: MessageID, viewer: Principal, _ consistency: Consistency) async throws
+        -> [MessageEdit]
+    {
+        let edits = try await self.answer(ListEdits(message, viewer: viewer), consistency)
+        guard edits.isEmpty else { return edits }
+        guard let view = try await self.answer(GetMessage(message, viewer: viewer), consistency) else {
+            throw Problem(.notFound)
+        }
+        guard view.deletedAt == nil else { return [] }
+        return [
+            MessageEdit(
+                seq: view.version == 0 ? view.id.seq : view.version, by: view.author,
+                at: view.editedAt ?? view.createdAt, text: view.content.text)
+        ]
+    }
+
+    /// The draft with its mentions. It does not show a guest which usernames exist, nor show anyone who is online.
+    package func preview(of draft: MessageDraft, by actor: Principal) async throws -> MessageContent {
+        var content = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content
+        let named = MessageChanges.absent(content.mentions, in: draft.content)
+        let hidden = Set(named).subtracting(await self.messageChanges.known(named, to: actor))
+        content.mentions.removeAll { hidden.contains($0.user) }
+        return content
+    }
+
+    // MARK: Drafts
+
+    /// Those of channels that one still sees. The others are kept: one may come back.
+    package func visibleDrafts(of actor: Principal, _ consistency: Consistency) async throws -> [Draft] {
+        let drafts = try await self.answer(ListDrafts(actor.user), consistency)
+        guard !drafts.isEmpty else { return [] }
+        let channels = Array(Set(drafts.map(\.channel)))
+        let found = try await self.availableChannels(channels, viewer: actor, consistency)
+        // The text is the user's own, and a client would take a missing draft for a deleted one.
+        let visible = Set(found.available.map(\.channel.id) + found.unavailable)
+        return drafts.filter { visible.contains($0.channel) }
+    }
+
+    package func put(_ draft: Draft, by actor: Principal) async throws {
+        _ = try await self.channel(draft.channel, viewer: actor)
+        try await self.performRepeatedly(PutDraft(actor.user, draft))
+    }
+}

@@ -1,0 +1,92 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+
+// An author who may not post the message now is refused at once. One who may not when it is due gets a notification.
+
+extension ChatActions {
+    private static let badSendTime = FieldError.outsideOfTime("send_at", daysMax: FormLimits.scheduleDaysMax)
+
+    /// - Parameters:
+    ///   - draft: with its mentions resolved.
+    ///   - id: a retry with the same id gets the first attempt's message.
+    package func schedule(
+        _ draft: MessageDraft, at time: Timestamp, id: ScheduledID, by actor: Principal
+    ) async throws -> ScheduledMessage {
+        try await self.checkPostable(draft, by: actor)
+        var content = draft.content.withoutOnlineUsers
+        if !content.files.isEmpty {
+            content.files = try await self.postable(content.files, to: draft.channel, by: actor)
+            let others = try await self.answer(ListScheduled(actor.user)).filter { $0.id != id }
+            guard Set(others.flatMap(\.content.files)).isDisjoint(with: content.files) else {
+                throw Problem([
+                    FieldError(field: "file_ids", .alreadyUsed("must not be attached to another scheduled message"))
+                ])
+            }
+        }
+        let message = ScheduledMessage(
+            id: id, channel: draft.channel, content: content, sendAt: time, createdAt: self.now())
+        do {
+            return try await self.performRepeatedly(
+                ScheduleMessage(actor.user, message, by: actor), onInvalid: Self.badSendTime)
+        } catch let problem as Problem where problem.code == .alreadyExists {
+            guard let known = try await self.scheduled(id, of: actor.user) else { throw problem }
+            return known
+        }
+    }
+
+    /// What is nil stays as it is.
+    package func changeScheduled(
+        _ id: ScheduledID, text: String?, sendAt time: Timestamp?, by actor: Principal
+    ) async throws -> ScheduledMessage {
+        guard let known = try await self.scheduled(id, of: actor.user) else { throw Problem(.notFound) }
+        var content: MessageContent?
+        if let text {
+            let draft = MessageDraft(
+                channel: known.channel, content: MessageContent(text: text, clientID: nil, thread: known.content.thread)
+            )
+            content = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content
+                .withoutOnlineUsers
+        }
+        try await self.checkPostable(MessageDraft(channel: known.channel, content: content ?? known.content), by: actor)
+        // The command carries only the text and its mentions.
+        content?.thread = nil
+        return try await self.performRepeatedly(
+            ChangeScheduled(actor.user, id, content: content, sendAt: time), onInvalid: Self.badSendTime)
+    }
+
+    package func scheduled(_ id: ScheduledID, of user: UserID) async throws -> ScheduledMessage? {
+        let all = try await self.answer(ListScheduled(user))
+        return all.first { $0.id == id }
+    }
+
+    /// What the list of scheduled messages tells of them. The log decides once more when the message is sent.
+    private func postable(
+        _ files: [AttachedFile], to channel: ChannelID, by actor: Principal
+    ) async throws -> [AttachedFile] {
+        var postable: [AttachedFile] = []
+        for file in files {
+            do {
+                let record = try await self.answer(GetFile(file.id, for: actor))
+                guard record.home == .channel(channel), record.uploader == actor.user, record.message == nil,
+                    record.state != .pending, record.state != .infected
+                else { throw Problem(.notFound) }
+                postable.append(record.attached)
+            } catch let problem as Problem where problem.code == .notFound {
+                throw Problem(ofPost: .refused(.unusableFile))
+            }
+        }
+        return postable
+    }
+}
+
+extension MessageContent {
+    /// Those who are online now are not those who will be, so `@here` stays plain text.
+    fileprivate var withoutOnlineUsers: MessageContent {
+        var content = self
+        if case .here = content.broadcast { content.broadcast = nil }
+        return content
+    }
+}
