@@ -1,5 +1,6 @@
 import ChatModel
 import JSON
+import Markdown
 
 /// What an incoming hook's request becomes: a message in our Markdown.
 package struct HookPost: Hashable, Sendable {
@@ -60,7 +61,7 @@ package struct HookPost: Hashable, Sendable {
             pieces.removeLast()
             pieces[Self.messagesMax - 1].text += Self.shorteningNote
         }
-        guard var first = pieces.first else { throw .noText }
+        guard var first = pieces.first, !(self.layout.isEmpty && NameText.isBlank(self.text)) else { throw .noText }
         first.continuations = Array(pieces.dropFirst())
         if pieces.count > 1, self.thread == nil { first.text += Self.continuationNote }
         return first
