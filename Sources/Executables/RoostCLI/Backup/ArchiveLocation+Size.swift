@@ -2,6 +2,7 @@ import BackupArchive
 import BackupRestore
 import Foundation
 import ObjectProtocol
+import RoostNode
 
 extension ArchiveLocation {
     /// The disk space that the chunks of a cluster would take, from listings alone. It includes those of other points.

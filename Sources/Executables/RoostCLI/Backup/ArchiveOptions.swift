@@ -2,6 +2,7 @@ import ArgumentParser
 import BackupArchive
 import ClusterModel
 import JSON
+import RoostNode
 
 /// How the subcommands of `roost backup` reach an archive.
 struct ArchiveOptions: ParsableArguments {

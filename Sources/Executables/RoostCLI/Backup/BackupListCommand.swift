@@ -1,6 +1,7 @@
 import ArgumentParser
 import BackupArchive
 import ClusterModel
+import RoostNode
 import Routing
 
 struct BackupListCommand: AsyncParsableCommand {

@@ -4,6 +4,7 @@ import BackupRestore
 import ClusterModel
 import Logging
 import ObjectProtocol
+import RoostNode
 import Routing
 
 struct BackupRestoreCommand: AsyncParsableCommand {

@@ -5,6 +5,7 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import JSON
+import RoostNode
 import Routing
 
 struct BackupVerifyCommand: AsyncParsableCommand {

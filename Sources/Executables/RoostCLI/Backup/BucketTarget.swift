@@ -4,6 +4,7 @@ import ClusterModel
 import FileStore
 import Logging
 import ObjectProtocol
+import RoostNode
 
 /// The bucket of `roost backup restore --files-store`. The chunks get the names under which the new cluster reads them.
 struct BucketTarget: ChunkTarget {

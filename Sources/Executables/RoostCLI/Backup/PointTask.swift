@@ -4,6 +4,7 @@ import BackupRestore
 import ClusterModel
 import JSON
 import ObjectProtocol
+import RoostNode
 import Routing
 import UnixSignals
 

@@ -1,6 +1,7 @@
 import ArgumentParser
 import BackupRestore
 import ObjectProtocol
+import RoostNode
 
 /// How long `roost backup verify` and `restore` wait for a store that is down.
 struct RetryOptions: ParsableArguments {

@@ -3,6 +3,7 @@ import Foundation
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import RoostNode
 
 /// The REST side of a command line client: one request at a time, to the first server that takes the connection.
 ///

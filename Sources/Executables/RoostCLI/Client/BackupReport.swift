@@ -1,6 +1,7 @@
 import Foundation
 import NIOCore
 import NIOHTTP1
+import RoostNode
 
 /// `GET /v1/admin/backup`.
 struct BackupReport: Codable, Sendable {

@@ -1,4 +1,5 @@
 import Foundation
+import RoostNode
 
 #if canImport(Glibc)
     import Glibc

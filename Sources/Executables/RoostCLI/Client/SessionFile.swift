@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Membership
+import RoostNode
 import SystemPackage
 
 /// The session that `roost login` saves for the other commands.

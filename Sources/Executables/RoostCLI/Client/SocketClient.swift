@@ -3,6 +3,7 @@ import NIOHTTP1
 import NIOPosix
 import NIOSSL
 import NIOWebSocket
+import RoostNode
 
 /// One WebSocket to one node, opened and closed within `withConnection`.
 struct SocketClient: Sendable {

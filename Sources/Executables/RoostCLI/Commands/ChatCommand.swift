@@ -3,6 +3,7 @@ import ClientProtocol
 import Foundation
 import JSON
 import Markdown
+import RoostNode
 
 /// `roost chat`: a terminal client, one line a message.
 struct ChatCommand: AsyncParsableCommand {

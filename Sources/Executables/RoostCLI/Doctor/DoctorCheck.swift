@@ -1,4 +1,5 @@
 import Membership
+import RoostNode
 
 /// One subject that `roost doctor` examines. To add one, write a file in `Checks` and list it in `DoctorCommand.checks`.
 ///

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import RoostNode
 
 struct DoctorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

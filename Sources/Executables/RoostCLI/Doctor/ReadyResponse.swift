@@ -6,6 +6,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
+import RoostNode
 
 /// What a server says at `/ready`.
 struct ReadyResponse: Sendable {

@@ -3,6 +3,7 @@ import Foundation
 import Import
 import NIOCore
 import NIOHTTP1
+import RoostNode
 
 /// An administrator's session that outlasts its access token, busy nodes and the death of a node.
 actor ImportConnection: ImportServer {

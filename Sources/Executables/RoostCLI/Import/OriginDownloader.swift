@@ -5,6 +5,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
+import RoostNode
 
 /// `--fetch-files`: downloads from one origin only, also after a redirect. The URLs hold tokens, so no message has one.
 struct OriginDownloader: FileDownloader {

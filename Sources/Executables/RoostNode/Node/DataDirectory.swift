@@ -4,7 +4,10 @@ import Logging
 import SystemPackage
 
 /// The node's directory: kept at mode 0700, and locked for the process's life.
-enum DataDirectory {
+package enum DataDirectory {
+    /// Of the file that `roost doctor` syncs. It is unlinked at once.
+    package static let probePrefix = ".doctor-"
+
     /// - Returns: the path. The lock ends with the process: `kill -9` releases it too.
     static func claim(_ path: String) throws -> String {
         do {
@@ -53,7 +56,7 @@ enum DataDirectory {
 
     /// - Returns: the directory's mode in octal, or nil if it is private already.
     /// - Throws: `UsageError` if the node cannot or must not change the mode.
-    static func modeToCorrect(_ path: String) throws -> String? {
+    package static func modeToCorrect(_ path: String) throws -> String? {
         let status: Stat
         do {
             status = try FilePath(path).stat()
@@ -69,7 +72,7 @@ enum DataDirectory {
         }
         // A mistaken `--data /var/lib` must not lock others out of their files.
         let names = Set(try FileManager.default.contentsOfDirectory(atPath: path)).filter {
-            !$0.hasPrefix(DiskCheck.filePrefix)
+            !$0.hasPrefix(Self.probePrefix)
         }
         let isOurs =
             names.isSuperset(of: ["identity", "lock"]) || names.isSuperset(of: ["identity", "shards"])
@@ -84,7 +87,7 @@ enum DataDirectory {
 
     /// For commands that leave a request in a running node's directory. Root becomes the directory's owner, because the
     /// node could not read root's files.
-    static func actAsOwner(of path: String) throws {
+    package static func actAsOwner(of path: String) throws {
         guard access(path, W_OK | X_OK) == 0 else {
             throw UsageError("--data: cannot write to \(path): \(String(cString: strerror(errno)))")
         }
@@ -98,10 +101,4 @@ enum DataDirectory {
             throw NodeFailure("cannot switch to the owner of \(path): \(String(cString: strerror(errno)))")
         }
     }
-}
-
-/// A reason to exit with status 1, in words for the person who started the node.
-struct NodeFailure: Error, CustomStringConvertible {
-    let description: String
-    init(_ description: String) { self.description = description }
 }

@@ -4,14 +4,14 @@ import SystemPackage
 
 /// `reserve` in the data directory: allocated space without content. Its size is its only state, so it can be released
 /// on a disk that takes no write, and while the node is stopped.
-struct DiskReserve: Sendable {
+package struct DiskReserve: Sendable {
     /// The volume at one moment, and what follows from it for the reserve.
-    struct Space {
-        let size: UInt64
+    package struct Space {
+        package let size: UInt64
         /// Without the reserve.
-        let free: UInt64
+        package let free: UInt64
         /// What the file occupies.
-        let held: UInt64
+        package let held: UInt64
 
         /// Room for one segment of the log and for SQLite's writes. A tiny volume cannot spare that much.
         var working: UInt64 { min(96 << 20, self.size / 5) }
@@ -19,12 +19,12 @@ struct DiskReserve: Sendable {
         var target: UInt64 { min(max(self.size / 20, 160 << 20), self.size / 5, 512 << 20) & ~0xF_FFFF }
         var missing: UInt64 { self.target - min(self.held, self.target) }
         /// Refilling must not make the disk full again.
-        var freeToRefill: UInt64 { self.missing + self.working }
+        package var freeToRefill: UInt64 { self.missing + self.working }
 
         /// Roost's own data fills a disk slowly, so a node with plenty of room needs no reserve yet.
         var isNeeded: Bool { self.free + self.held < (self.held > 0 ? 8 << 30 : 4 << 30) }
 
-        var state: DiskStatus.Reserve {
+        package var state: DiskStatus.Reserve {
             if self.held > DiskReserve.startupBytes { .held } else if self.isNeeded { .released } else { .unneeded }
         }
 
@@ -41,9 +41,9 @@ struct DiskReserve: Sendable {
     private let dataDirectory: String
     var path: String { self.dataDirectory + "/reserve" }
 
-    init(dataDirectory: String) { self.dataDirectory = dataDirectory }
+    package init(dataDirectory: String) { self.dataDirectory = dataDirectory }
 
-    func measure() throws(NodeFailure) -> Space {
+    package func measure() throws(NodeFailure) -> Space {
         var volume = statvfs()
         guard statvfs(self.dataDirectory, &volume) == 0 else { throw self.failure("measure", errno) }
         var held: Int64 = 0
@@ -73,7 +73,7 @@ struct DiskReserve: Sendable {
 
     /// - Returns: the bytes that were released.
     @discardableResult
-    func release() throws(NodeFailure) -> UInt64 {
+    package func release() throws(NodeFailure) -> UInt64 {
         let held = try self.measure().held
         guard held > Self.startupBytes else { return 0 }
         try self.shrink(to: Self.startupBytes)

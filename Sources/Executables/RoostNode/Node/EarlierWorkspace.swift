@@ -6,8 +6,10 @@ import ObjectProtocol
 import Routing
 
 /// What shows a node without an identity that there has been a workspace before.
-struct EarlierWorkspace: Sendable {
-    let settings: ServeSettings
+package struct EarlierWorkspace: Sendable {
+    private let settings: ServeSettings
+
+    package init(settings: ServeSettings) { self.settings = settings }
 
     /// A node creates these only when it bootstraps or joins.
     private static let leftovers = ["runs", "wal", "shards", "files", "reserve", "setup-code"]
@@ -15,7 +17,7 @@ struct EarlierWorkspace: Sendable {
     private func path(_ name: String) -> String { "\(self.settings.dataDirectory)/\(name)" }
 
     /// A folder with an earlier node's messages. A new cluster would mix them with its own.
-    var orphanedData: String? {
+    package var orphanedData: String? {
         ["shards", "wal"].map(self.path).first { folder in
             // A folder that cannot be read stops the node when it opens the folder.
             ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [])
@@ -24,7 +26,7 @@ struct EarlierWorkspace: Sendable {
     }
 
     /// A file or folder that only an earlier workspace can have left.
-    var traceOnMachine: String? {
+    package var traceOnMachine: String? {
         if let marker = self.settings.workspaceMarker, access(marker, F_OK) == 0 { return marker }
         return Self.leftovers.map(self.path).first { path in
             // An empty folder may be a mount point that an operator has prepared.
@@ -36,7 +38,7 @@ struct EarlierWorkspace: Sendable {
     }
 
     /// Why the archive forbids a new workspace; nil if it does not, or if there is none.
-    func archiveObjection() async -> String? {
+    package func archiveObjection() async -> String? {
         guard let archive = self.settings.backup.settings?.archive else { return nil }
         if let folder = self.settings.backup.folder {
             let nearest = NearestDirectory(to: folder)

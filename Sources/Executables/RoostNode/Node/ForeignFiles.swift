@@ -2,7 +2,7 @@ import Foundation
 import SystemPackage
 
 /// Entries of the data directory that this process may not use, usually because a command that ran as root left them.
-struct ForeignFiles {
+package struct ForeignFiles {
     private struct Entry {
         /// Relative to the data directory.
         let path: String
@@ -17,7 +17,7 @@ struct ForeignFiles {
     private var entries: [Entry] = []
 
     /// Examines the upper levels first, because `files` may hold millions of chunks.
-    init(in directory: String, examinedMax: Int) {
+    package init(in directory: String, examinedMax: Int) {
         self.directory = directory
         var folders: ArraySlice<String> = [""]
         var examined = 0
@@ -56,10 +56,10 @@ struct ForeignFiles {
     }
 
     /// Whether the node cannot run until this is corrected.
-    var stopsNode: Bool { self.entries.first?.isRequired == true }
+    package var stopsNode: Bool { self.entries.first?.isRequired == true }
 
     /// nil if all entries are usable.
-    var reason: String? {
+    package var reason: String? {
         guard !self.entries.isEmpty else { return nil }
         let named = self.entries.prefix(Self.namedMax).map { entry in
             let owner = getpwuid(entry.owner).map { String(cString: $0.pointee.pw_name) } ?? "\(entry.owner)"
@@ -69,7 +69,7 @@ struct ForeignFiles {
         return "The user \(ServiceEnvironment.userName) has no permission for \(named.joined(separator: ", "))\(rest)."
     }
 
-    var advice: String {
+    package var advice: String {
         let isPlain = self.directory.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
         // The slash follows a symbolic link.
         let path = isPlain ? "\(self.directory)/" : "'\(self.directory.replacing("'", with: #"'\''"#))/'"

@@ -4,23 +4,23 @@ import Membership
 
 /// `roost node init`, as the waiting node sees it: a file in its data directory, which only who may write there
 /// can make. It holds the hash of the seed list that the operator means.
-struct InitRequest: Sendable {
+package struct InitRequest: Sendable {
     let path: String
 
-    init(dataDirectory: String) { self.path = dataDirectory + "/init" }
+    package init(dataDirectory: String) { self.path = dataDirectory + "/init" }
 
-    func write(_ hash: SeedListHash) throws {
+    package func write(_ hash: SeedListHash) throws {
         try DurableFile.replace(self.path, with: Array("\(hash)\n".utf8))
     }
 
     private var newWorkspacePath: String { self.path + ".new-workspace" }
 
-    func writeNewWorkspace() throws { try DurableFile.replace(self.newWorkspacePath, with: []) }
+    package func writeNewWorkspace() throws { try DurableFile.replace(self.newWorkspacePath, with: []) }
 
     /// Whether the operator is asking for an empty workspace, whatever the archive holds.
     var wantsNewWorkspace: Bool { access(self.newWorkspacePath, F_OK) == 0 }
 
-    func withdraw() {
+    package func withdraw() {
         unlink(self.path)
         self.withdrawNewWorkspace()
     }

@@ -4,13 +4,15 @@ import Logging
 import NIOCore
 
 /// Finds peer addresses that lead to loopback by mistake. Debian's installer maps a machine's own name to 127.0.1.1.
-struct LoopbackPeers: Sendable {
-    struct Mistake: Sendable {
-        let reason: String
-        let advice: String
+package struct LoopbackPeers: Sendable {
+    package struct Mistake: Sendable {
+        package let reason: String
+        package let advice: String
     }
 
-    let settings: ServeSettings
+    private let settings: ServeSettings
+
+    package init(settings: ServeSettings) { self.settings = settings }
 
     func warn(_ logger: Logger) async {
         for mistake in await self.mistakes() {
@@ -21,7 +23,7 @@ struct LoopbackPeers: Sendable {
     }
 
     /// - Parameter members: the addresses of known peers, besides the seeds.
-    func mistakes(members: [PeerAddress] = []) async -> [Mistake] {
+    package func mistakes(members: [PeerAddress] = []) async -> [Mistake] {
         let listen = self.settings.peerListen
         // A node that listens on all interfaces may advertise a name that is loopback on its own machine.
         let own = self.settings.peerAdvertise ?? listen

@@ -40,7 +40,7 @@ import UseCases
 import WriteAheadLog
 
 /// One running node: built part by part from the disk upwards, taken down from the sockets downwards.
-final class Node: Sendable {
+package final class Node: Sendable {
     private let settings: ServeSettings
     private let logger: Logger
     private let dataDirectory: String

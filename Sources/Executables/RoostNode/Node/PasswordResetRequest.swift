@@ -4,8 +4,8 @@ import Membership
 /// `roost node reset-password` as the running node sees it: a file in its data directory, and a file with the result.
 ///
 /// Only the password's hash is written. The command prints the password itself.
-struct PasswordResetRequest: Sendable {
-    struct Order: Codable, Sendable {
+package struct PasswordResetRequest: Sendable {
+    package struct Order: Codable, Sendable {
         /// Tells the result from that of another order.
         var id = UUID()
         /// The order of a command that was killed must not run at some later start.
@@ -13,23 +13,31 @@ struct PasswordResetRequest: Sendable {
         let username: String
         let passwordHash: String
         let raisesDataVersion: Bool
+
+        package init(username: String, passwordHash: String, raisesDataVersion: Bool) {
+            self.username = username
+            self.passwordHash = passwordHash
+            self.raisesDataVersion = raisesDataVersion
+        }
     }
 
-    struct Result: Codable, Sendable {
+    package struct Result: Codable, Sendable {
         let id: UUID
         /// nil if the password was reset.
-        let failure: String?
+        package let failure: String?
         /// The providers whose identities were removed, and those that stay. nil from an older node.
-        var unlinked: [String]?
-        var kept: [String]?
+        package var unlinked: [String]?
+        package var kept: [String]?
     }
 
     let path: String
     private var resultPath: String { self.path + ".result" }
 
-    init(dataDirectory: String) { self.path = dataDirectory + "/reset-password" }
+    package init(dataDirectory: String) { self.path = dataDirectory + "/reset-password" }
 
-    func write(_ order: Order) throws { try DurableFile.replace(self.path, with: [UInt8](JSONEncoder().encode(order))) }
+    package func write(_ order: Order) throws {
+        try DurableFile.replace(self.path, with: [UInt8](JSONEncoder().encode(order)))
+    }
     func write(_ result: Result) throws {
         try DurableFile.replace(self.resultPath, with: [UInt8](JSONEncoder().encode(result)))
     }
@@ -50,10 +58,10 @@ struct PasswordResetRequest: Sendable {
     }
 
     /// - Returns: false if a node has already taken the order.
-    func withdraw() -> Bool { unlink(self.path) == 0 }
+    package func withdraw() -> Bool { unlink(self.path) == 0 }
 
     /// The result of this order, once.
-    func takeResult(of order: Order) throws -> Result? {
+    package func takeResult(of order: Order) throws -> Result? {
         guard let data = FileManager.default.contents(atPath: self.resultPath) else { return nil }
         let result = try JSONDecoder().decode(Result.self, from: data)
         guard result.id == order.id else { return nil }

@@ -8,7 +8,7 @@ import SAML
 import SignOn
 
 /// From `--providers` to the providers of a node.
-enum Providers {
+package enum Providers {
     static func read(_ path: String) throws -> [ProviderSettings] {
         try ServeSettings.refuseReadableByOthers(path, SettingName.providers.rawValue)
         guard let data = try? FileHandle(forReadingAtPath: path)?.read(upToCount: ProvidersFile.bytesMax + 1),
@@ -22,7 +22,7 @@ enum Providers {
     }
 
     /// Loads the libraries that the providers need. It does not contact them.
-    static func make(_ settings: ServeSettings) throws -> ProviderSet {
+    package static func make(_ settings: ServeSettings) throws -> ProviderSet {
         let environment = Self.environment(settings)
         let providers = try settings.providers.map { provider in
             do {
@@ -34,7 +34,9 @@ enum Providers {
         return ProviderSet(providers, logger: environment.logger)
     }
 
-    static func make(_ settings: ProviderSettings, _ environment: ProviderEnvironment) throws -> any SignOnProvider {
+    package static func make(_ settings: ProviderSettings, _ environment: ProviderEnvironment) throws
+        -> any SignOnProvider
+    {
         switch settings.connection {
         case .oidc(let oidc): OIDCProvider(settings, oidc, environment: environment)
         case .saml(let saml): try SAMLProvider(settings, saml, environment: environment)
@@ -42,7 +44,7 @@ enum Providers {
         }
     }
 
-    static func environment(_ settings: ServeSettings) -> ProviderEnvironment {
+    package static func environment(_ settings: ServeSettings) -> ProviderEnvironment {
         ProviderEnvironment(
             tls: OutgoingTLS.configuration, caFile: settings.caFile, now: { .wallClock },
             logger: Logger(label: "roost.sign-on"))

@@ -4,14 +4,14 @@ import Membership
 /// `setup-code` in the data directory, present while the first account needs the code.
 ///
 /// The bootstrapping node creates it empty before its identity, so that a crash cannot lose the decision.
-struct SetupCodeFile: Sendable {
-    let path: String
+package struct SetupCodeFile: Sendable {
+    package let path: String
 
-    init(dataDirectory: String) { self.path = dataDirectory + "/setup-code" }
+    package init(dataDirectory: String) { self.path = dataDirectory + "/setup-code" }
 
-    var exists: Bool { access(self.path, F_OK) == 0 }
+    package var exists: Bool { access(self.path, F_OK) == 0 }
 
-    var code: String? {
+    package var code: String? {
         let text = String(decoding: FileManager.default.contents(atPath: self.path) ?? Data(), as: UTF8.self)
         return text.split(separator: "\n").first.map(String.init)
     }

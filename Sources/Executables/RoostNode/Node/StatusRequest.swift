@@ -9,17 +9,17 @@ import Routing
 /// `roost node status` as the running node sees it: a named pipe in its data directory, into which it writes the status.
 ///
 /// A pipe needs no space, so this works on a full disk.
-struct StatusRequest: Sendable {
+package struct StatusRequest: Sendable {
     let path: String
 
-    init(dataDirectory: String) { self.path = dataDirectory + "/status-request" }
+    package init(dataDirectory: String) { self.path = dataDirectory + "/status-request" }
 
     var isPending: Bool { access(self.path, F_OK) == 0 }
 
     /// The command's side.
     ///
     /// - Returns: nil if no node answers in time.
-    func ask(within time: Duration) async throws -> Data? {
+    package func ask(within time: Duration) async throws -> Data? {
         // An interrupted command leaves its pipe behind.
         unlink(self.path)
         guard mkfifo(self.path, 0o600) == 0 else { throw self.failure }

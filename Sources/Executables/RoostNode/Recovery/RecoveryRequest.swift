@@ -3,16 +3,23 @@ import Membership
 
 /// How `roost node recover` and `force-quorum` reach the running node: a file in its data directory, and a file with the
 /// progress. Whoever may write there needs no sign-in.
-struct RecoveryRequest: Sendable {
-    struct Loss: Codable, Sendable {
+package struct RecoveryRequest: Sendable {
+    package struct Loss: Codable, Sendable {
         /// Ids, names or peer addresses.
         let nodes: [String]
         let isDryRun: Bool
         let recreatesEmpty: Bool
         let acceptsOutdated: Bool
+
+        package init(nodes: [String], isDryRun: Bool, recreatesEmpty: Bool, acceptsOutdated: Bool) {
+            self.nodes = nodes
+            self.isDryRun = isDryRun
+            self.recreatesEmpty = recreatesEmpty
+            self.acceptsOutdated = acceptsOutdated
+        }
     }
 
-    enum Action: Codable, Sendable {
+    package enum Action: Codable, Sendable {
         case recover(Loss)
         case forceQuorum(ShardList, acceptsOutdated: Bool)
         /// Let sole voters serve whose disk has lost acknowledged entries.
@@ -44,7 +51,7 @@ struct RecoveryRequest: Sendable {
     private var path: String { self.dataDirectory + "/recovery" }
     private var progressPath: String { self.path + ".progress" }
 
-    init(dataDirectory: String) { self.dataDirectory = dataDirectory }
+    package init(dataDirectory: String) { self.dataDirectory = dataDirectory }
 
     // MARK: The node
 
@@ -66,7 +73,7 @@ struct RecoveryRequest: Sendable {
     // MARK: The command
 
     /// Prints the node's progress until it is done.
-    func submit(_ action: Action) async throws {
+    package func submit(_ action: Action) async throws {
         guard FileManager.default.fileExists(atPath: self.dataDirectory + "/identity") else {
             throw UsageError("--data: \(self.dataDirectory) does not belong to a cluster")
         }

@@ -2,12 +2,12 @@ import ClusterModel
 import Placement
 
 /// The value of `--shards`.
-enum ShardList: Codable, Sendable, Equatable {
+package enum ShardList: Codable, Sendable, Equatable {
     case all
     case some([UInt16])
 
     /// `all`, or numbers and ranges: `0,3,17-20`.
-    init?(_ text: String) {
+    package init?(_ text: String) {
         if text == "all" {
             self = .all
             return

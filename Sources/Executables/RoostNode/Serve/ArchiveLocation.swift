@@ -5,12 +5,12 @@ import ObjectProtocol
 import Routing
 
 /// The value of `--backup-to` or `--from`.
-enum ArchiveLocation: Sendable, CustomStringConvertible {
+package enum ArchiveLocation: Sendable, CustomStringConvertible {
     case folder(String)
     case bucket(BucketAddress, BucketCredentials)
 
     /// - Parameter option: its name without dashes, for errors.
-    init(_ text: String, option: String, _ source: SettingsSource, _ service: BucketSettings.Service) throws {
+    package init(_ text: String, option: String, _ source: SettingsSource, _ service: BucketSettings.Service) throws {
         guard !text.isEmpty else { throw UsageError("--\(option): the value is empty") }
         // A mistyped URL must not become a folder on the node's own disk.
         guard text.contains("://") || text.lowercased().hasPrefix("s3:") else {
@@ -23,7 +23,7 @@ enum ArchiveLocation: Sendable, CustomStringConvertible {
         self = .bucket(address, try BucketSettings.credentials(source))
     }
 
-    var store: any ArchiveStore {
+    package var store: any ArchiveStore {
         switch self {
         case .folder(let path): FolderStore(path: path)
         case .bucket(let address, let credentials): BucketStore(client: BucketClient(address, credentials))
@@ -31,14 +31,14 @@ enum ArchiveLocation: Sendable, CustomStringConvertible {
     }
 
     /// Differs between copies of an archive, unlike `description`.
-    var identity: String {
+    package var identity: String {
         switch self {
         case .folder(let path): URL(fileURLWithPath: path).resolvingSymlinksInPath().path
         case .bucket(let address, _): "\(address.endpoint) \(address)"
         }
     }
 
-    var description: String {
+    package var description: String {
         switch self {
         case .folder(let path): path
         case .bucket(let address, _): address.description
@@ -47,7 +47,7 @@ enum ArchiveLocation: Sendable, CustomStringConvertible {
 }
 
 extension BucketClient {
-    init(_ address: BucketAddress, _ credentials: BucketCredentials) {
+    package init(_ address: BucketAddress, _ credentials: BucketCredentials) {
         self.init(address: address, credentials: credentials, transport: ObjectConnection(), now: { .wallClock })
     }
 }

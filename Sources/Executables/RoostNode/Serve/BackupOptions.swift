@@ -22,7 +22,7 @@ struct BackupOptions: ParsableArguments {
 }
 
 /// The checked backup options.
-struct BackupConfiguration: Sendable {
+package struct BackupConfiguration: Sendable {
     private var target: (location: ArchiveLocation, keyFile: String, key: BackupKey)?
     private var every = TimeSpan(seconds: 10)
     private var keep = TimeSpan(seconds: 7 * 86_400)
@@ -69,12 +69,12 @@ struct BackupConfiguration: Sendable {
     }
 
     /// nil unless the archive is in a folder.
-    var folder: String? {
+    package var folder: String? {
         if case .folder(let path)? = self.target?.location { path } else { nil }
     }
 
     /// nil without `--backup-to`.
-    var settings: BackupSettings? {
+    package var settings: BackupSettings? {
         self.target.map {
             BackupSettings(
                 archive: Archive(store: $0.location.store, key: $0.key), interval: self.every.duration,

@@ -3,17 +3,23 @@ import Foundation
 import ObjectProtocol
 
 /// The bucket of `--files-store`, or the one that `--files-move-from` empties.
-struct BucketSettings: Sendable {
-    let address: BucketAddress
-    let credentials: BucketCredentials
+package struct BucketSettings: Sendable {
+    package let address: BucketAddress
+    package let credentials: BucketCredentials
     /// Whether files leave it for the disks.
     let isLeft: Bool
 
     /// The `--s3-*` options as given on the command line.
-    struct Service {
+    package struct Service {
         let endpoint: String?
         let region: String?
         let pathStyle: String?
+
+        package init(endpoint: String?, region: String?, pathStyle: String?) {
+            self.endpoint = endpoint
+            self.region = region
+            self.pathStyle = pathStyle
+        }
     }
 
     /// Where nothing else is said, from the variables that other tools read, too. No other place is asked for credentials.
@@ -37,7 +43,7 @@ struct BucketSettings: Sendable {
     }
 
     /// - Returns: nil if `text` is not `s3://BUCKET[/PREFIX]`.
-    static func address(_ text: String, _ source: SettingsSource, _ service: Service) throws -> BucketAddress? {
+    package static func address(_ text: String, _ source: SettingsSource, _ service: Service) throws -> BucketAddress? {
         let endpoint = source[.s3Endpoint, service.endpoint] ?? Self.common("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
         let origin = endpoint.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
         if let origin, !WebAddress.isOrigin(origin) {
@@ -58,7 +64,7 @@ struct BucketSettings: Sendable {
     }
 
     /// Never from the command line, which every user of the machine can read.
-    static func credentials(_ source: SettingsSource) throws -> BucketCredentials {
+    package static func credentials(_ source: SettingsSource) throws -> BucketCredentials {
         try source.refuseReadableFile(with: .s3SecretAccessKey)
         if let key = source[.s3AccessKeyID, nil], let secret = source[.s3SecretAccessKey, nil], !secret.isEmpty {
             return BucketCredentials(accessKey: key, secret: secret, sessionToken: source[.s3SessionToken, nil])

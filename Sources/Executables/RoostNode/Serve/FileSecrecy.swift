@@ -2,9 +2,9 @@ import PeerTransport
 import SystemPackage
 
 /// Whether a file's mode is fit for a secret.
-enum FileSecrecy {
+package enum FileSecrecy {
     /// Follows symbolic links. The file's group may read it.
-    static func isReadableByOthers(_ path: String) throws(Errno) -> Bool {
+    package static func isReadableByOthers(_ path: String) throws(Errno) -> Bool {
         try FilePath(path).stat().permissions.rawValue & ClusterKey.exposingModeBits != 0
     }
 }

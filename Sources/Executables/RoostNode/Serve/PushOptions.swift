@@ -37,8 +37,8 @@ struct PushOptions: ParsableArguments {
 }
 
 /// The checked push options.
-struct PushConfiguration: Sendable {
-    var settings = PushSettings()
+package struct PushConfiguration: Sendable {
+    package var settings = PushSettings()
     private var apnsKeyFile: String?
     private var fcmCredentialsFile: String?
 

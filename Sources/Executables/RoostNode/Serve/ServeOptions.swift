@@ -2,7 +2,7 @@ import ArgumentParser
 
 /// The options of `roost serve` as they stand on the command line. Defaults are in `ServeSettings`, since
 /// the environment and the file come in between.
-struct ServeOptions: ParsableArguments {
+package struct ServeOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The node's data directory (default: ./roost-data).", valueName: "dir"))
     var data: String?
     @Option(
@@ -194,4 +194,6 @@ struct ServeOptions: ParsableArguments {
             "Override the data versions that this node advertises, to test an upgrade.", valueName: "low-high",
             visibility: .hidden))
     var featureVersions: String?
+
+    package init() {}
 }

@@ -15,40 +15,40 @@ import RouteKit
 import SignOn
 
 /// What a node runs with: command line, then environment, then file, then default; all of it checked.
-struct ServeSettings: Sendable {
-    var dataDirectory = "./roost-data"
+package struct ServeSettings: Sendable {
+    package var dataDirectory = "./roost-data"
     var workspaceMarker: String?
-    var listen = PeerAddress(host: "127.0.0.1", port: 8080)
-    var peerListen = PeerAddress(host: "127.0.0.1", port: 7400)
-    var peerAdvertise: PeerAddress?
+    package var listen = PeerAddress(host: "127.0.0.1", port: 8080)
+    package var peerListen = PeerAddress(host: "127.0.0.1", port: 7400)
+    package var peerAdvertise: PeerAddress?
     var zone: Zone?
-    var seeds: [PeerAddress] = []
-    var clusterKeyFile: String?
-    var tls: (certificate: String, key: String)?
+    package var seeds: [PeerAddress] = []
+    package var clusterKeyFile: String?
+    package var tls: (certificate: String, key: String)?
     /// nil without `--tls-domain`.
-    var acme: ACMESettings?
+    package var acme: ACMESettings?
     var httpListen: PeerAddress?
     /// The path of further certificate authorities; see `OutgoingTLS`.
-    var caFile: String?
+    package var caFile: String?
     var providersFile: String?
-    var providers: [ProviderSettings] = []
-    var metricsListen: PeerAddress?
+    package var providers: [ProviderSettings] = []
+    package var metricsListen: PeerAddress?
     var registration = Registration.invite
     var rateLimits = true
     var logLevel = Logger.Level.info
     var logsJSON = false
     /// A path or `stdout`; nil for none.
     var accessLog: String?
-    var shardCount = ShardMap.defaultShardCount
+    package var shardCount = ShardMap.defaultShardCount
     var steward = StewardSettings()
     var upkeep = UpkeepSettings()
     var versions = FeatureRange.current
     /// About the environment; for a person to read.
-    var warnings: [String] = []
+    package var warnings: [String] = []
     /// Nil for the page in the program.
     var webFolder: String?
-    var publicURL: String?
-    var trustedProxies = TrustedProxies()
+    package var publicURL: String?
+    package var trustedProxies = TrustedProxies()
     /// For `HookSenderSettings`.
     var webhookAllow: [AllowedAddress] = []
     var webhookPorts: [UInt16]?
@@ -57,21 +57,21 @@ struct ServeSettings: Sendable {
     var fileQuota: ByteSize?
     var workspaceFileQuota: ByteSize?
     /// Who looks for viruses in files.
-    var scanner: ScannerAddress?
+    package var scanner: ScannerAddress?
     var linkPreviews = true
     /// nil: the same as `webhookAllow`.
     var previewAllow: [AllowedAddress]?
     /// nil without `--mail-url`.
-    var mail: MailSettings?
-    var push = PushConfiguration()
+    package var mail: MailSettings?
+    package var push = PushConfiguration()
     var deliveryRetries = RetrySchedule.standard
     /// Where files are, or were, beside the disks.
-    var bucket: BucketSettings?
-    var backup = BackupConfiguration()
+    package var bucket: BucketSettings?
+    package var backup = BackupConfiguration()
 
-    var clusterKeyPath: String { self.clusterKeyFile ?? self.dataDirectory + "/cluster.key" }
+    package var clusterKeyPath: String { self.clusterKeyFile ?? self.dataDirectory + "/cluster.key" }
 
-    static func resolve(_ options: ServeOptions) throws -> ServeSettings {
+    package static func resolve(_ options: ServeOptions) throws -> ServeSettings {
         let source = try SettingsSource(options)
         var settings = ServeSettings()
         settings.warnings = source.warnings
@@ -305,7 +305,7 @@ struct ServeSettings: Sendable {
     }
 
     /// For `roost config print`.
-    var rows: [(String, String)] {
+    package var rows: [(String, String)] {
         let rows: [(String, String)] = [
             ("data", self.dataDirectory), ("listen", "\(self.listen)"), ("peer-listen", "\(self.peerListen)"),
             ("peer-advertise", "\(self.peerAdvertise ?? self.peerListen)"),

@@ -2,7 +2,7 @@ import Foundation
 import SystemPackage
 
 /// Gives `roost doctor` and `roost config` the variables and the user of the node, so that they see what the node sees.
-enum ServiceEnvironment {
+package enum ServiceEnvironment {
     /// As in cluster/roost.service.
     private static let packagedFile = "/etc/roost/roost.env"
     private static let packagedDefaults = [
@@ -14,7 +14,7 @@ enum ServiceEnvironment {
     /// Variables that are set already keep their values.
     ///
     /// - Returns: the file that was read, if any, and a warning for each of its lines that has no effect.
-    static func adopt(file: String?, options: ServeOptions) throws -> (file: String?, warnings: [String]) {
+    package static func adopt(file: String?, options: ServeOptions) throws -> (file: String?, warnings: [String]) {
         var warnings: [String] = []
         let file = file ?? (Self.meansPackagedService(options) ? Self.packagedFile : nil)
         if let file {
@@ -24,14 +24,14 @@ enum ServiceEnvironment {
                 setenv(name, value, 0)
             }
         }
-        try Self.becomeOwner(of: try SettingsSource(options)[.data, options.data] ?? ServeSettings().dataDirectory)
+        try Self.becomeOwner(of: Self.dataDirectory(options))
         return (file, warnings)
     }
 
     /// Adopts the packaged service if the options name no other node. Unlike `adopt`, it also works without sudo.
     ///
     /// - Returns: what to tell the operator.
-    static func adoptPackage(options: ServeOptions) throws -> [String] {
+    package static func adoptPackage(options: ServeOptions) throws -> [String] {
         guard Self.meansPackagedService(options) else { return [] }
         guard access(Self.packagedFile, R_OK) == 0 else {
             return ["ignoring \(Self.packagedFile), which this user cannot read; use sudo to include it"]
@@ -39,8 +39,15 @@ enum ServiceEnvironment {
         return try Self.adopt(file: Self.packagedFile, options: options).warnings
     }
 
+    /// The data directory alone, which is needed even if other settings are invalid.
+    package static func dataDirectory(_ options: ServeOptions) throws -> String {
+        try SettingsSource(options)[.data, options.data] ?? ServeSettings().dataDirectory
+    }
+
     /// The user of this process, which after `adopt` is the node's.
-    static var userName: String { getpwuid(geteuid()).map { String(cString: $0.pointee.pw_name) } ?? "\(geteuid())" }
+    package static var userName: String {
+        getpwuid(geteuid()).map { String(cString: $0.pointee.pw_name) } ?? "\(geteuid())"
+    }
 
     private static func meansPackagedService(_ options: ServeOptions) -> Bool {
         let isNamed =

@@ -1,5 +1,5 @@
 /// The options of `roost serve` as keys of the configuration file; as variables they are `ROOST_PEER_LISTEN`.
-enum SettingName: String, CaseIterable {
+package enum SettingName: String, CaseIterable {
     case data
     case workspaceMarker = "workspace-marker"
     case listen
@@ -66,7 +66,7 @@ enum SettingName: String, CaseIterable {
     case deliveryRetrySeconds = "delivery-retry-seconds"
     case featureVersions = "feature-versions"
 
-    var variable: String { "ROOST_" + self.rawValue.uppercased().replacing("-", with: "_") }
+    package var variable: String { "ROOST_" + self.rawValue.uppercased().replacing("-", with: "_") }
 
     /// What somebody who wrote `word` probably meant, nil where nothing is near.
     static func meant(by word: String) -> SettingName? {

@@ -1,7 +1,7 @@
 import Foundation
 
 /// Environment and file behind the command line.
-struct SettingsSource {
+package struct SettingsSource {
     private let environment = ProcessInfo.processInfo.environment
     private let file: SettingsFile?
     private let path: String?
@@ -15,13 +15,13 @@ struct SettingsSource {
 
     init(_ options: ServeOptions) throws { try self.init(config: options.config) }
 
-    init(config: String?) throws {
+    package init(config: String?) throws {
         self.path = config ?? self.environment["ROOST_CONFIG"]
         self.file = try self.path.map { try SettingsFile(path: $0) }
         self.warnings = Self.warnings(of: self.environment.keys)
     }
 
-    subscript(_ name: SettingName, _ given: String?) -> String? {
+    package subscript(_ name: SettingName, _ given: String?) -> String? {
         given ?? self.environment[name.variable] ?? self.file?[name]
     }
 

@@ -1,12 +1,12 @@
 import Foundation
 
 /// A directory, or the nearest existing one above it, in which a node would create it.
-struct NearestDirectory {
-    let path: String
+package struct NearestDirectory {
+    package let path: String
     /// Whether the directory itself exists.
-    let isExact: Bool
+    package let isExact: Bool
 
-    init(to wanted: String) {
+    package init(to wanted: String) {
         var url = URL(fileURLWithPath: wanted).standardizedFileURL
         var isExact = true
         while access(url.path, F_OK) != 0, errno == ENOENT, url.path != "/" {
@@ -18,7 +18,7 @@ struct NearestDirectory {
     }
 
     /// nil if this process can create files there.
-    var whyNotWritable: String? {
+    package var whyNotWritable: String? {
         // The trailing dot makes a file fail as "Not a directory".
         guard access(self.path + "/.", R_OK | W_OK | X_OK) != 0 else { return nil }
         return "Cannot write to \(self.path): \(String(cString: strerror(errno)))."

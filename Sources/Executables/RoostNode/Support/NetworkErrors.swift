@@ -4,7 +4,7 @@ import NIOPosix
 import NIOSSL
 
 /// Turns SwiftNIO's errors into a cause and a remedy.
-enum NetworkErrors {
+package enum NetworkErrors {
     static func explain(listening error: any Error) -> String {
         switch (error as? IOError)?.errnoCode {
         case EADDRINUSE: "the port is already in use; stop the process that uses it, or choose another port"
@@ -14,7 +14,7 @@ enum NetworkErrors {
         }
     }
 
-    static func explain(connecting error: any Error) -> String {
+    package static func explain(connecting error: any Error) -> String {
         switch error {
         case let error as NIOConnectionError:
             guard let first = error.connectionErrors.first else { return "the host name does not resolve" }

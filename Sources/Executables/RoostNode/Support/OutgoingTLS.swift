@@ -4,12 +4,12 @@ import Synchronization
 /// `--ca-file`: the certificate authorities that all outgoing TLS connections trust in addition to the system's.
 ///
 /// It is set once, before the first connection, because the HTTP clients live as long as the process.
-enum OutgoingTLS {
+package enum OutgoingTLS {
     private static let added = Mutex<[NIOSSLCertificate]>([])
 
-    static var authorities: [NIOSSLCertificate] { Self.added.withLock { $0 } }
+    package static var authorities: [NIOSSLCertificate] { Self.added.withLock { $0 } }
 
-    static var configuration: TLSConfiguration {
+    package static var configuration: TLSConfiguration {
         var configuration = TLSConfiguration.makeClientConfiguration()
         let authorities = Self.authorities
         if !authorities.isEmpty { configuration.additionalTrustRoots = [.certificates(authorities)] }
@@ -17,7 +17,7 @@ enum OutgoingTLS {
     }
 
     /// - Parameter path: a PEM file; nil adds nothing.
-    static func trust(_ path: String?) throws(UsageError) {
+    package static func trust(_ path: String?) throws(UsageError) {
         guard let path else { return }
         let certificates = try Self.read(path)
         Self.added.withLock { $0 = certificates }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import RoostNode
 
 struct ForceQuorumCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

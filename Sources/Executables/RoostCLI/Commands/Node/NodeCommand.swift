@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Founding
+import RoostNode
 
 struct NodeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

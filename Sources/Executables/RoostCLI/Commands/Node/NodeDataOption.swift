@@ -1,4 +1,5 @@
 import ArgumentParser
+import RoostNode
 
 /// `--data` of a command that acts on a node's data directory.
 struct NodeDataOption: ParsableArguments {
@@ -12,7 +13,7 @@ struct NodeDataOption: ParsableArguments {
     func enter() throws -> String {
         let options = try ServeOptions.parse(self.data.map { ["--data=\($0)"] } ?? [])
         for warning in try ServiceEnvironment.adoptPackage(options: options) { Roost.complain(warning) }
-        let path = try self.data ?? SettingsSource(options)[.data, nil] ?? ServeSettings().dataDirectory
+        let path = try self.data ?? ServiceEnvironment.dataDirectory(options)
         try DataDirectory.actAsOwner(of: path)
         return path
     }

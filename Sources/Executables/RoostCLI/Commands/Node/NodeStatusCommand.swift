@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import RoostNode
 
 struct NodeStatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

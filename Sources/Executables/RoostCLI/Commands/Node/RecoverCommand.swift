@@ -1,4 +1,5 @@
 import ArgumentParser
+import RoostNode
 
 struct RecoverCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ChatService
 import Foundation
+import RoostNode
 
 struct ReleaseReserveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -2,6 +2,7 @@ import ArgumentParser
 import ChatModel
 import Foundation
 import Identity
+import RoostNode
 
 struct ResetPasswordCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

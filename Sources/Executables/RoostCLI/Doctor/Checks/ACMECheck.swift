@@ -1,6 +1,7 @@
 import ACME
 import ClientProtocol
 import JSON
+import RoostNode
 
 /// Whether the certificate authority is reachable, and has issued a certificate. It orders nothing.
 struct ACMECheck: DoctorCheck {

@@ -4,6 +4,7 @@ import ClientProtocol
 import ClusterModel
 import JSON
 import Membership
+import RoostNode
 
 /// Whether the archive can be written, holds a restore point for the key, and has no fault that its writer has noted.
 struct BackupCheck: DoctorCheck {

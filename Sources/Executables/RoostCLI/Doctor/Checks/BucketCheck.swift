@@ -1,5 +1,6 @@
 import BackupArchive
 import Foundation
+import RoostNode
 
 /// The bucket of uploaded files.
 struct BucketCheck: DoctorCheck {

@@ -6,6 +6,7 @@ import JSON
 import NIOCore
 import NIOPosix
 import NIOSSL
+import RoostNode
 import RouteKit
 
 /// The certificate for clients: the one in the files, and the one that the node serves.

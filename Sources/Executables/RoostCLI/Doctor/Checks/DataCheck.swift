@@ -1,6 +1,7 @@
 import BackupRestore
 import Foundation
 import Membership
+import RoostNode
 
 /// Whether a node can start on the data directory.
 struct DataCheck: DoctorCheck {

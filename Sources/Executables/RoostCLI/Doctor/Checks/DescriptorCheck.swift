@@ -3,6 +3,7 @@ import Descriptors
 import Foundation
 import JSON
 import Membership
+import RoostNode
 
 /// Each connection takes a file descriptor.
 struct DescriptorCheck: DoctorCheck {

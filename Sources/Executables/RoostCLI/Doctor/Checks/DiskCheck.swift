@@ -1,13 +1,12 @@
 import ChatService
 import Foundation
 import NIOPosix
+import RoostNode
 
 /// The volume of the data directory: its kind, its free space, and the fsync that every message waits for.
 struct DiskCheck: DoctorCheck {
     let name = "disk"
 
-    /// Of the file that is synced. It is unlinked at once.
-    static let filePrefix = ".doctor-"
     private static let syncsMax = 50
     private static let measuringTime = Duration.seconds(2)
     private static let medianMax = Duration.milliseconds(20)
@@ -55,7 +54,7 @@ struct DiskCheck: DoctorCheck {
             let reason = String(cString: strerror(errno))
             return .failure("Cannot write to \(path): \(reason).", advice: "Check the free space, and read 'dmesg'.")
         }
-        var template = Array("\(path)/\(Self.filePrefix)XXXXXX".utf8CString)
+        var template = Array("\(path)/\(DataDirectory.probePrefix)XXXXXX".utf8CString)
         let file = mkstemp(&template)
         guard file >= 0 else { return failure() }
         defer { close(file) }

@@ -1,5 +1,6 @@
 import Foundation
 import PeerTransport
+import RoostNode
 import SystemPackage
 
 /// The cluster key, and the modes of all key files. A key that others can read has already failed as an option.

@@ -1,5 +1,6 @@
 import Mail
 import NIOPosix
+import RoostNode
 
 /// Signs in to the mail server, and sends nothing.
 struct MailCheck: DoctorCheck {

@@ -1,5 +1,6 @@
 import ClusterModel
 import Membership
+import RoostNode
 
 /// Whether `--metrics-listen` belongs to the node, which keeps running if it cannot listen there.
 struct MetricsCheck: DoctorCheck {

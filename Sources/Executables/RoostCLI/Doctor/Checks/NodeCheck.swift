@@ -2,6 +2,7 @@ import ClientProtocol
 import ClusterModel
 import JSON
 import Membership
+import RoostNode
 
 /// Whether the node runs, and what it says about itself.
 struct NodeCheck: DoctorCheck {

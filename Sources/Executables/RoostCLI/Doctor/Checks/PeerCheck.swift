@@ -4,6 +4,7 @@ import Logging
 import Membership
 import NIOPosix
 import PeerTransport
+import RoostNode
 
 /// Exchanges hellos with the seeds and with the members that the data directory remembers.
 struct PeerCheck: DoctorCheck {

@@ -1,3 +1,4 @@
+import RoostNode
 import SignOn
 
 /// Contacts each sign-on provider, and signs nobody in.

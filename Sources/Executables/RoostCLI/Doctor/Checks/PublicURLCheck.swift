@@ -1,3 +1,5 @@
+import RoostNode
+
 /// The way that browsers take: name, proxy and certificate chain.
 struct PublicURLCheck: DoctorCheck {
     let name = "url"

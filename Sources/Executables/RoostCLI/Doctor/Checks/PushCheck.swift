@@ -1,5 +1,6 @@
 import ClusterModel
 import Push
+import RoostNode
 import Routing
 
 /// Presents the credentials to APNs and FCM. Web Push has no service to configure.

@@ -1,5 +1,6 @@
 import FileInspection
 import NIOPosix
+import RoostNode
 
 /// Has clamd scan a harmless text.
 struct ScannerCheck: DoctorCheck {

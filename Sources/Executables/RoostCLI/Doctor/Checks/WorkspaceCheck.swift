@@ -1,3 +1,5 @@
+import RoostNode
+
 /// Whether this server has lost a workspace, and who could create the first account of the next one.
 struct WorkspaceCheck: DoctorCheck {
     let name = "workspace"

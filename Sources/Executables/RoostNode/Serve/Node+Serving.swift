@@ -1,0 +1,26 @@
+import Logging
+import UnixSignals
+
+extension Node {
+    /// `roost serve`: runs a node until it is stopped.
+    package static func serve(_ options: ServeOptions) async throws {
+        Allocator.keepLargeBuffers()
+        let settings = try ServeSettings.resolve(options)
+        settings.bootstrapLogging()
+        let logger = Logger(label: "roost")
+        for warning in settings.warnings {
+            logger.warning("Ignoring a setting", metadata: ["reason": "\(warning)"])
+        }
+        // Trapped before the certificate is read, so that a SIGHUP during start-up is handled afterwards.
+        let hangups = await UnixSignalsSequence(trapping: .sighup)
+        let node = try await Node.start(settings)
+        // A slow name server must not delay the start.
+        Task { await LoopbackPeers(settings: settings).warn(logger) }
+        let reloader = CertificateReloader(
+            files: settings.tls, manager: node.makeCertificateManager(settings), gateway: node.gateway,
+            logger: logger)
+        let reloads = Task { await reloader.run(on: hangups) }
+        defer { reloads.cancel() }
+        try await node.runUntilStopped()
+    }
+}
