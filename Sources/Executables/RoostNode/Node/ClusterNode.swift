@@ -1,6 +1,4 @@
-import AppsAPI
 import BackupWriter
-import BotRights
 import ChatMachine
 import ChatModel
 import ChatService
@@ -8,18 +6,13 @@ import ClusterActors
 import ClusterModel
 import FileStore
 import Foundation
-import Gateway
-import Identity
-import LDAP
 import Logging
-import Mail
 import Membership
 import NIOCore
 import NIOPosix
 import OutgoingWebhooks
 import PeerTransport
 import Placement
-import Push
 import Raft
 import Replication
 import Routing
@@ -41,37 +34,53 @@ final class ClusterNode: Sendable {
     private let gossip: GossipShell
     let system: ClusterActorSystem
     private let actors: NodeActors
-    private let loopGroup: MultiThreadedEventLoopGroup
     let logger: Logger
 
     /// Builds the parts, opens the disk and begins to speak as a member.
     ///
-    /// - Parameter link: the actor system that the join was asked through, so that there is only one.
+    /// - Parameter system: the actor system that the join was asked through, so that there is only one.
     init(
-        identity: NodeIdentity, identityFile: IdentityFile, dataDirectory: String, bucket: BucketSettings?,
-        backup: BackupSettings?, system: ClusterActorSystem,
-        transport: PeerTransport, peers: PeerKeeper, loopGroup: MultiThreadedEventLoopGroup, executor: LoopExecutor,
-        advertised: PeerAddress, steward: StewardSettings, upkeep: UpkeepSettings, versions: FeatureRange,
-        posts: any OutgoingPosts, mailer: Mailer?,
-        push: PushDuty, apps: AppSender, nodeURL: String, syncs: [LDAPSyncDuty], inspector: any FileInspecting,
-        usage: @escaping @Sendable () -> NodeUsage?, logger: Logger
+        identity: NodeIdentity, identityFile: IdentityFile, system: ClusterActorSystem, enlistment: Enlistment
     ) async throws {
+        let context = enlistment.context
+        let links = NodeLinks(system: system)
+        let host = Self.makeHost(identity, context, links: links)
+        let router = Self.makeRouter(host, enlistment, links: links, system: system)
         self.identity = identity
         self.identityFile = identityFile
-        self.nonce = transport.nonce
+        self.nonce = enlistment.network.transport.nonce
         self.system = system
-        self.loopGroup = loopGroup
-        self.logger = logger
-        let loop = loopGroup.next()
-        let links = NodeLinks(system: system)
-        var replication = ReplicationSettings()
-        replication.snapshots.bytesPerSecond = Int(upkeep.moveRate.bytes)
-        replication.foundsWithChecksums = versions.highest >= .fifth
-        let host = ReplicationHost(
-            loop: loop, identity: (identity.cluster, identity.node),
-            shardMap: ShardMap(shardCount: identity.shardCount),
-            dataDirectory: dataDirectory, settings: replication, links: links,
-            logger: Logger(label: "roost.replication"),
+        self.logger = context.logger
+        self.host = host
+        self.router = router
+        self.gossip = Self.makeGossip(identity, at: enlistment.advertised, loop: host.loop, links: links)
+        self.webhooks = WebhookClient(router: router, system: system)
+        enlistment.features.apps.socketMode.join(system) { router.connectedPeers }
+        self.actors = NodeActors(router: router, system: system)
+        self.files = try NodeFiles(
+            dataDirectory: context.dataDirectory, bucket: context.settings.bucket, cluster: identity.cluster,
+            router: router, host: host, system: system)
+        self.backup = BackupService(
+            context.settings.backup.settings, cluster: identity.cluster, router: router, chunks: self.files.store,
+            system: system, logger: Logger(label: "roost.backup"))
+        self.registerDirectMessages()
+        try await self.connect(to: enlistment.network.peers, links: links)
+        try await host.start(founding: identity.isFounding)
+        self.gossip.start()
+        self.files.start()
+        self.backup.start()
+        self.registerMetrics(transport: enlistment.network.transport)
+    }
+
+    private static func makeHost(_ identity: NodeIdentity, _ context: NodeContext, links: NodeLinks) -> ReplicationHost
+    {
+        var settings = ReplicationSettings()
+        settings.snapshots.bytesPerSecond = Int(context.settings.upkeep.moveRate.bytes)
+        settings.foundsWithChecksums = context.settings.versions.highest >= .fifth
+        return ReplicationHost(
+            loop: context.replicationLoop.next(), identity: (identity.cluster, identity.node),
+            shardMap: ShardMap(shardCount: identity.shardCount), dataDirectory: context.dataDirectory,
+            settings: settings, links: links, logger: Logger(label: "roost.replication"),
             fatal: { failure in
                 #if DEBUG || ROOST_CHAOS
                     PowerLoss.holdWhoeverNotices()
@@ -82,42 +91,39 @@ final class ClusterNode: Sendable {
                     } else {
                         "Fatal error; the node is stopping"
                     }
-                logger.critical(message, metadata: ["error": "\(failure)"])
+                context.logger.critical(message, metadata: ["error": "\(failure)"])
                 exit(1)
             })
-        var routing = RouterSettings()
-        routing.steward = steward
-        routing.scrubMilliseconds = Int64(upkeep.scrubHours) * 3_600_000
-        routing.usage = usage
-        let router = ShardRouter(host: host, links: links, settings: routing, logger: Logger(label: "roost.router")) {
-            router in
-            [
-                WebhookActor.host(
-                    on: system, router: router, posts: posts, apps: SlackEventSender(transport: apps, nodeURL: nodeURL),
-                    readAnswer: HookAnswers.read),
-                FileDuty(inspector: inspector),
-                FileDrainDuty(system: system),
-                BotRightsDuty(),
-                push,
-            ] + (syncs as [any LeaderDuty]) + (mailer.map { [MailDuty($0) as any LeaderDuty] } ?? [])
+    }
+
+    private static func makeRouter(
+        _ host: ReplicationHost, _ enlistment: Enlistment, links: NodeLinks, system: ClusterActorSystem
+    ) -> ShardRouter {
+        let context = enlistment.context
+        var settings = RouterSettings()
+        settings.steward = context.settings.steward
+        settings.scrubMilliseconds = Int64(context.settings.upkeep.scrubHours) * 3_600_000
+        settings.usage = { [weak service = enlistment.features.service] in
+            service.flatMap { NodeUsage.report(of: $0, dataDirectory: context.dataDirectory) }
         }
+        return ShardRouter(host: host, links: links, settings: settings, logger: Logger(label: "roost.router")) {
+            enlistment.duties($0, system)
+        }
+    }
+
+    private static func makeGossip(
+        _ identity: NodeIdentity, at address: PeerAddress, loop: any EventLoop, links: NodeLinks
+    ) -> GossipShell {
         let gossip = GossipShell(
-            own: GossipMember(
-                id: identity.node, address: advertised, incarnation: Incarnation(boot: identity.boot)),
+            own: GossipMember(id: identity.node, address: address, incarnation: Incarnation(boot: identity.boot)),
             cluster: identity.cluster, loop: loop, links: links, logger: Logger(label: "roost.gossip"))
         links.use(gossip)
-        self.host = host
-        self.router = router
-        self.gossip = gossip
-        self.webhooks = WebhookClient(router: router, system: system)
-        apps.socketMode.join(system) { router.connectedPeers }
-        self.actors = NodeActors(router: router, system: system)
-        self.files = try NodeFiles(
-            dataDirectory: dataDirectory, bucket: bucket, cluster: identity.cluster, router: router, host: host,
-            system: system)
-        self.backup = BackupService(
-            backup, cluster: identity.cluster, router: router, chunks: self.files.store, system: system,
-            logger: Logger(label: "roost.backup"))
+        return gossip
+    }
+
+    /// The messages that bypass the actors.
+    private func registerDirectMessages() {
+        let (system, host, gossip) = (self.system, self.host, self.gossip)
         system.registerDirect(.raftControl) { _, reader, node in Self.receive(reader, node, host) }
         system.registerDirect(.raftAppend) { _, reader, node in Self.receive(reader, node, host) }
         system.registerDirect(.nodeHeartbeat) { _, reader, node in
@@ -133,19 +139,18 @@ final class ClusterNode: Sendable {
             var reader = reader
             if let message = try? SWIMMessage(from: &reader), reader.isAtEnd { gossip.received(message, from: node) }
         }
-        peers.becameMember(node: identity.node, host: host, router: router, gossip: gossip, links: links)
-        try await loop.submit {
+    }
+
+    /// Lets the peers, the replicas, the router and gossip hear of each other.
+    private func connect(to peers: PeerKeeper, links: NodeLinks) async throws {
+        let (host, router, gossip) = (self.host, self.router, self.gossip)
+        peers.becameMember(node: self.identity.node, host: host, router: router, gossip: gossip, links: links)
+        try await host.loop.submit {
             host.observer = router
             host.onLogSynced = peers.recorder?.logSynced
             router.onRegistry = { peers.registryChanged($0) }
             gossip.onChange = { member, previous in router.presences.gossipChanged(member, from: previous) }
         }.get()
-        try await host.start(founding: identity.isFounding)
-        gossip.start()
-        self.files.start()
-        self.backup.start()
-        self.registerMetrics(transport: transport)
-        _ = executor  // Kept by the system's settings; named here because the actors are pinned to it.
     }
 
     /// Raft batches that do not decode are dropped like lost ones; the transport has counted their bytes.

@@ -4,62 +4,30 @@ import ClusterActors
 import ClusterModel
 import Founding
 import Identity
-import LDAP
 import Logging
 import Membership
 import NIOPosix
 import ObjectProtocol
 import PeerTransport
 import Placement
-import Push
 import Routing
-import SlackApps
 import Synchronization
 
 /// How a process becomes a member: by what its disk says, else by founding or joining.
 struct Enlistment {
-    let settings: ServeSettings
-    let dataDirectory: String
-    let transport: PeerTransport
-    let peers: PeerKeeper
-    let service: NodeService
-    let push: PushDuty
-    let apps: AppSender
-    let syncs: [LDAPSyncDuty]
-    let inspector: any FileInspecting
+    let context: NodeContext
+    let network: PeerNetwork
+    let features: Features
+    let duties: Features.Duties
     let advertised: PeerAddress
     let clientAddress: String
 
-    /// `clientAddress` is a URL only with `--public-url`.
-    private var nodeURL: String {
-        let scheme = self.settings.tls == nil && self.settings.acme == nil ? "http" : "https"
-        return self.settings.publicURL ?? "\(scheme)://\(self.clientAddress)"
-    }
-    /// The replication loop.
-    private let loopGroup: MultiThreadedEventLoopGroup
-    let logger: Logger
-
-    init(
-        settings: ServeSettings, dataDirectory: String, transport: PeerTransport, peers: PeerKeeper,
-        service: NodeService, push: PushDuty, apps: AppSender, syncs: [LDAPSyncDuty], inspector: any FileInspecting,
-        advertised: PeerAddress,
-        clientAddress: String,
-        loopGroup: MultiThreadedEventLoopGroup, logger: Logger
-    ) {
-        self.settings = settings
-        self.dataDirectory = dataDirectory
-        self.transport = transport
-        self.peers = peers
-        self.service = service
-        self.push = push
-        self.apps = apps
-        self.syncs = syncs
-        self.inspector = inspector
-        self.advertised = advertised
-        self.clientAddress = clientAddress
-        self.loopGroup = loopGroup
-        self.logger = logger
-    }
+    private var settings: ServeSettings { self.context.settings }
+    private var dataDirectory: String { self.context.dataDirectory }
+    private var logger: Logger { self.context.logger }
+    private var transport: PeerTransport { self.network.transport }
+    private var peers: PeerKeeper { self.network.peers }
+    private var service: NodeService { self.features.service }
 
     /// - Parameter clearance: for a node without an identity.
     func run(_ clearance: BootstrapGate.Clearance) async throws -> ClusterNode {
@@ -76,8 +44,8 @@ struct Enlistment {
             try await check.run(asking: Set(self.settings.seeds + history.addresses).subtracting([self.advertised]))
             // A cancelled check has not heard every peer.
             try Task.checkCancellation()
-            let (system, executor) = self.makeSystem(identity.node)
-            return try await self.member(identity, file, system, executor, registry: nil)
+            let system = self.makeSystem(identity.node)
+            return try await self.member(identity, file, system, registry: nil)
         }
         return try await self.foundOrJoin(file, clearance)
     }
@@ -152,8 +120,8 @@ struct Enlistment {
                 self.logger.info(
                     "Bootstrapped a new cluster",
                     metadata: ["cluster": "\(identity.cluster)", "node": "\(identity.node)"])
-                let (system, executor) = self.makeSystem(node)
-                return try await self.member(identity, file, system, executor, registry: nil)
+                let system = self.makeSystem(node)
+                return try await self.member(identity, file, system, registry: nil)
             case .join(let cluster, let address):
                 if let member = try await self.join(cluster, via: address, as: node, file) { return member }
                 await founder.joinFailed()
@@ -193,7 +161,7 @@ struct Enlistment {
         guard case .success(let hello) = await self.transport.probe(address), let peer = hello.standing.node else {
             return nil
         }
-        let (system, executor) = self.makeSystem(node)
+        let system = self.makeSystem(node)
         system.start()
         self.transport.attach(system, directory: self.peers)
         self.transport.become(.member(cluster, node, BootCounter(1)))
@@ -213,7 +181,7 @@ struct Enlistment {
                         isFounding: false)
                     try self.beginRun(of: identity, file)
                     self.logger.info("Joined a cluster", metadata: ["cluster": "\(cluster)", "node": "\(node)"])
-                    return try await self.member(identity, file, system, executor, registry: registry)
+                    return try await self.member(identity, file, system, registry: registry)
                 case .refused(let code):
                     throw NodeFailure("the cluster refused this node (\(code)); see the log of \(address)")
                 case .later:
@@ -229,8 +197,8 @@ struct Enlistment {
         return nil
     }
 
-    private func makeSystem(_ node: NodeID) -> (ClusterActorSystem, LoopExecutor) {
-        let executor = LoopExecutor(self.loopGroup.next())
+    private func makeSystem(_ node: NodeID) -> ClusterActorSystem {
+        let executor = LoopExecutor(self.context.replicationLoop.next())
         var settings = ClusterActorSettings()
         settings.executor = { address in
             switch address.kind {
@@ -238,14 +206,12 @@ struct Enlistment {
             default: nil
             }
         }
-        let system = ClusterActorSystem(
+        return ClusterActorSystem(
             node: node, link: self.transport, settings: settings, logger: Logger(label: "roost.actors"))
-        return (system, executor)
     }
 
     private func member(
-        _ identity: NodeIdentity, _ file: IdentityFile, _ system: ClusterActorSystem, _ executor: LoopExecutor,
-        registry: NodeRegistry?
+        _ identity: NodeIdentity, _ file: IdentityFile, _ system: ClusterActorSystem, registry: NodeRegistry?
     ) async throws -> ClusterNode {
         system.start()
         self.transport.attach(system, directory: self.peers)
@@ -255,18 +221,7 @@ struct Enlistment {
             var reader = reader
             if let mark = try? RunMark(from: &reader), reader.isAtEnd { recorder?.peerAnnounced(mark, node) }
         }
-        let member = try await ClusterNode(
-            identity: identity, identityFile: file, dataDirectory: self.dataDirectory,
-            bucket: self.settings.bucket, backup: self.settings.backup.settings, system: system,
-            transport: self.transport, peers: self.peers,
-            loopGroup: self.loopGroup, executor: executor,
-            advertised: self.advertised, steward: self.settings.steward, upkeep: self.settings.upkeep,
-            versions: self.settings.versions, posts: self.service.posts,
-            mailer: self.service.mailer,
-            push: self.push, apps: self.apps, nodeURL: self.nodeURL, syncs: self.syncs, inspector: self.inspector,
-            usage: { [weak service = self.service, dataDirectory] in
-                service.flatMap { NodeUsage.report(of: $0, dataDirectory: dataDirectory) }
-            }, logger: self.logger)
+        let member = try await ClusterNode(identity: identity, identityFile: file, system: system, enlistment: self)
         self.transport.become(.member(identity.cluster, identity.node, identity.boot))
         self.service.becameMember(
             member.router, files: member.files.store, webhooks: member.webhooks, backups: member.backup.client)

@@ -1,3 +1,4 @@
+import ACME
 import Logging
 import UnixSignals
 
@@ -17,10 +18,19 @@ extension Node {
         // A slow name server must not delay the start.
         Task { await LoopbackPeers(settings: settings).warn(logger) }
         let reloader = CertificateReloader(
-            files: settings.tls, manager: node.makeCertificateManager(settings), gateway: node.gateway,
+            files: settings.tls, manager: node.makeCertificateManager(settings), gateway: node.listeners.gateway,
             logger: logger)
         let reloads = Task { await reloader.run(on: hangups) }
         defer { reloads.cancel() }
         try await node.runUntilStopped()
+    }
+
+    /// - Returns: nil without `--tls-domain`.
+    private func makeCertificateManager(_ settings: ServeSettings) -> CertificateManager? {
+        settings.acme.map {
+            CertificateManager(
+                $0, service: self.features.service, seedCount: settings.seeds.count, tls: OutgoingTLS.configuration,
+                now: Features.now, logger: Logger(label: "roost.acme"))
+        }
     }
 }

@@ -1,0 +1,48 @@
+import AdminAPI
+import AppsAPI
+import AuthAPI
+import ChatAPI
+import FilesAPI
+import Gateway
+import Hummingbird
+import RouteKit
+import SlackApps
+import UseCases
+
+extension Features {
+    /// Everything that the clients' port serves over HTTP.
+    func makeRouter(_ context: NodeContext) -> Router<RestContext> {
+        let dispatcher = RouteDispatcher(
+            actions: self.actions, authenticator: self.authenticator,
+            limits: RateLimits(areEnforced: context.settings.rateLimits, now: Self.now))
+        let table = self.routes(dispatcher, storage: self.makeFileStorage(context.settings))
+        var settings = RestSettings()
+        settings.servesMetrics = context.settings.metricsListen == nil
+        settings.page = context.settings.webFolder.map { PageSource.folder($0) } ?? .program
+        settings.trustedProxies = context.settings.trustedProxies
+        settings.accessLog = context.accessLog
+        return buildRouter(serving: table, through: dispatcher, settings: settings)
+    }
+
+    private func routes(_ dispatcher: RouteDispatcher, storage: FileStorage) -> RouteTable {
+        let service = self.service
+        let mail = MailAccess(self.actions, service: service.mailer)
+        return RouteTable(joining: [
+            .auth(dispatcher, passwords: self.passwords, signOn: self.signOn, mail: mail),
+            .chat(dispatcher, push: self.push, links: service.links),
+            .files(dispatcher, storage: storage),
+            .apps(
+                dispatcher, storage: storage, posts: service.posts, webhooks: service, apps: self.apps,
+                socketMode: self.apps.socketMode, version: RoostVersion.text),
+            .admin(dispatcher, storage: storage, signOn: self.signOn, mail: mail, scim: self.scim, backups: service),
+        ])
+    }
+
+    private func makeFileStorage(_ node: ServeSettings) -> FileStorage {
+        var settings = FileSettings()
+        settings.fileSizeMax = node.fileSizeMax.bytes
+        settings.userQuota = node.fileQuota?.bytes
+        settings.workspaceQuota = node.workspaceFileQuota?.bytes
+        return FileStorage(self.actions, store: self.service, settings: settings)
+    }
+}

@@ -1,0 +1,54 @@
+import Descriptors
+import Foundation
+import Logging
+import NIOCore
+import NIOPosix
+import PeerTransport
+import RouteKit
+
+/// What every part of a node is built from: its settings, its disk and its threads.
+struct NodeContext: Sendable {
+    let settings: ServeSettings
+    let logger = Logger(label: "roost")
+    let dataDirectory: String
+    let refusals: RefusalFile
+    let clusterKey: ClusterKey
+    let accessLog: AccessLog?
+    /// Client and peer connections.
+    let group: MultiThreadedEventLoopGroup
+    /// One thread, so that busy clients never delay a heartbeat: all shards, and the connections that Raft speaks over.
+    let replicationLoop: MultiThreadedEventLoopGroup
+    let descriptors: DescriptorReserve
+
+    /// Claims the data directory and starts the threads.
+    init(_ settings: ServeSettings) throws {
+        self.settings = settings
+        self.dataDirectory = try DataDirectory.claim(settings.dataDirectory)
+        self.refusals = RefusalFile(dataDirectory: self.dataDirectory)
+        self.refusals.check(logger: self.logger)
+        try ChaosControl.start(
+            dataDirectory: self.dataDirectory, environment: ProcessInfo.processInfo.environment, logger: self.logger)
+        self.clusterKey = try Self.clusterKey(settings, self.logger)
+        self.accessLog = try AccessLogFile.open(settings.accessLog, logger: self.logger)
+        self.group = MultiThreadedEventLoopGroup(numberOfThreads: System.coreCount)
+        self.replicationLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        self.descriptors = DescriptorReserve(logger: self.logger)
+        self.descriptors.start(on: self.group.next())
+    }
+
+    /// A single node makes its own key; whoever names a file must have it.
+    private static func clusterKey(_ settings: ServeSettings, _ logger: Logger) throws -> ClusterKey {
+        do throws(ClusterKeyError) {
+            return try ClusterKey.load(settings.clusterKeyPath)
+        } catch {
+            guard case .missing = error, settings.clusterKeyFile == nil else { throw UsageError("\(error)") }
+            guard settings.seeds.count <= 1 else {
+                throw UsageError("--cluster-key-file is required with more than one seed; see 'roost key new'")
+            }
+            let key = ClusterKey.generate()
+            try key.save(settings.clusterKeyPath)
+            logger.info("Generated a cluster key", metadata: ["file": "\(settings.clusterKeyPath)"])
+            return key
+        }
+    }
+}
