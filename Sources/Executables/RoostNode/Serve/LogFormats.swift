@@ -8,12 +8,39 @@ extension ServeSettings {
         if self.logsJSON {
             LoggingSystem.bootstrap { label in JSONLogHandler(label: label, logLevel: level) }
         } else {
-            LoggingSystem.bootstrap { label in
-                var handler = StreamLogHandler.standardError(label: label)
-                handler.logLevel = level
-                return handler
-            }
+            LoggingSystem.bootstrap { label in TextLogHandler(label: label, logLevel: level) }
         }
+    }
+}
+
+/// swift-log's text format. It names the module that logs, and the node's own lines are known as `[roost]`.
+struct TextLogHandler: LogHandler {
+    private var stream: StreamLogHandler
+
+    init(label: String, logLevel: Logger.Level) {
+        self.stream = StreamLogHandler.standardError(label: label)
+        self.stream.logLevel = logLevel
+    }
+
+    var logLevel: Logger.Level {
+        get { self.stream.logLevel }
+        set { self.stream.logLevel = newValue }
+    }
+
+    var metadata: Logger.Metadata {
+        get { self.stream.metadata }
+        set { self.stream.metadata = newValue }
+    }
+
+    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+        get { self.stream[metadataKey: key] }
+        set { self.stream[metadataKey: key] = newValue }
+    }
+
+    func log(event: LogEvent) {
+        var event = event
+        if event.source == "RoostNode" { event.source = "roost" }
+        self.stream.log(event: event)
     }
 }
 
