@@ -3,6 +3,7 @@ import ClusterModel
 import JSON
 import Testing
 
+@testable import ClientProtocol
 @testable import Markdown
 
 /// What people send who mean no good.
