@@ -453,6 +453,8 @@ let package = Package(
                 "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI", "FilesAPI", "SignOn", "JSON", nioTestUtils, hummingbird,
                 httpTypes, log,
             ]),
+        tests("Executables", "RoostNode"),
+        tests("Executables", "RoostCLI"),
         tests("Testing", "HistoryChecker", ["ChaosReport"]),
         .testTarget(
             name: "SimulationTests",

@@ -2,7 +2,7 @@ import Foundation
 
 /// Environment and file behind the command line.
 package struct SettingsSource {
-    private let environment = ProcessInfo.processInfo.environment
+    private let environment: [String: String]
     private let file: SettingsFile?
     private let path: String?
     /// What does no harm but was probably meant otherwise.
@@ -15,7 +15,8 @@ package struct SettingsSource {
 
     init(_ options: ServeOptions) throws { try self.init(config: options.config) }
 
-    package init(config: String?) throws {
+    package init(config: String?, environment: [String: String] = ProcessInfo.processInfo.environment) throws {
+        self.environment = environment
         self.path = config ?? self.environment["ROOST_CONFIG"]
         self.file = try self.path.map { try SettingsFile(path: $0) }
         self.warnings = Self.warnings(of: self.environment.keys)
