@@ -13,6 +13,12 @@ const storageKey = (user) => `roost.sidebar.${user}`
 /** Older releases kept the sections only in the browser, under this key. */
 const legacyKey = (user) => `roost.sections.${user}`
 
+const nothingSaved = () => ({
+  layout: { version: 0, sort: "default", sections: {}, channels: {} },
+  pending: [],
+  collapsed: [],
+})
+
 class Sections {
   /** `{ id, name }`, from the top. */
   own = []
@@ -21,9 +27,10 @@ class Sections {
   /** The last change that the server refused, for a view to report. */
   problem = null
   #channels = {}
-  #saved = { layout: { version: 0, sort: "default", sections: {}, channels: {} }, pending: [], collapsed: [] }
+  #saved = nothingSaved()
   #user = null
   #isSending = false
+  #retryTimer = null
 
   constructor() {
     addEventListener("storage", ({ key }) => key === storageKey(this.#user) && this.#update())
@@ -31,6 +38,7 @@ class Sections {
 
   recall(user) {
     this.#user = user
+    this.#saved = nothingSaved() // Another user may have been signed in before.
     const legacy = localStorage.getItem(legacyKey(user))
     if (!legacy) return this.#update()
     this.#update((saved) => saved.pending.push(...importLegacy(JSON.parse(legacy)).map(withKey)))
@@ -148,13 +156,14 @@ class Sections {
   async #send() {
     if (this.#isSending) return
     this.#isSending = true
+    clearTimeout(this.#retryTimer)
     while (this.#user && this.#saved.pending.length) {
       const { key, change } = this.#saved.pending[0]
       let layout = this.#saved.layout
       try {
         layout = await patch(path, change)
       } catch (problem) {
-        if (problem.passes) setTimeout(() => this.#send(), retryDelay)
+        if (problem.passes) this.#retryTimer = setTimeout(() => this.#send(), retryDelay)
         // During an upgrade the changes stay in this browser. So they do when the session has ended.
         if (!["invalid", "quota"].includes(problem.code)) break
         this.problem = problem
