@@ -80,6 +80,8 @@ def test_an_unlisted_swift_skip_fails_the_run(tmp_path, line, status):
     ("runner", "python:Tests/System/project/test_runner.py"),
     ("project/test_runner.py::test_x[a/b]", "python:Tests/System/project/test_runner.py::test_x[a/b]"),
     ("test_this_run_checks_its_skips", "python:Tests/System/project/test_runner.py::test_this_run_checks_its_skips"),
+    ("Web", "deno:Tests/Web"),
+    ("outbox.test", "deno:Tests/Web/outbox.test.js"),
     ("GatewayTests", r"swift:^GatewayTests\."),
     ("ClamAVTests", r"swift:^FileInspectionTests\.ClamAVTests/"),
     ("ClamAVTests.swift", r"swift:^FileInspectionTests\..*/ClamAVTests\.swift:"),
@@ -92,6 +94,7 @@ def test_a_name_selects_its_tests(name, selection):
     (["thraeds"], "is named 'thraeds'; similar names: threads"),
     (["roostkit"], "is named 'roostkit'"),
     (["--quick", "threads"], "usage:"),
+    (["outbox.test::x"], "use --filter"),
     (["--fast"], "usage:"),
 ])
 def test_a_wrong_argument_is_refused_before_the_build(arguments, message):
