@@ -1,0 +1,59 @@
+"""A tab that was opened before an upgrade, and asks for a module that the new version has moved."""
+
+import os
+import shutil
+
+import pytest
+
+from roostkit.browser import OTHER_NAME, Browser
+from roostkit.nodes import ROOT, Cluster
+from roostkit.rest import register
+
+OLD = os.environ.get("ROOST_OLD_BIN")
+pytestmark = pytest.mark.usefixtures("chromium")
+
+
+def client_with_other_paths(folder):
+    shutil.copytree(ROOT / "Web", folder)
+    (folder / "source/ui").rename(folder / "source/page")
+    start = folder / "source/start.js"
+    start.write_text(start.read_text().replace('"./ui/', '"./page/'))
+    return folder
+
+
+@pytest.mark.parametrize("old", [
+    "folder",
+    pytest.param("release", marks=pytest.mark.skipif(
+        not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release")),
+])
+def test_an_old_tab_reloads_into_the_thread_and_keeps_its_draft(tmp_path, old):
+    with Cluster(1) as cluster:
+        node = cluster.nodes[0]
+        options = node.options
+        if old == "release":
+            node.program = OLD
+        else:
+            node.options = [*options, "--web", str(client_with_other_paths(tmp_path / "Web"))]
+        cluster.start()
+        ada = register(node, "ada")
+        room = ada.channel()["id"]
+        root = ada.post("/v1/messages", {"channel_id": room, "text": "before the upgrade"}).json()
+        # Under this name there is no service worker, which would have the old modules.
+        with Browser(f"{node.http.replace('127.0.0.1', OTHER_NAME)}/#/c/{room}") as page:
+            page.sign_in("ada")
+            page.find(".channel .composer textarea").send_keys("unfinished")
+            page.execute_script("window.isOld = true")
+            node.stop()
+            node.program, node.options = None, options
+            cluster.start()
+
+            page.go(f"#/c/{room}/t/{root['seq']}")
+            page.sees("before the upgrade", ".thread")
+            assert page.execute_script("return window.isOld") is None
+            assert page.find(".channel .composer textarea").get_attribute("value") == "unfinished"
+
+            # A second reload so soon could be the start of a loop, so the import fails instead.
+            again = "import('/page/old/source/page/gone.js').catch((error) => arguments[0](error.message))"
+            page.execute_script("window.isSame = true")
+            assert "older than the node" in page.driver.execute_async_script(again)
+            assert page.execute_script("return window.isSame")
