@@ -163,7 +163,7 @@ def test_the_worker_keeps_every_file():
     document = (WEB / "index.html").read_text()
     for file in WEB.rglob("*"):
         name = str(file.relative_to(WEB))
-        if file.suffix not in TYPES or name.startswith("source/") or name in ("index.html", "worker.js"):
+        if file.suffix not in TYPES or name.startswith(("source/", "types/")) or name in ("index.html", "worker.js"):
             continue
         is_for_the_system = name.startswith("icon-")
         assert f'"page/{name}"' in document or f'"{name}"' in text or is_for_the_system, name

@@ -1,3 +1,4 @@
+// @ts-check
 // One account's username, email address and identities at providers.
 
 import { me } from "../../state/people.js"
@@ -13,17 +14,34 @@ import { field } from "../widgets/form.js"
 import { dateOf } from "../widgets/times.js"
 import { notLoaded } from "./paged-list.js"
 
+/** @import { User } from "../../../types/api.js" */
+/** @typedef {{ name: string, type: string, label: string }} Provider */
+
+/**
+ * @typedef {{
+ *   provider: string, type: string | null, label: string, subject: string | null, subject_base64: string, linked_at: string,
+ * }} Identity
+ */
+
 const texts = phrases.accountAdmin
 
-/** `onchange` gets the person after a change of the username or the address. */
+/**
+ * `onchange` gets the person after a change of the username or the address.
+ * @param {User} person
+ * @param {(person: User) => void} onchange
+ */
 export function openAccountDialog(person, onchange) {
   const path = `/v1/admin/users/${person.id}`
   // The server refuses an administrator's changes to their own ways to sign in.
   const isOther = person.id !== me.id
   const list = element("ul.rows.account-facts")
 
-  /** `focused` is the key of the row whose button gets the focus back. */
+  /**
+   * `focused` is the key of the row whose button gets the focus back.
+   * @param {string} [focused]
+   */
   async function draw(focused) {
+    /** @type {[{ providers?: Provider[] }, { items: Identity[], has_password: boolean }] | undefined} */
     const answers = await attempt(Promise.all([signUpOptions(), get(`${path}/identities`)]))
     if (!answers) return list.replaceChildren(notLoaded(() => draw()))
     const [{ providers = [] }, { items, has_password }] = answers
@@ -38,6 +56,7 @@ export function openAccountDialog(person, onchange) {
     if (focused) list.querySelector(`[data-key="${focused}"]`)?.focus()
   }
 
+  /** @type {(key: string) => (values: object) => Promise<void>} */
   const change = (key) => async (values) => {
     person = await put(`${path}/${key}`, values)
     onchange(person)
@@ -70,6 +89,10 @@ export function openAccountDialog(person, onchange) {
     return row(texts.address, notes, isOther && !deactivated_at && button("email", verb, texts.vouch, ask))
   }
 
+  /**
+   * @param {Identity} identity
+   * @param {boolean} isLastWay
+   */
   function linkedRow({ provider, type, label, subject, subject_base64, linked_at }, isLastWay) {
     const { unlink, unlinkProvider, linkedOn, providerRemoved } = phrases.identities
     const key = `identities/${provider}`
@@ -92,9 +115,11 @@ export function openAccountDialog(person, onchange) {
     return row(label, notes, isOther && button(key, unlink, unlinkProvider(label), ask))
   }
 
+  /** @param {Provider} provider */
   function unlinkedRow({ name, type, label }) {
     const { link, linkProvider, notLinked } = phrases.identities
     const key = `identities/${name}`
+    /** @param {{ subject: string, isBinary?: string }} values */
     const send = async ({ subject, isBinary }) => {
       await put(`${path}/${key}`, { [isBinary ? "subject_base64" : "subject"]: subject.trim() })
       draw(key)
@@ -116,6 +141,7 @@ export function openAccountDialog(person, onchange) {
   draw()
 }
 
+/** @param {object} attributes */
 const input = (attributes) =>
   element("input", {
     required: true,
@@ -126,9 +152,15 @@ const input = (attributes) =>
     ...attributes,
   })
 
+/** @type {(key: string, text: string, title: string, onclick: () => void) => HTMLElement} */
 const button = (key, text, title, onclick) =>
   element("button.secondary", { type: "button", "data-key": key, title, onclick }, `${text}…`)
 
+/**
+ * @param {string} title
+ * @param {Array<Node | string | false>} notes
+ * @param {HTMLElement | false} action
+ */
 function row(title, notes, action) {
   const parts = notes.filter(Boolean).flatMap((note, index) => (index ? [" · ", note] : [note]))
   return element(

@@ -1,8 +1,11 @@
+// @ts-check
 // A small cluster as a picture: a post for each node, and a bird on the wires for each shard that the node leads. When a node
 // is drained or dies, its birds fly to others.
 
 import { drawn, markPaths } from "../widgets/icons.js"
 import { conditionOf, isDown } from "./cluster-health.js"
+
+/** @import { ClusterNode, ClusterShard } from "../../../types/api.js" */
 
 const width = 1000
 const wires = [110, 180, 250]
@@ -26,6 +29,10 @@ export class Sky {
     )
   }
 
+  /**
+   * @param {ClusterNode[]} members
+   * @param {ClusterShard[]} shards
+   */
   draw(members, shards) {
     const column = width / members.length
     const places = wires.length * Math.max(Math.floor((column - birdSpace) / birdSpace), 1)
@@ -50,6 +57,7 @@ export class Sky {
     }
   }
 
+  /** @param {number} id */
   #hatch(id) {
     const isTurned = (id * 7) % 5 < 2
     const body = drawn("g", isTurned ? { transform: "scale(-1 1)" } : {}, ...markPaths(-16, -25.5))
@@ -59,6 +67,7 @@ export class Sky {
     return bird
   }
 
+  /** @param {number} node */
   #freeSlot(node) {
     const taken = new Set([...this.#birds.values()].filter((bird) => bird.node === node).map((bird) => bird.slot))
     let slot = 0
@@ -66,7 +75,11 @@ export class Sky {
     return slot
   }
 
-  /** Slots go from the post outwards, wire by wire. */
+  /**
+   * Slots go from the post outwards, wire by wire.
+   * @param {{ node: number, slot: number }} bird
+   * @param {number} column
+   */
   #seat({ node, slot }, column) {
     const step = Math.floor(slot / wires.length) + 1
     const side = step % 2 ? 1 : -1

@@ -1,3 +1,4 @@
+// @ts-check
 // The part of the cluster page about damage and scrubs.
 
 import { post } from "../../state/rest.js"
@@ -7,6 +8,8 @@ import { form } from "../widgets/form.js"
 import { exactTime } from "../widgets/times.js"
 import { redraw } from "./redraw.js"
 
+/** @import { ClusterNode, ClusterShard, ClusterStatus } from "../../../types/api.js" */
+
 const texts = phrases.integrity
 
 export function integrityPart() {
@@ -14,6 +17,7 @@ export function integrityPart() {
   const button = form([], [element("button.secondary", {}, texts.checkNow)], () => post("/v1/cluster/scrub"))
   const made = element("section.integrity", { hidden: true }, element("h2", {}, texts.title), state, button)
 
+  /** @param {ClusterStatus} status */
   function draw({ versions, nodes, shards }) {
     // A node of an older release does not report scrubs.
     made.hidden = !shards.some((shard) => "scrub" in shard)
@@ -28,13 +32,18 @@ export function integrityPart() {
   return { element: made, draw }
 }
 
+/** @param {ClusterShard[]} shards */
 function progress(shards) {
   const pending = shards.filter((shard) => shard.scrub_pending).length
   if (pending) return texts.running(pending)
   if (shards.some((shard) => !shard.scrub)) return texts.notYet
-  return texts.checkedSince(exactTime(shards.map((shard) => shard.scrub.at).sort()[0]))
+  return texts.checkedSince(exactTime(shards.map((shard) => shard.scrub?.at).sort()[0]))
 }
 
+/**
+ * @param {ClusterShard} shard
+ * @param {ClusterNode[]} nodes
+ */
 function faults({ id, replicas, scrub }, nodes) {
   const isLost = replicas.every(({ role, damage }) => role !== "voter" || damage)
   const damaged = replicas.filter(({ damage }) => damage).map(({ node_id, damage }) => {

@@ -1,0 +1,209 @@
+// @ts-check
+// Made by scripts/web-types from the OpenAPI document. To get another schema, add its name there.
+
+/**
+ * @typedef {{
+ *   also_in_channel?: boolean,
+ *   attachments: Array<unknown>,
+ *   blocks?: Array<unknown> | null,
+ *   channel_id: string,
+ *   client_id?: string | null,
+ *   created_at: string,
+ *   deleted_at: string | null,
+ *   edited_at: string | null,
+ *   files: Array<{ content_type: string, deleted?: boolean | null, height: number | null, id: string, name: string, size: number, width: number | null }>,
+ *   id: string,
+ *   is_bot?: boolean,
+ *   last_reply_at: string | null,
+ *   not_in_channel?: Array<string>,
+ *   parsed?: ParsedText,
+ *   participants: Array<string>,
+ *   pinned_at: string | null,
+ *   reactions: Array<Reaction>,
+ *   reply_count: number,
+ *   seq: number,
+ *   text?: string,
+ *   thread_id: string | null,
+ *   user_id: string,
+ * }} Message
+ */
+
+/**
+ * @typedef {{
+ *   archived_at: string | null,
+ *   created_at: string,
+ *   created_by: string,
+ *   id: string,
+ *   member_count: number,
+ *   mention_right: "everyone" | "owners" | "nobody" | null,
+ *   name: string,
+ *   retention_days: number | null,
+ *   seq: number,
+ *   topic: string,
+ *   type: "public" | "private" | "direct" | "group",
+ * }} Channel
+ */
+
+/**
+ * @typedef {{
+ *   archived_at: string | null,
+ *   created_at: string,
+ *   created_by: string,
+ *   id: string,
+ *   last_message_at?: string | null,
+ *   member_count: number,
+ *   mention_right: "everyone" | "owners" | "nobody" | null,
+ *   mentions: number,
+ *   muted: boolean,
+ *   name: string,
+ *   read_seq: number,
+ *   retention_days: number | null,
+ *   seq: number,
+ *   topic: string,
+ *   type: "public" | "private" | "direct" | "group",
+ *   unread: number,
+ *   user_ids?: Array<string>,
+ * }} SidebarChannel
+ */
+
+/**
+ * @typedef {{
+ *   avatar_url: string | null,
+ *   created_at: string,
+ *   deactivated_at: string | null,
+ *   display_name: string,
+ *   email?: string | null,
+ *   email_verified?: boolean,
+ *   id: string,
+ *   is_bot?: boolean,
+ *   owner_id?: string,
+ *   role: "guest" | "member" | "moderator" | "admin",
+ *   second_factor?: boolean,
+ *   status_text: string,
+ *   status_until: string | null,
+ *   time_zone: string | null,
+ *   title: string,
+ *   username: string,
+ * }} User
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ *   id: string,
+ *   is_member: boolean,
+ *   member_count: number,
+ *   name: string,
+ * }} UserGroup
+ */
+
+/**
+ * @typedef {{
+ *   alias: string,
+ *   created_at: string,
+ *   created_by: string,
+ *   name: string,
+ *   url: string | null,
+ * }} Emoji
+ */
+
+/**
+ * @typedef {{
+ *   actor_id: string | null,
+ *   at: string,
+ *   channel_id: string | null,
+ *   id: string,
+ *   message?: Message,
+ *   message_id: string | null,
+ *   read: boolean,
+ *   text?: string,
+ *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "provisioning_stopped",
+ * }} Notification
+ */
+
+/**
+ * @typedef {{
+ *   cluster_id: string | null,
+ *   epoch: number,
+ *   nodes: Array<ClusterNode>,
+ *   shards: Array<ClusterShard>,
+ *   survives: "zone" | "node" | "nothing",
+ *   versions: { active: number, supported: number | null },
+ *   warnings: Array<{ code: "shards_unavailable" | "nodes_down" | "clock" | "disk" | "zone_missing" | "one_zone" | "two_zones" | "zone_unbalanced" | "zone_violations" | "too_few_shards" | "shard_too_large", message: string }>,
+ * }} ClusterStatus
+ */
+
+/**
+ * @typedef {{
+ *   emoji: Array<string>,
+ *   entities: Array<Entity>,
+ *   here_user_ids: Array<string>,
+ *   links: Array<string>,
+ *   mentions: Array<string>,
+ *   mentions_channel: boolean,
+ * }} ParsedText
+ */
+
+/**
+ * @typedef {{
+ *   count: number,
+ *   emoji: string,
+ *   user_ids: Array<string>,
+ * }} Reaction
+ */
+
+/**
+ * @typedef {{
+ *   address: string,
+ *   boot: number,
+ *   client_address: string,
+ *   clock_offset_ms: number | null,
+ *   disk: { free_bytes: number, reserve: string | null, state: "ok" | "low" | "slow" | "full", total_bytes: number } | null,
+ *   gossip: string,
+ *   id: string,
+ *   name: string,
+ *   state: "joining" | "active" | "draining" | "dead" | "removed",
+ *   usage: { cores: number, disk_bytes: number, disk_free_bytes: number, load_percent: number } | null,
+ *   versions: { highest: number, lowest: number },
+ *   zone: string | null,
+ * }} ClusterNode
+ */
+
+/**
+ * @typedef {{
+ *   available: boolean,
+ *   bytes: number | null,
+ *   id: number,
+ *   ideal: Array<string>,
+ *   leader: string | null,
+ *   replicas: Array<{ alive: boolean, checksums: boolean | null, damage: string | null, lag: number | null, node_id: string, role: "voter" | "learner" }>,
+ *   scrub: { at: string, result: "ok" | "repaired" | "conflict" } | null,
+ *   scrub_pending: boolean,
+ *   term: number,
+ * }} ClusterShard
+ */
+
+/**
+ * @typedef {{
+ *   align?: Array<"left" | "center" | "right" | null>,
+ *   cells?: Array<Array<number>>,
+ *   channel_id?: string,
+ *   checked?: boolean,
+ *   close?: number,
+ *   depth?: number,
+ *   group_id?: string,
+ *   language?: string | null,
+ *   length: number,
+ *   level?: number,
+ *   message_id?: string,
+ *   name?: string,
+ *   number?: number | null,
+ *   offset: number,
+ *   open?: number,
+ *   type: "bold" | "italic" | "strike" | "code" | "pre" | "quote" | "heading" | "list_item" | "link" | "mention" | "group" | "broadcast" | "channel" | "emoji" | "message_link" | "task" | "rule" | "table_row" | "table_delimiter" | "escape",
+ *   url?: string,
+ *   user_id?: string,
+ * }} Entity
+ */
+
+export {}
