@@ -37,32 +37,6 @@ extension ChatActions {
         }
     }
 
-    /// The role of a new invite. A sign-up needs a password, so an invite for a role without one could not work.
-    package func invitedRole(_ named: Role?) async throws -> Role {
-        let workspace = try await self.answer(GetWorkspace())
-        let role = named ?? workspace.defaultRole
-        guard workspace.passwordLogin.allows(role) else {
-            throw Problem(
-                .passwordLoginDisabled,
-                detail: "An invite makes an account with a password, and password_login allows none for a "
-                    + "\(role.name). Let this person sign in through a provider, or change password_login.")
-        }
-        return role
-    }
-
-    /// The invite, if a sign-up with it would be accepted now. No use is counted.
-    package func checkInvite(_ id: InviteID) async throws -> InviteRecord {
-        guard self.hasFourthVersion else { throw Problem(.unsupportedVersion) }
-        // The directory's clock stands still while its log is idle.
-        guard let invite = try await self.answer(CheckInvite(id)).first, invite.expiresAt > self.now() else {
-            throw Problem(.inviteInvalid)
-        }
-        guard self.chat.directory.workspace.passwordLogin.allows(invite.role) else {
-            throw Problem(.passwordLoginDisabled)
-        }
-        return invite
-    }
-
     /// Waits briefly until the user's shard lists the default channels, so that a client's first request finds them.
     ///
     /// The joins are already in the directory's outbox. If a shard is slow they arrive later, as `channel.joined`.

@@ -131,6 +131,16 @@ package struct SignInActions: Sendable {
         }
     }
 
+    /// Ends the actor's session, and that of the refresh token if it is the same user's.
+    package func signOut(_ actor: Principal, refresh claim: RefreshClaim?) async throws {
+        var sessions: Set<SessionID> = [actor.session]
+        if let claim, claim.user == actor.user { sessions.insert(claim.session) }
+        if actor.session.isOfProviderToken {
+            try await self.actions.performRepeatedly(EndTokenSession(actor.user, actor.session))
+        }
+        for session in sessions { try await self.signOut(session, of: actor.user) }
+    }
+
     /// Ends a session. When this returns, every node refuses its tokens.
     package func signOut(_ session: SessionID, of user: UserID) async throws {
         do {

@@ -10,7 +10,7 @@ import UseCases
 
 extension InviteRoutes {
     /// The fields `email` and `unless_taken` of a new invite.
-    func invitedAddress(in body: JSONObject, usesMax: UInt32) async throws -> MailAddress? {
+    func recipient(in body: JSONObject, usesMax: UInt32, _ call: RestCall) async throws -> InviteRecipient? {
         var fields = FieldReader(body)
         let address = fields.mailAddress("email", isRequired: false)
         let refusesTaken = fields.optionalFlag("unless_taken") ?? false
@@ -20,18 +20,8 @@ extension InviteRoutes {
         if let problem = fields.problem { throw problem }
         guard let address else { return nil }
         try self.mailAccess.requireMail()
-        if refusesTaken, try await self.actions.user(withVerifiedAddress: address.description) != nil {
-            throw Problem(.emailTaken)
-        }
-        return address
-    }
-
-    func mail(_ invite: InviteID, to address: MailAddress?, _ call: RestCall) async throws -> InviteMail? {
-        guard let address else { return nil }
-        let language = try await self.mailAccess.mailLanguage(call)
-        try await self.actions.performRepeatedly(
-            MailInvite(invite, to: address.description, language: language, by: try call.actor))
-        return InviteMail(invite: invite, address: address.description, language: language)
+        return InviteRecipient(
+            address, language: try await self.mailAccess.mailLanguage(call), refusesTaken: refusesTaken)
     }
 
     func mails(of invites: [InviteRecord], _ call: RestCall) async throws -> [InviteID: InviteMail] {

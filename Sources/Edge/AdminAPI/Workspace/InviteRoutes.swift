@@ -38,17 +38,10 @@ struct InviteRoutes: Sendable {
         let actor = try call.actor
         let body = try await RestBody.optionalObject(call.request)
         let request = try InviteRequest(body)
-        let address = try await self.invitedAddress(in: body, usesMax: request.usesMax)
-        let role = try await self.actions.invitedRole(request.role)
-        let now = self.actions.now()
-        let invite = InviteRecord(
-            id: try self.actions.newID(for: call), role: role, usesMax: request.usesMax, uses: 0,
-            expiresAt: now.advanced(byMilliseconds: request.expiresInSeconds * 1_000), createdBy: actor.user,
-            createdAt: now)
-        let created = try await self.actions.performRepeatedly(
-            CreateInvite(invite, by: actor), onInvalid: .outsideOfTime("expires_in", daysMax: 366))
+        let recipient = try await self.recipient(in: body, usesMax: request.usesMax, call)
+        let (created, mail) = try await self.actions.createInvite(
+            try self.actions.newID(for: call), request, for: recipient, by: actor)
         let url = self.invitationURL(of: created.id, call)
-        let mail = try await self.mail(created.id, to: address, call)
         return .json(.created) { $0.invite(created, url: url, mail: mail) }
     }
 

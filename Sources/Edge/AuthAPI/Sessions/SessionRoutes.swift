@@ -143,14 +143,7 @@ struct SessionRoutes: Sendable {
         var fields = FieldReader(try await RestBody.optionalObject(call.request))
         let token = fields.optionalString("refresh_token")
         if let problem = fields.problem { throw problem }
-        var sessions: Set<SessionID> = [actor.session]
-        if let token, let claim = try self.claim(of: token, call), claim.user == actor.user {
-            sessions.insert(claim.session)
-        }
-        if actor.session.isOfProviderToken {
-            try await self.actions.performRepeatedly(EndTokenSession(actor.user, actor.session))
-        }
-        for session in sessions { try await self.signIn.signOut(session, of: actor.user) }
+        try await self.signIn.signOut(actor, refresh: try token.flatMap { try self.claim(of: $0, call) })
         var answer = RestAnswer.noContent
         answer.headers[.setCookie] = try self.cookie(of: call)?.removal(call.request)
         return answer
