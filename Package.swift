@@ -157,6 +157,7 @@ let package = Package(
                 "ClusterModel", "ChatModel", "ClusterActors", "FileChunks", "Projections", "Raft", "Replication",
                 nioCore, log,
             ]),
+        module("Chat", "Semaphores", [deque]),
         module("Chat", "JSON", ["ClusterModel", "ChatModel"]),
         module("Chat", "Markdown", ["ChatModel", "CSearchWords", "JSON"]),
         module("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "CSearchWords", "JSON", "Markdown"]),
@@ -190,12 +191,13 @@ let package = Package(
             "Files", "FileStore",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClusterActors", "FileChunks", "Persistence",
-                "ObjectProtocol", "Placement", "Replication", "Routing", "Telemetry", nioCore, crypto, log, deque,
+                "ObjectProtocol", "Placement", "Replication", "Routing", "Telemetry", "Semaphores", nioCore, crypto,
+                log,
             ]),
         .target(name: "CPictures", path: "Sources/Files/CPictures", linkerSettings: [.linkedLibrary("z")]),
         module(
             "Files", "FileInspection",
-            ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),
+            ["ClusterModel", "ChatModel", "ChatService", "CPictures", "Semaphores", nioCore, nioPosix, crypto, log]),
         module("Files", "ObjectProtocol", ["ClusterModel", "ChatModel", "JSON", crypto]),
         .target(name: "CZip", path: "Sources/Files/CZip"),
         module("Files", "Archives", ["CZip"]),
@@ -204,7 +206,7 @@ let package = Package(
             "Files", "BackupArchive",
             [
                 "CDeflate", "ClusterModel", "FileChunks", "ObjectProtocol", "PeerTransport", "Projections", "Raft",
-                "JSON", crypto, nioPosix,
+                "JSON", "Semaphores", crypto, nioPosix,
             ]),
         module(
             "Files", "BackupWriter",
@@ -223,8 +225,8 @@ let package = Package(
         module(
             "Integrations", "ACME",
             [
-                "ChatMachine", "ChatModel", "ChatService", "ClusterModel", httpClient, nioCore, nioPosix,
-                nioHTTP1, nioSSL, crypto, x509, asn1, log,
+                "ChatMachine", "ChatModel", "ChatService", "ClusterModel", "ProviderHTTP", httpClient, nioCore,
+                nioPosix, nioHTTP1, nioSSL, crypto, x509, asn1, log,
             ]),
         module("Integrations", "SlackFormat", ["ClusterModel", "ChatModel", "JSON", "Markdown"]),
         module("Integrations", "HookPayloads", ["ChatModel", "JSON", "Markdown", "SlackFormat"]),
@@ -236,8 +238,11 @@ let package = Package(
             ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "Markdown", "SlackFormat", heap]),
         module(
             "Integrations", "OutboundHTTP",
-            ["ClusterModel", "ChatService", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log, deque]),
-        module("Integrations", "LinkPreviews", ["CDeflate", "ChatService", "OutboundHTTP", nioCore, log, deque]),
+            ["ClusterModel", "ChatService", "Semaphores", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log]),
+        module("Integrations", "ProviderHTTP", [httpClient, nioCore, nioPosix, nioHTTP1, nioSSL]),
+        module(
+            "Integrations", "LinkPreviews",
+            ["CDeflate", "ChatService", "OutboundHTTP", "Semaphores", nioCore, log, deque]),
         module(
             "Integrations", "OutgoingWebhooks",
             [
@@ -254,14 +259,14 @@ let package = Package(
             "Integrations", "Push",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Deliveries", "Identity",
-                "Replication", "Routing", "JSON", "OutboundHTTP", httpClient, nioCore, nioPosix, nioHTTP1, nioSSL,
-                crypto, jwt, log,
+                "Replication", "Routing", "JSON", "OutboundHTTP", "Semaphores", "ProviderHTTP", httpClient, nioCore,
+                nioPosix, nioHTTP1, nioSSL, crypto, jwt, log,
             ]),
         module(
             "Integrations", "SignOn",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "UseCases",
-                "JSON", httpClient, nioCore, nioHTTP1, nioPosix, nioSSL, crypto, log,
+                "JSON", "ProviderHTTP", httpClient, nioCore, nioHTTP1, nioPosix, nioSSL, crypto, log,
             ]),
         .target(name: "CLDAP", path: "Sources/Integrations/CLDAP"),
         module(
@@ -271,7 +276,8 @@ let package = Package(
                 "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log, deque,
             ]),
         .target(name: "CSAML", path: "Sources/Integrations/CSAML"),
-        module("Integrations", "SAML", ["CDeflate", "CSAML", "ClusterModel", "SignOn", nioPosix, nioSSL]),
+        module(
+            "Integrations", "SAML", ["CDeflate", "CSAML", "ClusterModel", "SignOn", "Semaphores", nioPosix, nioSSL]),
         module(
             "Integrations", "OIDC",
             [
@@ -316,8 +322,8 @@ let package = Package(
 
         // Edge: HTTP and WebSocket.
         .target(name: "CPage", path: "Sources/Edge/CPage", linkerSettings: [.linkedLibrary("z")]),
-        module("Edge", "RouteKit", routeBasics + ["Markdown", "ObjectProtocol", nioPosix]),
-        module("Edge", "ChatAPI", routeBasics + ["RouteKit", "Markdown", "ObjectProtocol"]),
+        module("Edge", "RouteKit", routeBasics + ["Markdown", nioPosix]),
+        module("Edge", "ChatAPI", routeBasics + ["RouteKit", "Markdown"]),
         module("Edge", "AuthAPI", routeBasics + ["RouteKit", "SignOn"]),
         module(
             "Edge", "FilesAPI",
@@ -403,6 +409,7 @@ let package = Package(
         tests("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", nioCore, nioPosix, log]),
         tests("Cluster", "Membership", ["ClusterModel", "Founding", log]),
         tests("Chat", "Replication", ["ClusterModel", "ChatModel", "Raft", "WriteAheadLog"]),
+        tests("Chat", "Semaphores"),
         tests("Chat", "JSON", ["ClusterModel", "ChatModel", "ClientProtocol"]),
         tests("Chat", "Markdown", ["ClusterModel", "ChatModel", "JSON", "ClientProtocol"]),
         tests("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "JSON"]),
@@ -420,11 +427,15 @@ let package = Package(
         tests("Files", "ObjectProtocol", ["ClusterModel", "ChatModel", "JSON", "ClientProtocol"]),
         tests(
             "Integrations", "OutboundHTTP",
-            ["ChatService", "LinkPreviews", nioCore, nioPosix, nioHTTP1, nioSSL, crypto, x509, asn1, log]),
+            [
+                "ChatService", "LinkPreviews", "ProviderHTTP", httpClient, nioCore, nioPosix, nioHTTP1, nioSSL, crypto,
+                x509, asn1, log,
+            ]),
         tests("Integrations", "LDAP", ["ChatModel", "ClusterModel", "SignOn"]),
         tests("Integrations", "Mail", ["ClusterModel", "ClientProtocol"]),
         tests("Integrations", "ACME", ["ChatModel", "ClusterModel"]),
         tests("Integrations", "Push", ["ClusterModel", "ChatModel", "Deliveries", "JSON", crypto]),
+        tests("Integrations", "SignOn", ["ClusterModel", "ChatModel"]),
         tests("Integrations", "SAML", ["SignOn"]),
         tests("Integrations", "LinkPreviews"),
         tests("Integrations", "SlackFormat", ["ChatModel", "JSON", "Markdown"]),

@@ -22,16 +22,15 @@ struct AppToken: Sendable {
 
     init(new kind: Kind, for bot: UserID, at now: Timestamp) {
         (self.kind, self.bot, self.issuedAt) = (kind, bot, now)
-        self.text = kind.rawValue + Self.hexadecimal(bot.encoded + now.encoded) + Self.random(Self.randomBytes)
+        self.text = kind.rawValue + Hexadecimal.text(bot.encoded + now.encoded) + Self.random(Self.randomBytes)
     }
 
     /// Checks only the form.
     init?(_ text: String, _ kind: Kind) {
-        guard text.utf8.starts(with: kind.rawValue.utf8), text.utf8.count == kind.rawValue.count + 2 * Self.byteCount
+        guard text.utf8.starts(with: kind.rawValue.utf8), text.utf8.count == kind.rawValue.count + 2 * Self.byteCount,
+            let bytes = Hexadecimal.bytes(text.utf8.dropFirst(kind.rawValue.count))
         else { return nil }
-        let digits = text.utf8.dropFirst(kind.rawValue.count).compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-        guard digits.count == 2 * Self.byteCount else { return nil }
-        var reader = ByteReader((0..<Self.byteCount).map { UInt8(digits[2 * $0] * 16 + digits[2 * $0 + 1]) })
+        var reader = ByteReader(bytes)
         guard let bot = try? reader.read(UserID.self), let at = try? reader.read(Timestamp.self) else { return nil }
         (self.kind, self.bot, self.issuedAt, self.text) = (kind, bot, at, text)
     }
@@ -54,11 +53,7 @@ struct AppToken: Sendable {
     }
 
     static func random(_ bytes: Int) -> String {
-        Self.hexadecimal((0..<bytes).map { _ in UInt8.random(in: .min ... .max) })
-    }
-
-    private static func hexadecimal(_ bytes: [UInt8]) -> String {
-        bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        Hexadecimal.text((0..<bytes).map { _ in UInt8.random(in: .min ... .max) })
     }
 }
 

@@ -1,6 +1,5 @@
 import ChatModel
 import ClusterModel
-import Crypto
 
 /// Which token of which bot, and what for.
 struct BotClaim: Sendable, Hashable {
@@ -33,35 +32,29 @@ struct BotClaim: Sendable, Hashable {
 /// good. Nothing else of a token is stored.
 struct BotTokens: Sendable {
     private static let prefix = "bot_"
-    private static let claimBytes = 25
-    private static let macBytes = 32
     /// The last second of the year 9999, for what asks when a token ends.
     static let end = Timestamp(milliseconds: 253_402_300_799_000)
 
-    private let key: SymmetricKey
+    private let signer: TokenSigner
 
-    init(_ secrets: ClusterSecrets) { self.key = secrets.derivedKey(for: "roost bot token 1") }
+    init(_ secrets: ClusterSecrets) {
+        self.signer = TokenSigner(
+            secrets, purpose: "roost bot token 1", prefix: Self.prefix, claimBytes: 25...25, macBytes: 32)
+    }
 
     static func mayBeOne(_ token: String) -> Bool { token.hasPrefix(Self.prefix) }
 
     func token(for claim: BotClaim) -> String {
-        var writer = ByteWriter(reservingCapacity: Self.claimBytes + Self.macBytes)
+        var writer = ByteWriter(reservingCapacity: 64)
         writer.write(claim.bot)
         writer.write(claim.generation)
         writer.write(claim.scopes)
-        let mac = HMAC<SHA256>.authenticationCode(for: writer.bytes, using: self.key)
-        return Self.prefix + Base64.encode(writer.bytes + Array(mac), .url)
+        return self.signer.token(for: writer.bytes)
     }
 
     /// - Returns: nil for whatever was not made here. Compares the MAC in constant time.
     func claim(of token: String, after restoration: Restoration? = nil) -> BotClaim? {
-        guard token.utf8.count <= 128, Self.mayBeOne(token),
-            let bytes = Base64.decode(token.utf8.dropFirst(Self.prefix.utf8.count), .url),
-            bytes.count == Self.claimBytes + Self.macBytes
-        else { return nil }
-        let claim = Array(bytes.prefix(Self.claimBytes))
-        let mac = Array(bytes.suffix(Self.macBytes))
-        let isOwn = HMAC<SHA256>.isValidAuthenticationCode(mac, authenticating: claim, using: self.key)
+        guard let (claim, isOwn) = self.signer.parse(token) else { return nil }
         var reader = ByteReader(claim)
         guard let bot = try? reader.read(UserID.self), let generation = try? reader.read(UInt64.self),
             let scopes = try? reader.read(Scopes.self), scopes.fitBot

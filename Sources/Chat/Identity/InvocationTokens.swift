@@ -1,7 +1,6 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
-import Crypto
 import JSON
 
 /// Who asked which bot, and where.
@@ -25,35 +24,31 @@ package struct InvocationClaim: Sendable, Hashable {
 /// The ids of invoked commands: `cmd_` and base 64 of the claim (56 bytes) under a MAC of 16 bytes. So any node knows whom a
 /// bot may answer, and none keeps a list. The MAC also covers the thread's suffix (`CommandID`).
 package struct InvocationTokens: Sendable {
-    private static let prefix = "cmd_"
-    private static let claimBytes = 56
-    private static let macBytes = 16
     /// As long may a bot take for its last answer.
     private static let lifeMilliseconds: Int64 = 30 * 60_000
 
-    private let key: SymmetricKey
+    private let signer: TokenSigner
 
-    package init(_ secrets: ClusterSecrets) { self.key = secrets.derivedKey(for: "roost command invocation 1") }
+    package init(_ secrets: ClusterSecrets) {
+        self.signer = TokenSigner(secrets, purpose: "roost command invocation 1", prefix: "cmd_", claimBytes: 56...56)
+    }
 
     package func token(for claim: InvocationClaim) -> String {
-        var writer = ByteWriter(reservingCapacity: Self.claimBytes + Self.macBytes)
+        var writer = ByteWriter(reservingCapacity: 64)
         writer.write(claim.bot)
         writer.write(claim.user)
         writer.write(claim.channel)
         writer.write(claim.at)
         let suffix = claim.thread.map { ".\($0.seq)" } ?? ""
-        return Self.prefix + Base64.encode(writer.bytes + self.mac(writer.bytes + suffix.utf8), .url) + suffix
+        return self.signer.token(for: writer.bytes) { $0 + suffix.utf8 } + suffix
     }
 
     /// - Returns: nil for what was not made here, and for what is too old.
     package func claim(of token: String, at now: Timestamp) -> InvocationClaim? {
         let suffix = token.utf8.drop { $0 != UInt8(ascii: ".") }
-        guard token.utf8.count <= CommandInvocation.idBytesMax, token.hasPrefix(Self.prefix),
-            let bytes = Base64.decode(token.utf8.dropFirst(Self.prefix.utf8.count).dropLast(suffix.count), .url),
-            bytes.count == Self.claimBytes + Self.macBytes
+        guard token.utf8.count <= CommandInvocation.idBytesMax, let text = String(token.utf8.dropLast(suffix.count)),
+            let claim = self.signer.claim(of: text, signing: { $0 + suffix })
         else { return nil }
-        let claim = Array(bytes.prefix(Self.claimBytes))
-        guard ConstantTime.equal(self.mac(claim + suffix), Array(bytes.suffix(Self.macBytes))) else { return nil }
         var reader = ByteReader(claim)
         guard let bot = try? reader.read(UserID.self), let user = try? reader.read(UserID.self),
             let channel = try? reader.read(ChannelID.self), let at = try? reader.read(Timestamp.self),
@@ -61,9 +56,5 @@ package struct InvocationTokens: Sendable {
         else { return nil }
         return InvocationClaim(
             bot: bot, user: user, channel: channel, thread: CommandID.thread(of: token, in: channel), at: at)
-    }
-
-    private func mac(_ claim: [UInt8]) -> [UInt8] {
-        Array(HMAC<SHA256>.authenticationCode(for: claim, using: self.key).prefix(Self.macBytes))
     }
 }

@@ -1,6 +1,5 @@
 import ChatModel
 import ClusterModel
-import Crypto
 
 /// What the token of a link in a mail says.
 package struct MailLink: Sendable, Hashable {
@@ -41,17 +40,14 @@ package struct MailLink: Sendable, Hashable {
 
 /// Tokens for links: the claim and a MAC in base64url, so that any node can check them and none stores them.
 package struct MailLinks: Sendable {
-    private static let claimBytes = 32
-    private static let macBytes = 16
-    /// Without and with an issuer.
-    private static let tokenLengths = [64, 96]
+    private let signer: TokenSigner
 
-    private let key: SymmetricKey
-
-    package init(_ secrets: ClusterSecrets) { self.key = secrets.derivedKey(for: "roost mail link 1") }
+    package init(_ secrets: ClusterSecrets) {
+        self.signer = TokenSigner(secrets, purpose: "roost mail link 1", claimBytes: 32...56)
+    }
 
     package func token(for link: MailLink) -> String {
-        var writer = ByteWriter(reservingCapacity: Self.claimBytes)
+        var writer = ByteWriter(reservingCapacity: 64)
         writer.write(link.user)
         writer.write(link.stamp)
         writer.write(link.expiresAt.milliseconds)
@@ -59,16 +55,12 @@ package struct MailLinks: Sendable {
             writer.write(issuer.user)
             writer.write(issuer.version)
         }
-        return Base64.encode(writer.bytes + self.mac(writer.bytes, link.purpose), .url)
+        return self.signer.token(for: writer.bytes) { [link.purpose.rawValue] + $0 }
     }
 
     /// - Returns: nil for a token that is forged, expired or for another purpose.
     package func link(of token: String, for purpose: MailLink.Purpose, at now: Timestamp) -> MailLink? {
-        guard Self.tokenLengths.contains(token.utf8.count), let bytes = Base64.decode(token.utf8, .url) else {
-            return nil
-        }
-        let claim = Array(bytes.dropLast(Self.macBytes))
-        guard ConstantTime.equal(self.mac(claim, purpose), Array(bytes.suffix(Self.macBytes))) else { return nil }
+        guard let claim = self.signer.claim(of: token, signing: { [purpose.rawValue] + $0 }) else { return nil }
         var reader = ByteReader(claim)
         guard let user = try? reader.read(UserID.self), let stamp = try? reader.read(UInt64.self),
             let end = try? reader.read(Int64.self), now.milliseconds < end
@@ -81,9 +73,5 @@ package struct MailLinks: Sendable {
             issuer = MailLink.Issuer(user: id, version: version)
         }
         return MailLink(purpose, user: user, stamp: stamp, expiresAt: Timestamp(milliseconds: end), issuer: issuer)
-    }
-
-    private func mac(_ claim: [UInt8], _ purpose: MailLink.Purpose) -> [UInt8] {
-        Array(HMAC<SHA256>.authenticationCode(for: [purpose.rawValue] + claim, using: self.key).prefix(Self.macBytes))
     }
 }

@@ -1,6 +1,5 @@
 import ChatModel
 import ClusterModel
-import Crypto
 
 /// Which turn of which session a refresh token stands for.
 package struct RefreshClaim: Sendable, Hashable {
@@ -24,36 +23,24 @@ package struct RefreshClaim: Sendable, Hashable {
 /// Opaque to clients, and nothing need be stored: an authentic token of an older generation is recognised
 /// by itself as used twice. Equal claims give equal tokens, so the retries of one rotation get the same one.
 package struct RefreshTokens: Sendable {
-    private static let prefix = "rt_"
-    private static let claimBytes = 40
-    private static let macBytes = 32
-
-    private let key: SymmetricKey
+    private let signer: TokenSigner
 
     package init(_ secrets: ClusterSecrets) {
-        self.key = secrets.derivedKey(for: "roost refresh token 1")
+        self.signer = TokenSigner(
+            secrets, purpose: "roost refresh token 1", prefix: "rt_", claimBytes: 40...40, macBytes: 32)
     }
 
     package func token(for claim: RefreshClaim) -> String {
-        var writer = ByteWriter(reservingCapacity: Self.claimBytes + Self.macBytes)
+        var writer = ByteWriter(reservingCapacity: 64)
         writer.write(claim.user)
         writer.write(claim.session)
         writer.write(claim.generation)
-        let mac = HMAC<SHA256>.authenticationCode(for: writer.bytes, using: self.key)
-        return Self.prefix + Base64.encode(writer.bytes + Array(mac), .url)
+        return self.signer.token(for: writer.bytes)
     }
 
     /// - Returns: nil for whatever was not made here. Compares the MAC in constant time, before reading.
     package func claim(of token: String) -> RefreshClaim? {
-        guard token.utf8.count <= 128, token.hasPrefix(Self.prefix),
-            let bytes = Base64.decode(token.utf8.dropFirst(Self.prefix.utf8.count), .url),
-            bytes.count == Self.claimBytes + Self.macBytes
-        else { return nil }
-        let claim = Array(bytes.prefix(Self.claimBytes))
-        let mac = bytes.suffix(Self.macBytes)
-        guard HMAC<SHA256>.isValidAuthenticationCode(Array(mac), authenticating: claim, using: self.key) else {
-            return nil
-        }
+        guard let claim = self.signer.claim(of: token) else { return nil }
         var reader = ByteReader(claim)
         guard let user = try? reader.read(UserID.self), let session = try? reader.read(SessionID.self),
             let generation = try? reader.read(UInt64.self)

@@ -6,51 +6,32 @@ import Crypto
 ///
 /// A cursor of another list, another reader or another hand does not open: 422.
 package struct SignedCursors: Sendable {
-    private static let macBytes = 16
-    private static let textBytesMax = 1_024
-
-    private let key: SymmetricKey
+    private let signer: TokenSigner
 
     package init(_ secrets: ClusterSecrets) {
-        self.key = secrets.derivedKey(for: "roost list cursor 1")
+        self.signer = TokenSigner(secrets, purpose: "roost list cursor 1", claimBytes: 0...752, mac: .first)
     }
 
     /// - Parameters:
     ///   - position: where the next page begins, at most some hundred bytes.
     ///   - list: names the list with everything that shapes it, for example its query.
     package func cursor(at position: String, list: String, reader: UserID) -> String {
-        let position = Array(position.utf8)
-        return Base64.encode(self.mac(position, list, reader) + position, .url)
+        self.signer.token(for: Array(position.utf8)) { Self.message($0, list, reader) }
     }
 
     /// - Returns: nil for a cursor that was not made for this list and reader.
     package func position(of cursor: String, list: String, reader: UserID) -> String? {
-        guard cursor.utf8.count <= Self.textBytesMax, let bytes = Base64.decode(cursor.utf8, .url),
-            bytes.count >= Self.macBytes
-        else { return nil }
-        let position = Array(bytes.dropFirst(Self.macBytes))
-        guard ConstantTime.equal(self.mac(position, list, reader), Array(bytes.prefix(Self.macBytes))) else {
-            return nil
+        self.signer.claim(of: cursor) { Self.message($0, list, reader) }.flatMap {
+            String(validating: $0, as: UTF8.self)
         }
-        return String(validating: position, as: UTF8.self)
     }
 
-    private func mac(_ position: [UInt8], _ list: String, _ reader: UserID) -> [UInt8] {
+    private static func message(_ position: [UInt8], _ list: String, _ reader: UserID) -> [UInt8] {
         var writer = ByteWriter()
         writer.write(list)
         writer.write(reader)
         writer.write(position)
-        return Array(HMAC<SHA256>.authenticationCode(for: writer.bytes, using: self.key).prefix(Self.macBytes))
-    }
-}
-
-package enum ConstantTime {
-    /// Looks at every byte, wherever the first difference is. Lengths are no secret.
-    package static func equal(_ left: [UInt8], _ right: [UInt8]) -> Bool {
-        guard left.count == right.count else { return false }
-        var difference: UInt8 = 0
-        for index in left.indices { difference |= left[index] ^ right[index] }
-        return difference == 0
+        return writer.bytes
     }
 }
 

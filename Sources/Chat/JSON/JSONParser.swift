@@ -1,5 +1,7 @@
 // The recursive-descent parser behind `JSONValue`. It reads each byte once and traps on none.
 
+import ClusterModel
+
 /// Parses one JSON text from borrowed memory. Strict RFC 8259, and RFC 7493 (I-JSON) where that is
 /// stricter: no byte-order mark, no lone surrogates, no repeated names.
 struct JSONParser {
@@ -169,14 +171,7 @@ struct JSONParser {
     private mutating func parseFourHexadecimalDigits() throws(JSONError) -> UInt16 {
         var value: UInt16 = 0
         for _ in 0..<4 {
-            let byte = try self.peek()
-            let digit: UInt8
-            switch byte {
-            case UInt8(ascii: "0")...UInt8(ascii: "9"): digit = byte - UInt8(ascii: "0")
-            case UInt8(ascii: "a")...UInt8(ascii: "f"): digit = byte - UInt8(ascii: "a") + 10
-            case UInt8(ascii: "A")...UInt8(ascii: "F"): digit = byte - UInt8(ascii: "A") + 10
-            default: throw self.error(.invalidEscape)
-            }
+            guard let digit = Hexadecimal.value(of: try self.peek()) else { throw self.error(.invalidEscape) }
             value = value << 4 | UInt16(digit)
             self.position += 1
         }

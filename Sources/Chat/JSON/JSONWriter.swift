@@ -215,9 +215,7 @@ package struct JSONWriter: Sendable {
         case 0x0D: self.bytes.append(UInt8(ascii: "r"))
         default:
             self.raw("u00")
-            let digits: StaticString = "0123456789abcdef"
-            self.bytes.append(digits.utf8Start[Int(byte >> 4)])
-            self.bytes.append(digits.utf8Start[Int(byte & 15)])
+            self.bytes += [Hexadecimal.digit(byte >> 4), Hexadecimal.digit(byte & 15)]
         }
     }
 }

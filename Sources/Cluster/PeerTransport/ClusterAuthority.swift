@@ -1,5 +1,6 @@
 // Mutual TLS from the cluster key alone: the certificate authority is derived, never stored.
 
+import ClusterModel
 import Crypto
 import FoundationEssentials
 import NIOSSL
@@ -21,7 +22,7 @@ struct ClusterAuthority {
     init(_ clusterKey: ClusterKey) throws {
         self.key = Self.derive(clusterKey)
         let hash = SHA256.hash(data: self.key.publicKey.x963Representation)
-        let fingerprint = hash.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+        let fingerprint = Hexadecimal.text(hash)
         self.fingerprint = fingerprint
         self.name = try DistinguishedName {
             OrganizationName("Roost")

@@ -41,10 +41,7 @@ package struct ClusterKey: Sendable, Equatable {
 
     /// 16 hexadecimal digits that tell two keys apart and say nothing of their bytes.
     package var fingerprint: String {
-        SHA256.hash(data: Array("roost key fingerprint v1".utf8) + self.bytes).prefix(8).map { byte in
-            let digits = String(byte, radix: 16)
-            return digits.count == 1 ? "0" + digits : digits
-        }.joined()
+        Hexadecimal.text(SHA256.hash(data: Array("roost key fingerprint v1".utf8) + self.bytes).prefix(8))
     }
 
     private static func isWhiteSpace(_ byte: UInt8) -> Bool {

@@ -14,10 +14,13 @@ package struct Digest: Hashable, Sendable, CustomStringConvertible {
 
     /// 64 hexadecimal digits.
     package var description: String {
-        [self.first, self.second, self.third, self.fourth].map { word in
-            let digits = String(word, radix: 16)
-            return String(repeating: "0", count: 16 - digits.count) + digits
-        }.joined()
+        [self.first, self.second, self.third, self.fourth].map(Hexadecimal.text).joined()
+    }
+
+    /// What `description` gives; nil for anything else.
+    package init?(hexadecimal text: String) {
+        guard let words = Hexadecimal.words(text, count: 4) else { return nil }
+        self.init(words: (words[0], words[1], words[2], words[3]))
     }
 }
 

@@ -156,8 +156,8 @@ extension NodeID: CustomStringConvertible {
     package var short: String { String(self.description.prefix(8)) }
 
     package init?(_ text: some StringProtocol) {
-        guard let (high, low) = Hexadecimal.pair(text) else { return nil }
-        self.init(high: high, low: low)
+        guard let words = Hexadecimal.words(text, count: 2) else { return nil }
+        self.init(high: words[0], low: words[1])
     }
 }
 extension ClusterID: CustomStringConvertible {
@@ -165,8 +165,8 @@ extension ClusterID: CustomStringConvertible {
     package var description: String { Hexadecimal.text(self.high) + Hexadecimal.text(self.low) }
 
     package init?(_ text: some StringProtocol) {
-        guard let (high, low) = Hexadecimal.pair(text) else { return nil }
-        self.init(high: high, low: low)
+        guard let words = Hexadecimal.words(text, count: 2) else { return nil }
+        self.init(high: words[0], low: words[1])
     }
 }
 extension ShardID: CustomStringConvertible { package var description: String { "\(self.rawValue)" } }
@@ -177,23 +177,3 @@ extension LogIndex: CustomStringConvertible { package var description: String { 
 extension RingEpoch: CustomStringConvertible { package var description: String { "\(self.rawValue)" } }
 extension BootCounter: CustomStringConvertible { package var description: String { "\(self.rawValue)" } }
 extension Timestamp: CustomStringConvertible { package var description: String { "\(self.milliseconds)" } }
-
-/// Fixed-width hexadecimal of the 128-bit ids, without Foundation.
-package enum Hexadecimal {
-    package static func text(_ value: UInt64) -> String {
-        let digits = String(value, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
-    }
-
-    static func pair(_ text: some StringProtocol) -> (UInt64, UInt64)? {
-        guard text.utf8.count == 32, text.utf8.allSatisfy({ Self.isDigit($0) }) else { return nil }
-        guard let high = UInt64(text.prefix(16), radix: 16), let low = UInt64(text.suffix(16), radix: 16) else {
-            return nil
-        }
-        return (high, low)
-    }
-
-    private static func isDigit(_ byte: UInt8) -> Bool {
-        (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || (UInt8(ascii: "a")...UInt8(ascii: "f")).contains(byte)
-    }
-}

@@ -1,10 +1,11 @@
 import ChatModel
 import ChatService
 import ClusterModel
+import Semaphores
 
 extension LinkPicture {
     /// Other sites get only one of the preview processes, so that slow pictures cannot hold up uploads.
-    private static let turns = Turns(1)
+    private static let turns = AsyncSemaphore(limit: 1)
 
     /// Decodes a picture of another site in the sandboxed process. None of its own bytes reach a reader.
     ///
@@ -17,9 +18,9 @@ extension LinkPicture {
             name: "", contentType: kind.contentType, size: UInt64(bytes.count), picture: kind.picture)
         let whole = FileBytes([FileChunk(digest: Digest(words: (0, 0, 0, 0)), size: UInt32(bytes.count))]) { _ in bytes
         }
-        await Self.turns.take()
+        await Self.turns.acquire()
         let preview = try? await PreviewMaker().preview(of: file, whole)
-        await Self.turns.giveBack()
+        Self.turns.release()
         guard let preview, let size = preview.kind.picture else { return nil }
         self.init(contentType: preview.kind.contentType, width: size.width, height: size.height, bytes: preview.bytes)
     }

@@ -1,11 +1,11 @@
+import ClusterModel
+
 /// Removes the location from the text chunks of a PNG: `tEXt`, `zTXt` and `iTXt`.
 ///
 /// They may hold XMP, a single EXIF value, or a hex dump of EXIF or XMP, as ImageMagick and GIMP write it.
 struct PNGText {
     /// Bounds what all chunks of one file may unpack to.
     private var bytesLeft = 8 << 20
-
-    private static let digits = Array("0123456789abcdef".utf8)
 
     /// - Parameter chunk: its type and its data.
     /// - Returns: a type and data of the same length, or nil if there is no location.
@@ -55,26 +55,18 @@ struct PNGText {
         var bytes: [UInt8] = []
         var high: UInt8?
         for digit in dump {
-            guard let value = Self.value(of: digit) else { continue }
+            guard let value = Hexadecimal.value(of: digit) else { continue }
             if let high { bytes.append(high << 4 | value) }
             high = high == nil ? value : nil
         }
         guard let changed = ExifBlock.withoutLocation(bytes) else { return nil }
         var result = text
         var count = 0
-        for index in dump.indices where count / 2 < changed.count && Self.value(of: text[index]) != nil {
+        for index in dump.indices where count / 2 < changed.count && Hexadecimal.value(of: text[index]) != nil {
             let byte = changed[count / 2]
-            result[index] = Self.digits[Int(count.isMultiple(of: 2) ? byte >> 4 : byte & 15)]
+            result[index] = Hexadecimal.digit(count.isMultiple(of: 2) ? byte >> 4 : byte & 15)
             count += 1
         }
         return result
-    }
-
-    private static func value(of digit: UInt8) -> UInt8? {
-        switch digit {
-        case 0x30...0x39: digit - 0x30
-        case 0x41...0x46, 0x61...0x66: (digit | 0x20) - 0x61 + 10
-        default: nil
-        }
     }
 }

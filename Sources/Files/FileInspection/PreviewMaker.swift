@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import Logging
 import NIOPosix
+import Semaphores
 
 /// Makes small pictures of files, each in a process of its own.
 struct PreviewMaker: Sendable {
@@ -23,7 +24,7 @@ struct PreviewMaker: Sendable {
     static let pixelsMax: UInt64 = 200_000_000
 
     /// Both bound how many there are at a time: a decoder may take a gigabyte and a processor.
-    private static let turns = Turns(2)
+    private static let turns = AsyncSemaphore(limit: 2)
     private static let threads = {
         let pool = NIOThreadPool(numberOfThreads: 2)
         pool.start()
@@ -64,16 +65,9 @@ struct PreviewMaker: Sendable {
         of source: PreviewProgram.Source, _ bytes: FileBytes
     ) async throws(ServiceError) -> PreviewProcess.Outcome {
         self.sandbox.reportGaps(for: source)
-        await Self.turns.take()
-        let outcome: PreviewProcess.Outcome
-        do throws(ServiceError) {
-            outcome = try await Self.run(self.plan(source), bytes)
-        } catch {
-            await Self.turns.giveBack()
-            throw error
-        }
-        await Self.turns.giveBack()
-        return outcome
+        await Self.turns.acquire()
+        defer { Self.turns.release() }
+        return try await Self.run(self.plan(source), bytes)
     }
 
     static func run(
@@ -111,23 +105,5 @@ extension PreviewMaker.Preview {
         let kind = FileKind.of(firstBytes: bytes, name: "")
         guard ["image/jpeg", "image/png"].contains(kind.contentType), kind.picture != nil else { return nil }
         self.init(kind: kind, bytes: bytes)
-    }
-}
-
-/// Lets a number of tasks in at a time, the others in order.
-actor Turns {
-    private var free: Int
-    private var waiting: [CheckedContinuation<Void, Never>] = []
-
-    init(_ count: Int) { self.free = count }
-
-    func take() async {
-        guard self.free == 0 else { return self.free -= 1 }
-        await withCheckedContinuation { self.waiting.append($0) }
-    }
-
-    func giveBack() {
-        guard !self.waiting.isEmpty else { return self.free += 1 }
-        self.waiting.removeFirst().resume()
     }
 }

@@ -3,6 +3,7 @@ import ClusterModel
 import FileChunks
 import Logging
 import ObjectProtocol
+import Semaphores
 import Synchronization
 
 /// The chunks of a cluster in a bucket of an object store: `PREFIX/CLUSTER/0007/3f8a…`, one object each.
@@ -27,7 +28,7 @@ package final class ChunkBucket: Sendable {
     let isLeft: Bool
     private let client: BucketClient
     private let folder: String
-    private let gate = ByteGate(bytes: 16 << 20)
+    private let gate = AsyncSemaphore(limit: 16 << 20)
     private let state = Mutex(State())
     private let logger: Logger
 
@@ -127,8 +128,8 @@ package final class ChunkBucket: Sendable {
     ) async throws(BucketFailure) -> Value {
         let isProbe = try self.admit()
         defer { if isProbe { self.state.withLock { $0.isProbing = false } } }
-        _ = await self.gate.enter(bytes)
-        defer { self.gate.leave(bytes) }
+        await self.gate.acquire(bytes)
+        defer { self.gate.release(bytes) }
         // The store may have gone down while this call was queued.
         if !isProbe, let failure = self.state.withLock({ $0.outage }) { throw failure }
         do throws(BucketFailure) {

@@ -2,14 +2,15 @@ import ChatModel
 import ClusterActors
 import ClusterModel
 import Persistence
+import Semaphores
 import Synchronization
 
 /// Calls the `PersistenceActor` of other nodes for chunks, and bounds the bytes in flight to each node.
 final class ChunkPeers: Sendable {
     private struct Peer {
         // Half of the connection's outbox, which snapshots use too.
-        let sending = ByteGate(bytes: 4 << 20)
-        let fetching = ByteGate(bytes: 4 << 20)
+        let sending = AsyncSemaphore(limit: 4 << 20)
+        let fetching = AsyncSemaphore(limit: 4 << 20)
         /// A node that let a call wait for all its time is left alone until then.
         var restsUntil: ContinuousClock.Instant?
     }
@@ -33,8 +34,8 @@ final class ChunkPeers: Sendable {
     /// Sends a chunk, and returns when the node has it on disk or will not.
     func keep(_ bytes: [UInt8], _ digest: Digest, of shard: ShardID, on node: NodeID) async -> Ballot.Vote {
         let gate = self.peer(node).sending
-        _ = await gate.enter(bytes.count)
-        defer { gate.leave(bytes.count) }
+        await gate.acquire(bytes.count)
+        defer { gate.release(bytes.count) }
         for _ in 0..<self.settings.attemptsMax {
             guard !self.isResting(node) else { return .failed }
             do {
@@ -52,8 +53,8 @@ final class ChunkPeers: Sendable {
 
     func fetch(_ chunk: FileChunk, of shard: ShardID, from node: NodeID) async -> Finding {
         let gate = self.peer(node).fetching
-        _ = await gate.enter(FileChunk.bytesMax)
-        defer { gate.leave(FileChunk.bytesMax) }
+        await gate.acquire(FileChunk.bytesMax)
+        defer { gate.release(FileChunk.bytesMax) }
         do {
             let found = try await self.call(node) {
                 try await $0.fetchChunk(ChunkName(shard: shard, digest: chunk.digest))

@@ -6,6 +6,7 @@ import FileChunks
 import Logging
 import ObjectProtocol
 import Persistence
+import Semaphores
 
 package struct FileStoreSettings: Sendable {
     /// Of chunks that `put` has taken and that some replica has not answered for, once for each other node: a connection holds
@@ -34,7 +35,8 @@ package final class FileStore: ChunkStore {
     let node: NodeID
     let logger: Logger
     let missed = MissedChunks()
-    private let uploads: ByteGate
+    private let uploads: AsyncSemaphore
+    private let waitingBytesMax: Int
     private let uploadBytesMax: Int
 
     /// Where this node writes chunks; nil for its disk.
@@ -52,7 +54,8 @@ package final class FileStore: ChunkStore {
         self.node = system.node
         self.logger = logger
         self.uploadBytesMax = settings.uploadBytesMax
-        self.uploads = ByteGate(bytes: settings.uploadBytesMax, waitingBytesMax: settings.waitingBytesMax)
+        self.uploads = AsyncSemaphore(limit: settings.uploadBytesMax)
+        self.waitingBytesMax = settings.waitingBytesMax
     }
 
     // MARK: ChunkStore
@@ -68,7 +71,7 @@ package final class FileStore: ChunkStore {
         let sharing = self.target == nil ? [] : keepers.filter { $0 == self.node || self.places.isShared(with: $0) }
         let copies = keepers.filter { !sharing.contains($0) }.map { (on: $0, votes: 1) }
         let held = min(bytes.count * max(1, copies.count { $0.on != self.node }), self.uploadBytesMax)
-        guard await self.uploads.enter(held) else { throw .overloaded }
+        guard await self.uploads.acquire(held, waitingMax: self.waitingBytesMax) else { throw .overloaded }
         let ballot = Ballot(replicas: keepers.count)
         for copy in copies + (sharing.isEmpty ? [] : [(on: self.node, votes: sharing.count)]) {
             // Nobody waits for the last ones. They end with their calls' deadlines, and are bounded by the gate.
@@ -77,7 +80,7 @@ package final class FileStore: ChunkStore {
                 if vote == .failed, self.target == nil {
                     self.missed.note(FileChunk(digest: digest, size: UInt32(bytes.count)), of: shard, by: copy.on)
                 }
-                for _ in 0..<copy.votes where ballot.cast(vote) { self.uploads.leave(held) }
+                for _ in 0..<copy.votes where ballot.cast(vote) { self.uploads.release(held) }
             }
         }
         switch await ballot.decision() {

@@ -1,3 +1,4 @@
+import ClusterModel
 import Crypto
 
 /// Signs the chunks of an `aws-chunked` body: each signature covers the one before it, and the first the request's.
@@ -6,7 +7,7 @@ package struct ChunkSigning: Sendable {
     private let key: SymmetricKey
     private var previous: String
 
-    private static let emptyHash = Hex.text(SHA256.hash(data: []))
+    private static let emptyHash = Hexadecimal.text(SHA256.hash(data: []))
 
     init(scope: SigningScope, key: SymmetricKey, previous: String) {
         self.scope = scope
@@ -15,12 +16,12 @@ package struct ChunkSigning: Sendable {
     }
 
     mutating func next(chunkHash: SHA256.Digest) -> String {
-        self.sign("AWS4-HMAC-SHA256-PAYLOAD", "\(Self.emptyHash)\n\(Hex.text(chunkHash))")
+        self.sign("AWS4-HMAC-SHA256-PAYLOAD", "\(Self.emptyHash)\n\(Hexadecimal.text(chunkHash))")
     }
 
     /// - Parameter lines: the trailer's fields, each `name:value` and a line feed.
     mutating func last(trailer lines: String) -> String {
-        self.sign("AWS4-HMAC-SHA256-TRAILER", Hex.text(SHA256.hash(data: Array(lines.utf8))))
+        self.sign("AWS4-HMAC-SHA256-TRAILER", Hexadecimal.text(SHA256.hash(data: Array(lines.utf8))))
     }
 
     private mutating func sign(_ kind: String, _ rest: String) -> String {

@@ -38,7 +38,7 @@ package struct FileAccessKeys: Sendable {
     }
 
     package func secret(of accessKey: String) -> String {
-        Hex.text(HMAC<SHA256>.authenticationCode(for: Array(accessKey.utf8), using: self.key))
+        Hexadecimal.text(HMAC<SHA256>.authenticationCode(for: Array(accessKey.utf8), using: self.key))
     }
 }
 

@@ -68,12 +68,12 @@ package enum MultipartUpload {
     // MARK: Tags
 
     /// An `ETag` as it stands in headers.
-    package static func tag(of piece: FilePiece) -> String { "\"\(Hex.text(piece.tag))\"" }
+    package static func tag(of piece: FilePiece) -> String { "\"\(Hexadecimal.text(piece.tag))\"" }
 
     /// The MD5 of a single piece, else that of all their MD5s and how many there are, as S3 has it.
     package static func tag(of pieces: [FilePiece]) -> String {
         if pieces.count == 1 { return Self.tag(of: pieces[0]) }
-        let hash = Hex.text(Insecure.MD5.hash(data: pieces.flatMap(\.tag)))
+        let hash = Hexadecimal.text(Insecure.MD5.hash(data: pieces.flatMap(\.tag)))
         return pieces.isEmpty ? "\"\(hash)\"" : "\"\(hash)-\(pieces.count)\""
     }
 }

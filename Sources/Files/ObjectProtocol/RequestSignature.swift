@@ -138,9 +138,7 @@ package struct RequestSignature: Sendable {
 
     /// Looks at every byte, wherever the first difference is.
     static func areEqual(_ left: String, _ right: String) -> Bool {
-        let (left, right) = (Array(left.utf8), Array(right.utf8))
-        guard left.count == right.count else { return false }
-        return zip(left, right).reduce(UInt8(0)) { $0 | ($1.0 ^ $1.1) } == 0
+        ConstantTime.equal(Array(left.utf8), Array(right.utf8))
     }
 }
 

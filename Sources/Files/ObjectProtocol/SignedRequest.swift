@@ -109,11 +109,11 @@ package struct SigningScope: Sendable, Hashable {
     }
 
     func signature(of canonical: String, _ key: SymmetricKey) -> String {
-        let hash = Hex.text(SHA256.hash(data: Array(canonical.utf8)))
+        let hash = Hexadecimal.text(SHA256.hash(data: Array(canonical.utf8)))
         return Self.sign("AWS4-HMAC-SHA256\n\(self.time)\n\(self.text)\n\(hash)", key)
     }
 
     static func sign(_ text: String, _ key: SymmetricKey) -> String {
-        Hex.text(HMAC<SHA256>.authenticationCode(for: Array(text.utf8), using: key))
+        Hexadecimal.text(HMAC<SHA256>.authenticationCode(for: Array(text.utf8), using: key))
     }
 }

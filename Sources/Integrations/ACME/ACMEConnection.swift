@@ -4,6 +4,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
+import ProviderHTTP
 
 /// HTTPS requests to a certificate authority. The operator chooses it, so no address rules apply.
 struct ACMEConnection: Sendable {
@@ -37,19 +38,13 @@ struct ACMEConnection: Sendable {
         }
     }
 
-    private static let responseBytesMax = 256 << 10
-
-    private let client: HTTPClient
+    private let client: BoundedHTTPClient
 
     /// Attempts are weeks apart, so each has its own client.
     static func open<Value>(tls: TLSConfiguration, _ work: (ACMEConnection) async throws -> Value) async throws -> Value
     {
-        var configuration = HTTPClient.Configuration(
-            tlsConfiguration: tls, redirectConfiguration: .disallow, timeout: .init(connect: .seconds(10)))
-        configuration.connectionPool.retryConnectionEstablishment = false
-        let client = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
-        // The client must outlive its shutdown.
-        defer { client.shutdown { _ in withExtendedLifetime(client) {} } }
+        let client = BoundedHTTPClient(
+            tls: tls, timeout: .seconds(30), connectTimeout: .seconds(10), bodyBytesMax: 256 << 10)
         return try await work(ACMEConnection(client: client))
     }
 
@@ -64,10 +59,8 @@ struct ACMEConnection: Sendable {
             request.body = .bytes(ByteBuffer(bytes: body))
         }
         do {
-            let response = try await self.client.execute(request, timeout: .seconds(30))
-            let body = try await response.body.collect(upTo: Self.responseBytesMax)
-            return Response(
-                status: Int(response.status.code), headers: response.headers, body: Data(body.readableBytesView))
+            let response = try await self.client.send(request)
+            return Response(status: Int(response.status), headers: response.headers, body: Data(response.body))
         } catch {
             try Task.checkCancellation()
             throw ACMEFailure(.interrupted, "cannot reach \(url): \(Self.explain(error))")
@@ -84,17 +77,8 @@ struct ACMEConnection: Sendable {
     }
 
     private static func explain(_ error: any Error) -> String {
-        switch error {
-        case let error as HTTPClientError where error == .deadlineExceeded || error == .connectTimeout: "timed out"
-        case let error as HTTPClientError: error.shortDescription.lowercased()
-        case let error as NIOConnectionError:
-            error.connectionErrors.first.map { Self.explain($0.error) } ?? "the host name does not resolve"
-        case let error as IOError: String(cString: strerror(error.errnoCode)).lowercased()
-        case NIOSSLError.handshakeFailed(let cause) where "\(cause)".contains("CERTIFICATE_VERIFY_FAILED"):
-            "its certificate is expired or not trusted; name a private CA with --ca-file"
-        case is NIOSSLExtraError: "its certificate is for another host name"
-        case is NIOTooManyBytesError: "its response is too large"
-        default: "\(error)"
-        }
+        if let first = (error as? NIOConnectionError)?.connectionErrors.first { return Self.explain(first.error) }
+        let cause = (error as? IOError).map { String(cString: strerror($0.errnoCode)).lowercased() }
+        return BoundedHTTPClient.explain(error, detail: cause ?? "\(error)")
     }
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 
 /// A provider's `filter`, which selects the people who may sign in, or its `group_filter`.
@@ -32,7 +33,7 @@ struct LDAPFilter: Sendable {
         value.map { byte in
             let character = Character(Unicode.Scalar(byte))
             return character.isASCII && (character.isLetter || character.isNumber)
-                ? String(character) : "\\" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
+                ? String(character) : "\\" + Hexadecimal.text([byte])
         }.joined()
     }
 }

@@ -3,6 +3,7 @@ import ChatService
 import Logging
 import NIOCore
 import OutboundHTTP
+import Semaphores
 
 /// Reads pages and pictures on the web, within the same rule as webhooks: no private address, no name that changes its
 /// meaning between the look-up and the connection. Many tasks may call it at once.
@@ -27,7 +28,7 @@ package final class LinkReader: LinkPreviewSource {
         $0.title.utf8.count + ($0.about?.utf8.count ?? 0) + $0.site.utf8.count + ($0.pictureURL?.utf8.count ?? 0)
     }
     private let pictures = LinkMemory<LinkPicture>(bytesMax: 32 << 20) { $0.bytes.count }
-    private let slots = PostSlots(perKey: LinkReader.readsMax)
+    private let slots = AsyncSemaphore(limit: LinkReader.readsMax)
     private let logger: Logger
 
     package init(
@@ -64,8 +65,8 @@ package final class LinkReader: LinkPreviewSource {
         // Separate cache entries: a public URL may redirect to a private address.
         return await memory.value(of: isRestricted ? "public \(address)" : "\(address)") {
             // One line for all hosts: the bound is this node's.
-            guard await self.slots.enter(kind) else { return nil }
-            defer { self.slots.leave(kind) }
+            guard await self.slots.acquireUnlessCancelled(key: kind) else { return nil }
+            defer { self.slots.release(key: kind) }
             do {
                 return try await work(address, isRestricted ? self.publicRule : self.rule)
             } catch {

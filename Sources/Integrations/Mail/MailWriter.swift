@@ -139,8 +139,8 @@ struct MailWriter: Sendable {
     /// Under a MAC, because the id of an invite is its secret and mail servers log the `Message-ID`.
     private func id(_ identity: String) -> String {
         let key = self.secrets.derivedKey(for: "roost mail id 1")
-        return HMAC<Crypto.SHA256>.authenticationCode(for: Array(identity.utf8), using: key).prefix(12)
-            .map { String($0 >> 4, radix: 16) + String($0 & 0x0F, radix: 16) }.joined()
+        let code = HMAC<Crypto.SHA256>.authenticationCode(for: Array(identity.utf8), using: key)
+        return Hexadecimal.text(code.prefix(12))
     }
 }
 

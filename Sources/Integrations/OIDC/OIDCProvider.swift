@@ -43,7 +43,7 @@ package struct OIDCProvider: RedirectProvider, LogoutProvider, AccessTokenProvid
             "scope": self.connection.scopes.joined(separator: " "), "state": flow.state, "nonce": flow.nonce,
             "code_challenge": challenge, "code_challenge_method": "S256",
         ])
-        let further = self.connection.parameters.map { "&\(FormEncoding.escape($0))=\(FormEncoding.escape($1))" }
+        let further = self.connection.parameters.map { "&\(PercentCode.encode($0))=\(PercentCode.encode($1))" }
         return endpoint + (endpoint.contains("?") ? "&" : "?") + query + further.sorted().joined()
     }
 

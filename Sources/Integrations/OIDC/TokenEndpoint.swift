@@ -54,7 +54,7 @@ final class TokenEndpoint: Sendable {
     ) async throws(SignOnError) -> ProviderClient.Response {
         let (id, secret) = (self.settings.clientID, self.settings.clientSecret)
         let basic = Base64.encode(
-            "\(FormEncoding.escape(id)):\(FormEncoding.escape(secret))".utf8, .standard, padded: true)
+            "\(PercentCode.encode(id)):\(PercentCode.encode(secret))".utf8, .standard, padded: true)
         return try await self.client.send(
             to: discovery.tokenEndpoint, "the token endpoint", authorization: postingSecret ? nil : "Basic \(basic)",
             form: [

@@ -4,6 +4,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
+import Semaphores
 
 /// Posts to addresses outside the cluster over connections that are kept. Many tasks may call it at once.
 ///
@@ -13,7 +14,7 @@ package final class HookSender: OutgoingPosts {
     package let executor: (any TaskExecutor)?
     private let settings: HookSenderSettings
     private let rule: AddressRule
-    private let slots: PostSlots
+    private let slots: AsyncSemaphore
     private let connections = KeptConnections()
     private let dialer: HookDialer
     private let logger: Logger
@@ -28,7 +29,7 @@ package final class HookSender: OutgoingPosts {
         self.executor = executor
         self.settings = settings
         self.rule = AddressRule(allowed: Set(settings.allowed), ports: settings.ports)
-        self.slots = PostSlots(perKey: settings.postsPerURL)
+        self.slots = AsyncSemaphore(limit: settings.postsPerURL)
         self.dialer = HookDialer(settings: settings, group: eventLoopGroup)
         self.logger = logger
     }
@@ -71,10 +72,10 @@ package final class HookSender: OutgoingPosts {
         } catch {
             return PostOutcome(status: nil, failure: error.sentence, milliseconds: 0)
         }
-        guard await self.slots.enter(url) else {
+        guard await self.slots.acquireUnlessCancelled(key: url) else {
             return PostOutcome(status: nil, failure: HookFailure.stopping.sentence, milliseconds: 0)
         }
-        defer { self.slots.leave(url) }
+        defer { self.slots.release(key: url) }
         let start = NIODeadline.now()
         do {
             let answer = try await self.exchange(

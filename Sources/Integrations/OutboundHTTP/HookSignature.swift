@@ -1,4 +1,5 @@
 import ChatService
+import ClusterModel
 import Crypto
 import FoundationEssentials
 
@@ -37,20 +38,7 @@ struct HookSignature: Sendable {
         return [
             ("webhook-id", post.id), ("webhook-timestamp", time),
             ("webhook-signature", signatures.joined(separator: " ")),
-            ("X-Hub-Signature-256", "sha256=" + plain.finalize().withUnsafeBytes { $0.hexadecimal }),
+            ("X-Hub-Signature-256", "sha256=" + Hexadecimal.text(plain.finalize())),
         ]
-    }
-}
-
-extension UnsafeRawBufferPointer {
-    fileprivate var hexadecimal: String {
-        let digits = Array("0123456789abcdef".utf8)
-        return String(unsafeUninitializedCapacity: 2 * self.count) { text in
-            for (place, byte) in self.enumerated() {
-                text[2 * place] = digits[Int(byte >> 4)]
-                text[2 * place + 1] = digits[Int(byte & 15)]
-            }
-            return 2 * self.count
-        }
     }
 }

@@ -6,6 +6,7 @@ import NIOCore
 import OutboundHTTP
 import Replication
 import Routing
+import Semaphores
 
 /// Pushes users' notifications to their devices. It runs on the leader of the user's shard.
 ///
@@ -39,7 +40,7 @@ package final class PushDuty: LeaderDuty, @unchecked Sendable {
 
     private let sender: PushSender
     private let retries: RetrySchedule
-    private let slots = PostSlots(perKey: PushDuty.roundsPerService)
+    private let slots = AsyncSemaphore(limit: PushDuty.roundsPerService)
     private var schedule = DeliverySchedule(.push)
     private var shards: [ShardID: Leadership] = [:]
 
@@ -108,9 +109,9 @@ package final class PushDuty: LeaderDuty, @unchecked Sendable {
         Task {
             // The slot comes first, so that nothing is read or deleted unnoticed while the round waits for it.
             let service = self.sender.service(of: device.address)
-            guard await self.slots.enter(service) else { return }
+            guard await self.slots.acquireUnlessCancelled(key: service) else { return }
             let result = await round.run(from: start)
-            self.slots.leave(service)
+            self.slots.release(key: service)
             router.loop.execute { self.finish(result, from: start, in: shard, term, router) }
         }
     }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 import SignOn
 
@@ -82,12 +83,10 @@ struct SignatureVerifier: Sendable {
 
     /// Newer versions of xmlsec1 print the buffer as lines of hexadecimal digits.
     private static func hexDecoded(_ text: Data) throws(SignOnError) -> Data {
-        let characters = text.filter { $0 != UInt8(ascii: "\n") }
-        let digits = characters.compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-        guard digits.count == characters.count, digits.count.isMultiple(of: 2) else {
+        guard let bytes = Hexadecimal.bytes(text.filter { $0 != UInt8(ascii: "\n") }) else {
             throw .unavailable("this version of xmlsec1 reports in an unknown format")
         }
-        return Data(stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) })
+        return Data(bytes)
     }
 
     private static func step(to element: XMLElement) -> String {

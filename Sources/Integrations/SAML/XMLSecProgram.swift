@@ -1,6 +1,7 @@
 import CSAML
 import Foundation
 import Glibc
+import Semaphores
 import SignOn
 
 /// Runs `xmlsec1`, a few processes at a time. Its input and output are files in memory, so nothing reaches the disk.
@@ -19,8 +20,7 @@ actor XMLSecProgram {
 
     private let path: String
     private var knownVersion: String?
-    private var running = 0
-    private var waiting: [CheckedContinuation<Void, Never>] = []
+    private let turns = AsyncSemaphore(limit: XMLSecProgram.maxRunning)
 
     private init?() {
         let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "/usr/local/bin:/usr/bin").split(separator: ":")
@@ -40,8 +40,10 @@ actor XMLSecProgram {
 
     /// Returns the standard output, or nil if the program reports a failure.
     func run(_ arguments: [String], input: [UInt8] = [], extra: [UInt8] = []) async throws(SignOnError) -> [UInt8]? {
-        try await self.takeTurn()
-        defer { self.endTurn() }
+        guard await self.turns.acquire(waitingMax: Self.maxWaiting) else {
+            throw .unavailable("too many signatures wait to be verified")
+        }
+        defer { self.turns.release() }
         let (input, output, extra) = (try MemoryFile(input), try MemoryFile([]), try MemoryFile(extra))
         let process = try self.spawn(arguments, input: input, output: output, extra: extra)
         // An unstructured task is not cancelled with the request, so the process is always reaped.
@@ -72,21 +74,6 @@ actor XMLSecProgram {
             if ContinuousClock.now > deadline { kill(process, SIGKILL) }
             try? await Task.sleep(for: .milliseconds(5))
         }
-    }
-
-    private func takeTurn() async throws(SignOnError) {
-        if self.running < Self.maxRunning {
-            self.running += 1
-            return
-        }
-        guard self.waiting.count < Self.maxWaiting else {
-            throw .unavailable("too many signatures wait to be verified")
-        }
-        await withCheckedContinuation { self.waiting.append($0) }
-    }
-
-    private func endTurn() {
-        if self.waiting.isEmpty { self.running -= 1 } else { self.waiting.removeFirst().resume() }
     }
 }
 

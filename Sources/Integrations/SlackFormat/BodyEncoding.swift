@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// Converts the bytes that scripts send to UTF-8.
 enum BodyEncoding {
     /// The names under which Windows and Java declare what they send as Windows-1252, and names of UTF-8.
@@ -64,15 +66,6 @@ enum BodyEncoding {
         (0x80...0x9F).contains(byte) ? Self.windowsBlock[Int(byte - 0x80)] : Unicode.Scalar(byte)
     }
 
-    static func hexDigit(_ byte: UInt8) -> UInt8? {
-        switch byte {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): byte - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): byte - UInt8(ascii: "a") + 10
-        case UInt8(ascii: "A")...UInt8(ascii: "F"): byte - UInt8(ascii: "A") + 10
-        default: nil
-        }
-    }
-
     /// Decodes a form's value. A percent sign that starts no escape is kept.
     static func percentDecoded(_ value: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         var bytes: [UInt8] = []
@@ -80,8 +73,9 @@ enum BodyEncoding {
         var place = value.startIndex
         while place < value.endIndex {
             let byte = value[place]
-            if byte == UInt8(ascii: "%"), place + 2 < value.endIndex, let high = Self.hexDigit(value[place + 1]),
-                let low = Self.hexDigit(value[place + 2])
+            if byte == UInt8(ascii: "%"), place + 2 < value.endIndex,
+                let high = Hexadecimal.value(of: value[place + 1]),
+                let low = Hexadecimal.value(of: value[place + 2])
             {
                 bytes.append(high << 4 | low)
                 place += 3

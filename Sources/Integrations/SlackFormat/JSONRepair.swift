@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// Repairs JSON that a script made by pasting text between quotes. It runs in linear time.
 ///
 /// It handles raw line breaks, backslashes that start no escape, half surrogate pairs, single quotes and trailing commas.
@@ -45,7 +47,7 @@ package struct JSONRepair {
             self.write("\"", for: 1)
         case (Self.doubleQuote, _): self.write("\\\"", for: 1)
         case (Self.backslash, _): self.escape()
-        case (0..<0x20, _): self.write("\\u00\(byte < 0x10 ? "0" : "")\(String(byte, radix: 16))", for: 1)
+        case (0..<0x20, _): self.write("\\u00" + Hexadecimal.text([byte]), for: 1)
         default: self.copy(1)
         }
     }
@@ -97,7 +99,7 @@ package struct JSONRepair {
         guard self.byte(place) == Self.backslash, self.byte(place + 1) == UInt8(ascii: "u") else { return nil }
         var unit: UInt16 = 0
         for offset in 2..<6 {
-            guard let digit = BodyEncoding.hexDigit(self.byte(place + offset)) else { return nil }
+            guard let digit = Hexadecimal.value(of: self.byte(place + offset)) else { return nil }
             unit = unit << 4 | UInt16(digit)
         }
         return unit

@@ -30,7 +30,7 @@ struct ChunkFolder: Sendable {
     }
 
     func folder(of shard: ShardID, _ part: UInt8) -> String {
-        "\(self.folder(of: shard))/\(part < 16 ? "0" : "")\(String(part, radix: 16))"
+        "\(self.folder(of: shard))/\(Hexadecimal.text([part]))"
     }
 
     func path(_ digest: Digest, of shard: ShardID) -> String {

@@ -10,19 +10,4 @@ extension Digest {
         }
         self.init(words: (words[0], words[1], words[2], words[3]))
     }
-
-    /// What `description` gives; nil for anything else.
-    package init?(hexadecimal text: String) {
-        guard text.utf8.count == 64, text.utf8.allSatisfy({ (48...57).contains($0) || (97...102).contains($0) }) else {
-            return nil
-        }
-        var rest = Substring(text)
-        var words: [UInt64] = []
-        while !rest.isEmpty {
-            guard let word = UInt64(rest.prefix(16), radix: 16) else { return nil }
-            words.append(word)
-            rest = rest.dropFirst(16)
-        }
-        self.init(words: (words[0], words[1], words[2], words[3]))
-    }
 }

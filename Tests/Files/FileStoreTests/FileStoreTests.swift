@@ -141,20 +141,6 @@ extension FileCluster {
         await cluster.end()
     }
 
-    @Test func `a gate lets in as many bytes as there is room for, in order`() async throws {
-        let gate = ByteGate(bytes: 10, waitingBytesMax: 10)
-        #expect(await gate.enter(6))
-        async let second = gate.enter(6)
-        try await Task.sleep(for: .milliseconds(20))
-        // Would fit, and does not overtake; the next finds too many waiting.
-        async let third = gate.enter(4)
-        try await Task.sleep(for: .milliseconds(20))
-        #expect(await !gate.enter(1))
-        gate.leave(6)
-        #expect(await second)
-        #expect(await third)
-    }
-
     @Test func `foreign bytes are refused`() throws {
         let parcel = ChunkParcel(shard: self.shard, bytes: [1, 2, 3])
         #expect(try ChunkParcel(encoded: parcel.encoded).bytes == [1, 2, 3])

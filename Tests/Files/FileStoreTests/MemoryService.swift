@@ -49,7 +49,7 @@ final class MemoryService: ObjectTransport {
             case "PUT":
                 state.objects[key] = (state.garbles ? request.body.reversed() : request.body, FileCluster.now)
                 return ObjectReply(
-                    status: 200, headers: ["etag": "\"\(Hex.text(Insecure.MD5.hash(data: request.body)))\""])
+                    status: 200, headers: ["etag": "\"\(Hexadecimal.text(Insecure.MD5.hash(data: request.body)))\""])
             case "DELETE":
                 state.objects[key] = nil
                 return ObjectReply(status: 204)

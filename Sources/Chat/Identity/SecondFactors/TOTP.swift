@@ -55,13 +55,7 @@ package enum TOTP {
 
     /// Some apps decode the URL before they split it, so delimiters become spaces.
     private static func escape(_ text: String) -> String {
-        text.utf8.map { byte in
-            let character = Character(Unicode.Scalar(byte))
-            if byte < 0x80, character.isLetter || character.isNumber || "-._~".contains(character) {
-                return String(character)
-            }
-            if ":/?#&=%+;".utf8.contains(byte) { return "%20" }
-            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-        }.joined()
+        let bytes = text.utf8.map { ":/?#&=%+;".utf8.contains($0) ? UInt8(ascii: " ") : $0 }
+        return PercentCode.encode(String(decoding: bytes, as: UTF8.self))
     }
 }

@@ -35,10 +35,7 @@ struct BotCommandRoutes: Sendable {
 
     private func listCommands(_ call: RestCall) async throws -> RestAnswer {
         let bots = try await self.actions.offers(to: try call.actor, call.consistency)
-        return .json { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
+        return .onePage { writer in
             for bot in bots {
                 for command in bot.commands {
                     writer.beginObject()
@@ -49,9 +46,6 @@ struct BotCommandRoutes: Sendable {
                     writer.endObject()
                 }
             }
-            writer.endArray()
-            writer.nullField("next_cursor")
-            writer.endObject()
         }
     }
 

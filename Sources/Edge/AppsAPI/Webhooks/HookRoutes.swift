@@ -85,10 +85,7 @@ struct HookRoutes: Sendable {
         }
         guard let channel = ChannelID(text) else { throw Problem(.notFound) }
         let hooks = try await self.actions.incomingHooks(of: channel, viewer: try call.actor, call.consistency)
-        return .json { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
+        return .onePage { writer in
             for (hook, lostRight) in hooks {
                 writer.beginObject()
                 writer.field("id", HookPlace(channel, hook.id).description)
@@ -100,10 +97,6 @@ struct HookRoutes: Sendable {
                 writer.field("created_at", hook.createdAt)
                 writer.endObject()
             }
-            writer.endArray()
-            writer.key("next_cursor")
-            writer.null()
-            writer.endObject()
         }
     }
 }

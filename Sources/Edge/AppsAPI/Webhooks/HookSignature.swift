@@ -1,3 +1,4 @@
+import ClusterModel
 import Crypto
 import HTTPTypes
 import RouteKit
@@ -26,16 +27,7 @@ struct HookSignature: Sendable {
     }
 
     private var code: [UInt8]? {
-        let digits = Array(self.text.utf8.dropFirst(Self.start.utf8.count))
-        guard self.text.hasPrefix(Self.start), digits.count == 2 * SHA256.byteCount else { return nil }
-        var code: [UInt8] = []
-        for place in stride(from: 0, to: digits.count, by: 2) {
-            guard let byte = UInt8(String(decoding: digits[place..<(place + 2)], as: UTF8.self), radix: 16) else {
-                return nil
-            }
-            code.append(byte)
-        }
-        return code
+        self.text.hasPrefix(Self.start) ? Hexadecimal.bytes(self.text.utf8.dropFirst(Self.start.utf8.count)) : nil
     }
 }
 

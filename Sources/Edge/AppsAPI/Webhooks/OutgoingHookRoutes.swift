@@ -69,15 +69,9 @@ struct OutgoingHookRoutes: Sendable {
         }
         let found = try await self.actions.outgoingHooks(of: channel, viewer: try call.actor, call.consistency)
         let queues = await self.queues(of: found)
-        return .json { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
+        // A person has a hundred at most, and a workspace a thousand: all of them are one page.
+        return .onePage { writer in
             for view in found { writer.outgoingHook(view, queue: queues[view.hook.id]) }
-            writer.endArray()
-            // A person has a hundred at most, and a workspace a thousand: all of them are one page.
-            writer.nullField("next_cursor")
-            writer.endObject()
         }
     }
 

@@ -103,14 +103,8 @@ struct PasskeyRoutes: Sendable {
     /// Oldest first. They fit on one page.
     private func listPasskeys(_ call: RestCall) async throws -> RestAnswer {
         let passkeys = try await self.actions.chat.secondFactors(of: try call.actor.user).passkeys
-        return .json { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
+        return .onePage { writer in
             for passkey in passkeys { writer.passkey(passkey) }
-            writer.endArray()
-            writer.nullField("next_cursor")
-            writer.endObject()
         }
     }
 }

@@ -6,7 +6,6 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import JSON
-import ObjectProtocol
 import RouteKit
 import UseCases
 

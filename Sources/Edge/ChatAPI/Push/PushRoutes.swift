@@ -47,14 +47,8 @@ struct PushRoutes: Sendable {
 
     private func list(_ call: RestCall) async throws -> RestAnswer {
         let devices = try await self.devices(of: try call.actor.user, call.consistency)
-        return .json { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
+        return .onePage { writer in
             for device in devices { writer.device(device) }
-            writer.endArray()
-            writer.nullField("next_cursor")
-            writer.endObject()
         }
     }
 

@@ -17,15 +17,11 @@ struct DraftRoutes: Sendable {
         [
             RestRoute(.get, "/v1/users/me/drafts", .bearer(.read), doc: .listDrafts) { call in
                 let drafts = try await self.actions.visibleDrafts(of: try call.actor, call.consistency)
-                return await .json(texts: drafts.reduce(0) { $0 + $1.text.utf8.count }) { writer in
-                    writer.beginObject()
-                    writer.key("items")
-                    writer.beginArray()
-                    for draft in drafts { writer.draft(draft) }
-                    writer.endArray()
-                    // A hundred at most: all of them are one page.
-                    writer.nullField("next_cursor")
-                    writer.endObject()
+                // A hundred at most: all of them are one page.
+                return await .json(texts: drafts.reduce(0) { $0 + $1.text.utf8.count }) {
+                    $0.onePage { writer in
+                        for draft in drafts { writer.draft(draft) }
+                    }
                 }
             },
             RestRoute(.put, "/v1/users/me/drafts/:channel_id", .bearer(.write), doc: .putDraft) {

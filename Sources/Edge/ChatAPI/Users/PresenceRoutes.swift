@@ -47,14 +47,8 @@ struct PresenceRoutes: Sendable {
         let users = names.compactMap { UserID(String($0)) }
         let visible = try await PresenceChanges(self.actions.chat).visible(users, to: try call.actor)
         let states = await self.actions.chat.presence.states(of: visible)
-        return .json { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
+        return .onePage { writer in
             for state in states { writer.presence(state) }
-            writer.endArray()
-            writer.nullField("next_cursor")
-            writer.endObject()
         }
     }
 }

@@ -17,15 +17,9 @@ struct ReminderRoutes: Sendable {
             RestRoute(.get, "/v1/reminders", .bearer(.read), doc: .listReminders) { call in
                 let query = ListReminders(try call.actor.user)
                 let reminders = try await self.actions.answer(query, call.consistency)
-                return .json { writer in
-                    writer.beginObject()
-                    writer.key("items")
-                    writer.beginArray()
+                // A hundred at most: all of them are one page.
+                return .onePage { writer in
                     for reminder in reminders { writer.reminder(reminder) }
-                    writer.endArray()
-                    // A hundred at most: all of them are one page.
-                    writer.nullField("next_cursor")
-                    writer.endObject()
                 }
             },
             RestRoute(.post, "/v1/reminders", .bearer(.write), doc: .setReminder) { try await self.setReminder($0) },

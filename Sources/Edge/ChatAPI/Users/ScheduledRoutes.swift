@@ -18,15 +18,9 @@ struct ScheduledRoutes: Sendable {
             RestRoute(.get, "/v1/scheduled", .bearer(.read), doc: .listScheduled) { call in
                 let query = ListScheduled(try call.actor.user)
                 let messages = try await self.actions.answer(query, call.consistency)
-                return .json { writer in
-                    writer.beginObject()
-                    writer.key("items")
-                    writer.beginArray()
+                // Twenty at most: all of them are one page.
+                return .onePage { writer in
                     for message in messages { writer.scheduled(message) }
-                    writer.endArray()
-                    // Twenty at most: all of them are one page.
-                    writer.nullField("next_cursor")
-                    writer.endObject()
                 }
             },
             RestRoute(.post, "/v1/scheduled", .bearer(.write), doc: .schedule) { try await self.schedule($0) },

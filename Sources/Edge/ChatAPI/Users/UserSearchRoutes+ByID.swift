@@ -21,19 +21,13 @@ extension UserSearchRoutes {
         }
         let people = try await self.actions.profiles(
             of: names.compactMap { UserID($0) }, viewer: actor, call.consistency)
-        return .json { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
+        return .onePage { writer in
             for person in people {
                 writer.user(
                     person.user, person.profile, bot: self.actions.bot(person.user.id),
                     hasSecondFactor: self.actions.hasSecondFactor(person.user.id),
                     view: UserView(of: person.user.id, by: actor))
             }
-            writer.endArray()
-            writer.nullField("next_cursor")
-            writer.endObject()
         }
     }
 }

@@ -15,7 +15,7 @@ extension NewFile {
         let type = fields.optionalString("content_type") ?? "application/octet-stream"
         if let error = Self.error(inContentType: type) { fields.refuse("content_type", error) }
         let hash = fields.optionalString("sha256")
-        let sha256 = hash.flatMap(Digest.init(hexadecimal:))
+        let sha256 = hash.flatMap { Digest(hexadecimal: $0.lowercased()) }
         if hash != nil, sha256 == nil { fields.refuse("sha256", .invalidFormat("must have 64 hexadecimal digits")) }
         let place = Self.place(&fields)
         if let problem = fields.problem { throw problem }
@@ -32,16 +32,5 @@ extension NewFile {
             fields.refuse("purpose", .notAllowedValue("must be 'avatar' or 'emoji'; omit it for a file in a channel"))
             return nil
         }
-    }
-}
-
-extension Digest {
-    /// - Returns: nil for anything but 64 hexadecimal digits.
-    package init?(hexadecimal text: String) {
-        guard text.utf8.count == 64, text.utf8.allSatisfy({ Character(UnicodeScalar($0)).isHexDigit }) else {
-            return nil
-        }
-        func word(_ place: Int) -> UInt64 { UInt64(text.dropFirst(place * 16).prefix(16), radix: 16) ?? 0 }
-        self.init(words: (word(0), word(1), word(2), word(3)))
     }
 }

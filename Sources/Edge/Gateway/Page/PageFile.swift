@@ -1,4 +1,5 @@
 import CPage
+import ClusterModel
 import Crypto
 import HTTPTypes
 import Hummingbird
@@ -32,10 +33,7 @@ struct PageFile: Sendable {
     }
 
     static func hash(_ bytes: some Sequence<UInt8>) -> String {
-        SHA256.hash(data: Array(bytes)).prefix(12).map { byte in
-            let digits = String(byte, radix: 16)
-            return digits.count == 1 ? "0" + digits : digits
-        }.joined()
+        Hexadecimal.text(SHA256.hash(data: Array(bytes)).prefix(12))
     }
 
     private static func compress(_ bytes: ByteBuffer) -> ByteBuffer? {

@@ -1,6 +1,6 @@
 import ChatModel
+import ClusterModel
 import HTTPTypes
-import ObjectProtocol
 import UseCases
 
 /// How a browser may treat a file: as little as possible of what somebody uploaded runs or is shown on the page's origin.

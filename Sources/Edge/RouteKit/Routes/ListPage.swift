@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import HTTPTypes
 import Identity
 import JSON
 
@@ -51,5 +52,25 @@ package struct ListPage: Sendable {
         case nil: break
         }
         writer.endObject()
+    }
+}
+
+extension RestAnswer {
+    /// A list that is short enough to have no second page.
+    package static func onePage(_ writeItems: (inout JSONWriter) -> Void) -> RestAnswer {
+        .json { $0.onePage(writeItems) }
+    }
+}
+
+extension JSONWriter {
+    /// `{"items":[…],"next_cursor":null}`
+    package mutating func onePage(_ writeItems: (inout JSONWriter) -> Void) {
+        self.beginObject()
+        self.key("items")
+        self.beginArray()
+        writeItems(&self)
+        self.endArray()
+        self.nullField("next_cursor")
+        self.endObject()
     }
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Crypto
 import ObjectProtocol
 
@@ -13,12 +14,12 @@ package struct BucketStore: ArchiveStore {
     package func create() {}
 
     package func put(_ bytes: [UInt8], at name: String) async throws {
-        let sha256 = try await ArchiveThreads.run { Hex.text(SHA256.hash(data: bytes)) }
+        let sha256 = try await ArchiveThreads.run { Hexadecimal.text(SHA256.hash(data: bytes)) }
         do { try await self.client.put(bytes, sha256: sha256, at: name) } catch { throw self.failure(error) }
     }
 
     package func putIfAbsent(_ bytes: [UInt8], at name: String) async throws {
-        let sha256 = Hex.text(SHA256.hash(data: bytes))
+        let sha256 = Hexadecimal.text(SHA256.hash(data: bytes))
         do { try await self.client.putIfAbsent(bytes, sha256: sha256, at: name) } catch { throw self.failure(error) }
     }
 

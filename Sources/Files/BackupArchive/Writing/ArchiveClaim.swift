@@ -1,4 +1,5 @@
 import ClusterModel
+import Semaphores
 
 /// One process's right to change a cluster's part of an archive. The lease cannot give it: a copy of the cluster has a
 /// lease too.
@@ -41,7 +42,7 @@ package actor ArchiveClaim {
     package static let pollInterval = Duration.seconds(2)
 
     private let cluster: ClusterArchive
-    private let serial = SerialLock()
+    private let serial = AsyncSemaphore(limit: 1)
     private var number: UInt64 = 0
     /// nil unless this process holds `number`.
     private var record: Record?
@@ -59,8 +60,8 @@ package actor ArchiveClaim {
     ///
     /// - Parameter timeout: how long to wait for a holder that has not released the archive.
     package func take(timeout: Duration = .seconds(10)) async throws {
-        await self.serial.lock()
-        defer { self.serial.unlock() }
+        await self.serial.acquire()
+        defer { self.serial.release() }
         var number = try await self.lastNumber()
         let last = number == 0 ? .empty : try await self.read(number)
         if number == self.number, let record, last == .record(record) { return }
@@ -92,22 +93,22 @@ package actor ArchiveClaim {
 
     /// Throws `missing` if the archive was emptied, or if another process has held it since. Writes no new claim.
     package func check() async throws {
-        await self.serial.lock()
-        defer { self.serial.unlock() }
+        await self.serial.acquire()
+        defer { self.serial.release() }
         try await self.requireOwnRecord()
     }
 
     /// Whether another process has taken the next number. `renew` then answers it, or throws.
     package func isContested() async throws -> Bool {
-        await self.serial.lock()
-        defer { self.serial.unlock() }
+        await self.serial.acquire()
+        defer { self.serial.release() }
         guard self.record != nil else { return false }
         return try await self.read(self.number + 1) != .empty
     }
 
     private func advance(to kind: Kind) async throws {
-        await self.serial.lock()
-        defer { self.serial.unlock() }
+        await self.serial.acquire()
+        defer { self.serial.release() }
         try await self.requireOwnRecord()
         let record = self.attempt.flatMap { $0.kind == kind ? $0 : nil } ?? Record(kind)
         self.attempt = record

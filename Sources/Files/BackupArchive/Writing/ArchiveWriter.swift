@@ -1,4 +1,5 @@
 import ClusterModel
+import Semaphores
 
 /// What a writer finds in its archive, and does about it.
 package enum ArchiveEvent: Hashable, Sendable {
@@ -27,7 +28,7 @@ package actor ArchiveWriter {
     var isOvertaken = false
     private(set) var shards: [ShardID: ShardArchiver] = [:]
     private var checkCount = 0
-    private let saving = SerialLock()
+    private let saving = AsyncSemaphore(limit: 1)
 
     /// Continues from the archive's last point. Throws `wrongKey` or `foreignKey` if the archive has another key.
     ///
@@ -167,8 +168,8 @@ package actor ArchiveWriter {
 
     package func saveNotes() async throws {
         guard let claim else { return }
-        await self.saving.lock()
-        defer { self.saving.unlock() }
+        await self.saving.acquire()
+        defer { self.saving.release() }
         try await claim.check()
         self.advanceAges(to: .now)
         try await self.cluster.put(self.notes, at: self.cluster.names.notes)

@@ -2,6 +2,7 @@ import ClusterModel
 import FileChunks
 import Projections
 import Raft
+import Semaphores
 
 import struct Crypto.SHA256
 
@@ -24,7 +25,7 @@ package actor ShardArchiver {
     private var distrustedChunks: Set<ChunkID> = []
     /// When this writer began `chain`.
     private var beganAt: ContinuousClock.Instant?
-    private let serial = SerialLock()
+    private let serial = AsyncSemaphore(limit: 1)
 
     static let pieceBytes = 2 << 20
     static let segmentBytes = 1 << 20
@@ -47,8 +48,8 @@ package actor ShardArchiver {
         _ file: SnapshotFile, incarnation: GroupIncarnation, at now: Timestamp,
         read: @Sendable (_ offset: UInt64) async throws -> [UInt8]
     ) async throws -> Chain {
-        await self.serial.lock()
-        defer { self.serial.unlock() }
+        await self.serial.acquire()
+        defer { self.serial.release() }
         let (store, names) = (self.cluster.store, self.cluster.names)
         if let abandoned { try await store.remove(all: store.names("\(names.bases(self.shard))\(abandoned)-")) }
         // Expiry relies on the order of the chains, so it must hold even if the clock has gone back.
@@ -88,8 +89,8 @@ package actor ShardArchiver {
     /// Each call writes at least one object. After a failure, `chain` tells how far it got.
     @discardableResult
     package func append(_ entries: [Entry]) async throws -> Chain {
-        await self.serial.lock()
-        defer { self.serial.unlock() }
+        await self.serial.acquire()
+        defer { self.serial.release() }
         var chain = try self.requireChain()
         guard entries.follow(chain.lastIndex) else {
             throw ArchiveError.invalidInput("the entries of shard \(self.shard) do not follow index \(chain.lastIndex)")
@@ -119,8 +120,8 @@ package actor ShardArchiver {
         _ digests: [Digest], fetch: @escaping @Sendable (Digest) async throws -> [UInt8]?
     ) async throws -> [Digest] {
         guard !digests.isEmpty else { return [] }
-        await self.serial.lock()
-        defer { self.serial.unlock() }
+        await self.serial.acquire()
+        defer { self.serial.release() }
         let (chain, cluster) = (try self.requireChain(), self.cluster)
         let chunks = try await ArchiveThreads.run {
             Set(digests).map { (digest: $0, id: cluster.envelope.chunkID($0)) }
@@ -165,8 +166,8 @@ package actor ShardArchiver {
 
     /// - Returns: the number of objects that were removed.
     func removeChains(before oldest: ChainID, live: [Digest]) async throws -> Int {
-        await self.serial.lock()
-        defer { self.serial.unlock() }
+        await self.serial.acquire()
+        defer { self.serial.release() }
         let newest = self.chain?.id ?? oldest
         self.storedChunks = nil
         return try await self.cluster.removeChains(

@@ -56,7 +56,7 @@ package struct BucketClient: Sendable {
         try await self.retrying { () throws(BucketFailure) in
             let reply = try await self.send("PUT", key, headers: [checksum], body: bytes, sha256: sha256)
             guard reply.isSuccess else { throw self.failure(reply) }
-            if reply.confirmsUpload(md5: Hex.text(md5)) { return }
+            if reply.confirmsUpload(md5: Hexadecimal.text(md5)) { return }
             switch try await self.read(key, sha256: sha256, bytesMax: bytes.count) {
             case .found: return
             case .missing: throw .notFromStore("PUT returned \(reply.status), but the object does not exist")
@@ -80,7 +80,7 @@ package struct BucketClient: Sendable {
             if reply.status == 409 { throw .busy("409 another request is writing the same object") }
             if reply.status == 412 { return }
             guard reply.isSuccess else { throw self.failure(reply) }
-            if reply.confirmsUpload(md5: Hex.text(md5)) { return }
+            if reply.confirmsUpload(md5: Hexadecimal.text(md5)) { return }
             guard try await self.find(key) != nil else {
                 throw .notFromStore("PUT returned \(reply.status), but the object does not exist")
             }
@@ -147,7 +147,7 @@ package struct BucketClient: Sendable {
     // MARK: Single attempts
 
     private func read(_ key: String, sha256: String, bytesMax: Int) async throws(BucketFailure) -> StoredObject {
-        try await self.read(key, bytesMax: bytesMax) { Hex.text(SHA256.hash(data: $0)) == sha256 }
+        try await self.read(key, bytesMax: bytesMax) { Hexadecimal.text(SHA256.hash(data: $0)) == sha256 }
     }
 
     private func read(

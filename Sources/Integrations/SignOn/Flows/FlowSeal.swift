@@ -63,16 +63,14 @@ struct PendingLink: Hashable, Sendable {
 
 /// Signs and encrypts the parts of a flow, so that any node can continue it and none stores it.
 struct FlowSeal: Sendable {
-    private static let macBytes = 16
-    private static let stateCharacters = 76
     private static let sealedCharactersMax = 2_048
     private static let nobody = UserID(high: 0, low: 0)
 
-    private let macKey: SymmetricKey
+    private let signer: TokenSigner
     private let boxKey: SymmetricKey
 
     init(_ secrets: ClusterSecrets) {
-        self.macKey = secrets.derivedKey(for: "roost sign-on state 1")
+        self.signer = TokenSigner(secrets, purpose: "roost sign-on state 1", claimBytes: 41...41)
         self.boxKey = secrets.derivedKey(for: "roost sign-on box 1")
     }
 
@@ -83,16 +81,14 @@ struct FlowSeal: Sendable {
         writer.write(state.expiresAt.milliseconds)
         writer.write(state.wantsNewAccount)
         writer.write(state.linkedUser ?? Self.nobody)
-        let claim = state.id + writer.bytes
-        return Base64.encode(claim + self.mac("state", provider, claim).prefix(Self.macBytes), .url)
+        return self.signer.token(for: state.id + writer.bytes) { Self.message("state", provider, $0) }
     }
 
     /// - Returns: nil for a text that is forged or of another provider. The caller checks the time.
     func state(_ text: String, provider: String) -> FlowState? {
-        guard text.utf8.count == Self.stateCharacters, let bytes = Base64.decode(text.utf8, .url) else { return nil }
-        let claim = Array(bytes.dropLast(Self.macBytes))
-        let mac = Array(self.mac("state", provider, claim).prefix(Self.macBytes))
-        guard ConstantTime.equal(mac, Array(bytes.suffix(Self.macBytes))) else { return nil }
+        guard let claim = self.signer.claim(of: text, signing: { Self.message("state", provider, $0) }) else {
+            return nil
+        }
         var reader = ByteReader(Array(claim.dropFirst(FlowState.idBytes)))
         guard let end = try? reader.read(Int64.self), let isNew = try? reader.read(Bool.self),
             let user = try? reader.read(UserID.self)
@@ -105,12 +101,12 @@ struct FlowSeal: Sendable {
     func flow(_ state: FlowState, provider: String, urls: ProviderURLs) -> SignOnFlow {
         SignOnFlow(
             urls: urls, state: self.text(of: state, provider: provider),
-            nonce: "_" + Base64.encode(self.mac("nonce", provider, state.id), .url),
-            verifier: Base64.encode(self.mac("verifier", provider, state.id), .url))
+            nonce: "_" + Base64.encode(self.signer.code(of: Self.message("nonce", provider, state.id)), .url),
+            verifier: Base64.encode(self.signer.code(of: Self.message("verifier", provider, state.id)), .url))
     }
 
-    private func mac(_ purpose: String, _ provider: String, _ bytes: [UInt8]) -> [UInt8] {
-        Array(HMAC<SHA256>.authenticationCode(for: Array("\(purpose) \(provider) ".utf8) + bytes, using: self.macKey))
+    private static func message(_ purpose: String, _ provider: String, _ bytes: [UInt8]) -> [UInt8] {
+        Array("\(purpose) \(provider) ".utf8) + bytes
     }
 
     // MARK: Cookie

@@ -118,10 +118,8 @@ extension SlackEncoder {
 extension MessageID {
     /// For `client_msg_id`, by which apps recognize a person's message and drop a repeated one.
     fileprivate var uuid: String {
-        let digits = [self.channel.high ^ self.channel.low, self.seq].flatMap { word in
-            stride(from: 60, through: 0, by: -4).map { String(word >> UInt64($0) & 15, radix: 16) }
-        }
-        return [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { digits[$0].joined() }.joined(separator: "-")
+        let digits = Array(Hexadecimal.text(self.channel.high ^ self.channel.low) + Hexadecimal.text(self.seq))
+        return [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { String(digits[$0]) }.joined(separator: "-")
     }
 }
 

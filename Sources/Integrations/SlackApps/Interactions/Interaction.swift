@@ -178,10 +178,7 @@ extension UInt64 {
     static func randomNonZero() -> UInt64 { .random(in: 1 ... .max) }
 
     /// 16 digits.
-    var paddedHex: String {
-        let digits = String(self, radix: 16, uppercase: true)
-        return String(repeating: "0", count: 16 - digits.count) + digits
-    }
+    var paddedHex: String { Hexadecimal.text(self).uppercased() }
 }
 
 extension Surface {

@@ -1,7 +1,6 @@
 import ChatModel
 import ClientProtocol
 import ClusterModel
-import Crypto
 import Identity
 import JSON
 
@@ -69,34 +68,24 @@ struct InteractionTokens: Sendable {
         case expired
     }
 
-    private static let macBytes = 16
-
-    private let key: SymmetricKey
+    private let signer: TokenSigner
     private let lifeMilliseconds: Int64
 
     init(_ purpose: Purpose, _ secrets: ClusterSecrets) {
-        self.key = secrets.derivedKey(
-            for: purpose == .trigger ? "roost interaction trigger 1" : "roost interaction response 1")
+        self.signer = TokenSigner(
+            secrets, purpose: purpose == .trigger ? "roost interaction trigger 1" : "roost interaction response 1",
+            claimBytes: 0...368, mac: .first)
         // Slack gives a trigger 3 seconds. Here it must also outlast an election, and clocks that differ a little.
         self.lifeMilliseconds = purpose == .trigger ? 30_000 : 30 * 60_000
     }
 
-    func token(for claim: InteractionClaim) -> String {
-        let bytes = claim.encoded
-        return Base64.encode(self.mac(bytes) + bytes, .url)
-    }
+    func token(for claim: InteractionClaim) -> String { self.signer.token(for: claim.encoded) }
 
     func claim(of token: String, at now: Timestamp) throws(Failure) -> InteractionClaim {
-        guard token.utf8.count <= 512, let bytes = Base64.decode(token.utf8, .url) else { throw .invalid }
-        let signed = Array(bytes.dropFirst(Self.macBytes))
-        guard ConstantTime.equal(self.mac(signed), Array(bytes.prefix(Self.macBytes))),
-            let claim = try? InteractionClaim(encoded: signed)
-        else { throw .invalid }
+        guard let bytes = self.signer.claim(of: token), let claim = try? InteractionClaim(encoded: bytes) else {
+            throw .invalid
+        }
         guard now < claim.at.advanced(byMilliseconds: self.lifeMilliseconds) else { throw .expired }
         return claim
-    }
-
-    private func mac(_ bytes: [UInt8]) -> [UInt8] {
-        Array(HMAC<SHA256>.authenticationCode(for: bytes, using: self.key).prefix(Self.macBytes))
     }
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Crypto
 import FoundationEssentials
 
@@ -30,7 +31,7 @@ struct SignedRequest: Sendable {
         var code = HMAC<SHA256>(key: SymmetricKey(data: Array(secret.utf8)))
         code.update(data: Array("v0:\(seconds):".utf8))
         code.update(data: self.body)
-        let signature = code.finalize().map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        let signature = Hexadecimal.text(code.finalize())
         return self.unsignedHeaders + [
             ("Accept", "application/json, */*"), ("X-Slack-Request-Timestamp", "\(seconds)"),
             ("X-Slack-Signature", "v0=\(signature)"),

@@ -105,7 +105,7 @@ struct FileWorld: Sendable {
         _ method: HTTPRequest.Method, _ upload: Upload, _ query: [(String, String)] = [], _ bytes: [UInt8] = [],
         headers: [HTTPField.Name: String] = [:]
     ) async throws -> RestReply {
-        let hash = headers[.contentHash] ?? Hex.text(SHA256.hash(data: bytes))
+        let hash = headers[.contentHash] ?? Hexadecimal.text(SHA256.hash(data: bytes))
         let time = self.node.service.now
         let date = CalendarTime(time).text.filter { $0 != "-" && $0 != ":" }.prefix(15) + "Z"
         var fields = headers

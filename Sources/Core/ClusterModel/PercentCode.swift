@@ -1,14 +1,4 @@
-// Bytes as S3 writes them into headers, addresses and documents.
-
-package enum Hex {
-    private static let digits = Array("0123456789abcdef".utf8)
-
-    package static func text(_ bytes: some Sequence<UInt8>) -> String {
-        String(decoding: bytes.flatMap { [Self.digits[Int($0 >> 4)], Self.digits[Int($0 & 15)]] }, as: UTF8.self)
-    }
-}
-
-/// RFC 3986 as Signature V4 wants it: everything but unreserved characters is escaped, with capital digits.
+/// RFC 3986: everything but unreserved characters is escaped, with capital digits.
 package enum PercentCode {
     private static let digits = Array("0123456789ABCDEF".utf8)
 
@@ -35,7 +25,8 @@ package enum PercentCode {
                 result.append(byte)
                 continue
             }
-            guard let high = bytes.next().flatMap(Self.value), let low = bytes.next().flatMap(Self.value) else {
+            guard let high = bytes.next().flatMap(Hexadecimal.value), let low = bytes.next().flatMap(Hexadecimal.value)
+            else {
                 return nil
             }
             result.append(high << 4 | low)
@@ -51,9 +42,5 @@ package enum PercentCode {
             true
         default: false
         }
-    }
-
-    private static func value(_ byte: UInt8) -> UInt8? {
-        Character(UnicodeScalar(byte)).hexDigitValue.map { UInt8($0) }
     }
 }
