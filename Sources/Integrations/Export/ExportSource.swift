@@ -64,7 +64,7 @@ extension JSONObject {
         self.init(fields.compactMap { name, value in value.map { Member(name: name, value: $0) } })
     }
 
-    mutating func add(_ fields: KeyValuePairs<String, JSONValue?>) {
+    mutating func append(_ fields: KeyValuePairs<String, JSONValue?>) {
         self.members += JSONObject(fields: fields).members
     }
 

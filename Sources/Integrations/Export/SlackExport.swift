@@ -78,10 +78,10 @@ package final class SlackExport {
             "members": .strings(members), "pins": .list(pins),
         ])
         if list != "dms", isHidden {
-            entry.add(["name": .string(folder)])
+            entry.append(["name": .string(folder)])
         } else if list != "dms" {
             let creator = SlackID.form(of: channel.text("created_by"))
-            entry.add([
+            entry.append([
                 "name": .string(folder), "creator": .string(creator),
                 "roost_name": isDirect ? nil : channel["name"],
                 "is_archived": .bool(channel.time("archived_at") != nil), "is_general": .bool(false),

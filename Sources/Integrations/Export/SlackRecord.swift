@@ -26,10 +26,10 @@ struct SlackRecord {
         let own = threads.thread(of: message.text("id"))
         let parent = threads.thread(of: message.text("thread_id"))
         let author = SlackID.form(of: message.text("user_id"))
-        self.json.add(["ts": SlackClock.text(time)])
+        self.json.append(["ts": SlackClock.text(time)])
         guard message.time("deleted_at") == nil else {
             guard let own else { return nil }
-            self.json.add([
+            self.json.append([
                 "subtype": .string("tombstone"), "user": .string(author), "hidden": .bool(true),
                 "text": .string("This message was deleted."),
             ])
@@ -40,15 +40,15 @@ struct SlackRecord {
         let isBroadcast = parent != nil && message["also_in_channel"]?.asBool == true
         let sender = Self.sender(of: message)
         let subtype = isBroadcast ? "thread_broadcast" : sender == nil ? nil : "bot_message"
-        self.json.add(["subtype": subtype.map(JSONValue.string), "text": .string(mrkdwn)])
+        self.json.append(["subtype": subtype.map(JSONValue.string), "text": .string(mrkdwn)])
         if let sender {
-            self.json.add([
+            self.json.append([
                 "bot_id": .string(
                     "B" + SlackID.form(of: sender["hook_id"]?.asString ?? message.text("user_id")).dropFirst()),
                 "username": sender["name"], "icons": Self.icons(sender["icon"]?.asString),
             ])
         } else {
-            self.json.add(["user": .string(author)])
+            self.json.append(["user": .string(author)])
             self.people.append(author)
         }
         if let own { self.add(own) }
@@ -59,7 +59,7 @@ struct SlackRecord {
         let reactions = message.objects("reactions").map { self.reaction($0) }
         let files = message.objects("files").map { self.file($0) }
         let markdown = self.markdown(of: message)
-        self.json.add([
+        self.json.append([
             "thread_ts": parent.map { SlackClock.text($0.time) }, "edited": edit,
             "pinned_to": pin.map { _ in .strings([channel]) },
             "pinned_info": pin.map { .fields(["channel": .string(channel), "pinned_ts": .integer($0 / 1_000)]) },
@@ -78,7 +78,7 @@ struct SlackRecord {
         let replies = thread.replies.map {
             JSONValue.fields(["user": $0.author.map(JSONValue.string), "ts": SlackClock.text($0.time)])
         }
-        self.json.add([
+        self.json.append([
             "thread_ts": SlackClock.text(thread.time), "reply_count": .integer(Int64(replies.count)),
             "reply_users_count": .integer(Int64(authors.count)), "reply_users": .strings(authors),
             "latest_reply": thread.replies.last.map { SlackClock.text($0.time) }, "replies": .array(replies),
