@@ -217,8 +217,8 @@ let package = Package(
         module(
             "Files", "BackupRestore",
             [
-                "BackupArchive", "ChatMachine", "ChatModel", "ClientProtocol", "ClusterModel", "FileChunks", "Identity",
-                "Membership", "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", "JSON", log,
+                "BackupArchive", "ChatMachine", "ChatModel", "ClusterModel", "FileChunks", "Identity", "Membership",
+                "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", "JSON", log,
             ]),
 
         // Integrations: what Roost exchanges with other programs.
@@ -258,9 +258,9 @@ let package = Package(
         module(
             "Integrations", "Push",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Deliveries", "Identity",
-                "Replication", "Routing", "JSON", "OutboundHTTP", "Semaphores", "ProviderHTTP", httpClient, nioCore,
-                nioPosix, nioHTTP1, nioSSL, crypto, jwt, log,
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Deliveries", "Identity", "Replication",
+                "Routing", "JSON", "OutboundHTTP", "Semaphores", "ProviderHTTP", httpClient, nioCore, nioPosix,
+                nioHTTP1, nioSSL, crypto, jwt, log,
             ]),
         module(
             "Integrations", "SignOn",
@@ -289,7 +289,7 @@ let package = Package(
             "Integrations", "Mail",
             [
                 "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Deliveries",
-                "Identity", "Placement", "Replication", "Routing", "JSON", crypto, nioCore, log, deque,
+                "Identity", "Placement", "Replication", "Routing", crypto, nioCore, log, deque,
             ]),
         module(
             "Integrations", "SCIM",

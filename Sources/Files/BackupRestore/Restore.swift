@@ -1,7 +1,6 @@
 import BackupArchive
 import ChatMachine
 import ChatModel
-import ClientProtocol
 import ClusterModel
 import FileChunks
 import Foundation

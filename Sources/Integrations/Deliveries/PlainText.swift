@@ -1,5 +1,4 @@
 import ChatModel
-import ClientProtocol
 import Markdown
 
 /// A message as text for places that do not render Markdown.

@@ -1,5 +1,4 @@
 import Archives
-import ClientProtocol
 import Foundation
 import JSON
 import SlackFormat

@@ -1,4 +1,3 @@
-import ClientProtocol
 import Foundation
 import JSON
 import SlackFormat

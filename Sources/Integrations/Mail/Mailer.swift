@@ -4,7 +4,6 @@ import ClientProtocol
 import ClusterModel
 import Deliveries
 import Foundation
-import JSON
 import Synchronization
 
 /// The options `--mail-url`, `--mail-from` and `--mail-delay`, and the password.

@@ -1,5 +1,4 @@
 import CMail
-import ClientProtocol
 import Foundation
 
 /// A libcurl session. It connects for its first mail and keeps the connection for the next.

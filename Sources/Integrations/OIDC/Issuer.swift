@@ -1,5 +1,4 @@
 import ClientProtocol
-import JSON
 import SignOn
 
 /// This node's copy of a provider's discovery document and keys. It verifies the provider's signatures.

@@ -1,7 +1,6 @@
 import ClientProtocol
 import ClusterModel
 import Crypto
-import JSON
 import Logging
 import SignOn
 

@@ -1,5 +1,4 @@
 import AsyncHTTPClient
-import ClientProtocol
 import JSON
 import NIOCore
 import NIOHTTP1

@@ -1,5 +1,4 @@
 import ChatModel
-import ClientProtocol
 import Deliveries
 import JSON
 

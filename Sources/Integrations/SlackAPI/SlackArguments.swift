@@ -1,4 +1,3 @@
-import ClientProtocol
 import JSON
 import SlackFormat
 

@@ -1,6 +1,5 @@
 import ChatModel
 import ClusterModel
-import JSON
 import Markdown
 
 /// Translates a message's Markdown into Slack's `mrkdwn`.

@@ -3,7 +3,6 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import JSON
 
 // Changes that take a right from a person, and from that person's bots with it.
 

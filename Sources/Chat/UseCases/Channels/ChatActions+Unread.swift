@@ -3,7 +3,6 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import JSON
 
 extension ChatActions {
     /// Mentions are restored in this many pages of messages after the marked one.

@@ -3,7 +3,6 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import JSON
 
 package enum ChannelImportOutcome: Sendable {
     /// Or would be, in a dry run.

@@ -1,7 +1,6 @@
 import ChatMachine
 import ChatModel
 import ChatService
-import ClientProtocol
 import ClusterModel
 
 // The inbox stands with its person, the messages that it names with their channels: what has become of them is asked

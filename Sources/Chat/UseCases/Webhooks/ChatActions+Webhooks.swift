@@ -1,7 +1,6 @@
 import ChatMachine
 import ChatModel
 import ChatService
-import ClientProtocol
 import ClusterModel
 
 // Who may see and change a webhook, and whether its creator still has the rights that it needs.

@@ -1,7 +1,6 @@
 import AuthAPI
 import ChatModel
 import ClientProtocol
-import JSON
 import RouteKit
 
 extension RouteDoc {

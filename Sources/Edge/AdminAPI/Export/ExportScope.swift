@@ -2,7 +2,6 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Identity
-import JSON
 import RouteKit
 
 /// What an export may read. It travels as a signed token, which exists only once the audit log has the export.

@@ -1,6 +1,5 @@
 import ChatModel
 import ClientProtocol
-import JSON
 import RouteKit
 
 extension RouteDoc {

@@ -1,7 +1,6 @@
 import ChatModel
 import ClientProtocol
 import FilesAPI
-import JSON
 import RouteKit
 import UseCases
 

@@ -1,7 +1,6 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
-import JSON
 import RouteKit
 
 // What the contract says of the routes of administrators and moderators.

@@ -1,6 +1,5 @@
 import ChatModel
 import ClientProtocol
-import JSON
 import RouteKit
 
 // What the contract says of commands with a slash.

@@ -2,9 +2,7 @@ import ChatMachine
 import ChatModel
 import ClientProtocol
 import HookPayloads
-import JSON
 import RouteKit
-import SlackFormat
 
 // What the contract says of incoming webhooks.
 

@@ -2,7 +2,6 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
-import JSON
 import RouteKit
 
 // What the contract says of outgoing webhooks.

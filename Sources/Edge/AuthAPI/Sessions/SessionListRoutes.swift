@@ -6,7 +6,6 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
-import JSON
 import RouteKit
 import UseCases
 

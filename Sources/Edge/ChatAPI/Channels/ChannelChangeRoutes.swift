@@ -4,7 +4,6 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
-import JSON
 import RouteKit
 import UseCases
 

@@ -1,6 +1,5 @@
 import ChatModel
 import ClientProtocol
-import JSON
 import RouteKit
 
 // What the contract says of channels and of who is in them.

@@ -1,5 +1,4 @@
 import ClientProtocol
-import JSON
 import RouteKit
 
 // What the contract says of link previews and foreign pictures.

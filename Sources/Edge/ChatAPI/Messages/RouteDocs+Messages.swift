@@ -1,7 +1,6 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
-import JSON
 import RouteKit
 
 // What the contract says of messages, reactions, pins, threads and searching.

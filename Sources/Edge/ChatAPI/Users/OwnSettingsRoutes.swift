@@ -4,7 +4,6 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
-import JSON
 import RouteKit
 import UseCases
 

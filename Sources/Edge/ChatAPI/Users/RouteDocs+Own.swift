@@ -1,7 +1,6 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
-import JSON
 import RouteKit
 
 // What the contract says of what belongs to one person: settings, inbox, drafts, scheduled messages, reminders.

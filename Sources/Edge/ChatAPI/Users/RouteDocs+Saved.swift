@@ -1,7 +1,6 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
-import JSON
 import RouteKit
 
 // The OpenAPI descriptions of saved messages.

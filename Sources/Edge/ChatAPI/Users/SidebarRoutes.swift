@@ -5,7 +5,6 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
-import JSON
 import RouteKit
 import UseCases
 

@@ -2,7 +2,6 @@ import ChatMachine
 import ChatModel
 import ClientProtocol
 import ClusterModel
-import JSON
 import RouteKit
 import UseCases
 

@@ -5,7 +5,6 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Identity
-import JSON
 import Markdown
 import RouteKit
 import UseCases

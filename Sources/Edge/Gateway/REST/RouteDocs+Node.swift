@@ -1,5 +1,4 @@
 import ClientProtocol
-import JSON
 import RouteKit
 
 extension RouteDoc {

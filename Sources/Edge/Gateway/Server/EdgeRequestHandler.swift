@@ -1,7 +1,5 @@
 import ChatModel
-import ClientProtocol
 import HummingbirdCore
-import JSON
 import Logging
 import NIOCore
 import NIOHTTP1

@@ -2,7 +2,6 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Fanout
-import JSON
 import NIOCore
 
 /// One channel's readers on one event loop. Touched on that loop only.

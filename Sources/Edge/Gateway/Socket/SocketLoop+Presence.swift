@@ -4,7 +4,6 @@ import ClientProtocol
 import ClusterModel
 import DequeModule
 import Fanout
-import JSON
 import NIOCore
 import UseCases
 

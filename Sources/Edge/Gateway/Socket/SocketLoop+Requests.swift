@@ -8,7 +8,6 @@ import ClusterModel
 import DequeModule
 import Fanout
 import Identity
-import JSON
 import NIOCore
 import RouteKit
 import UseCases

@@ -6,7 +6,6 @@ import ClientProtocol
 import ClusterModel
 import DequeModule
 import Fanout
-import JSON
 import NIOCore
 import RouteKit
 import Synchronization

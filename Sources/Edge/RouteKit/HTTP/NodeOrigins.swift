@@ -2,7 +2,6 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
-import JSON
 
 /// The public origins of the cluster's own nodes. A page that one of them has served goes on at another when its node fails.
 package struct NodeOrigins: Sendable {

@@ -1,5 +1,4 @@
 import ChatModel
-import JSON
 
 // What administrators and moderators look at, as `JSONWriter+Accounts` writes it.
 

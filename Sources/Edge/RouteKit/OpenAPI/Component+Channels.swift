@@ -1,5 +1,4 @@
 import ChatModel
-import JSON
 
 // Channels and who is in them, as `JSONWriter+Channels` writes them.
 

@@ -1,5 +1,4 @@
 import ChatModel
-import JSON
 
 // Files, as `JSONWriter+Files` writes them, and where their bytes are to be sent.
 

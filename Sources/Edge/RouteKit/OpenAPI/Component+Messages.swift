@@ -1,6 +1,5 @@
 import ChatModel
 import ClientProtocol
-import JSON
 import Markdown
 
 // Messages and what belongs to them, as `JSONWriter+Messages` writes them.

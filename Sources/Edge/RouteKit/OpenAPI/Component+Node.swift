@@ -3,7 +3,6 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import JSON
 
 // What a node says of itself and of the cluster, and how it refuses.
 

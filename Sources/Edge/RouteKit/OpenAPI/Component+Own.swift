@@ -1,6 +1,4 @@
 import ChatModel
-import ClientProtocol
-import JSON
 
 // What belongs to one person, as `JSONWriter+Notifications` and `JSONWriter+Settings` write it.
 

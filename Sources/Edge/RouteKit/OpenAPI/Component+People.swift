@@ -1,6 +1,5 @@
 import ChatModel
 import ClientProtocol
-import JSON
 
 // Accounts, sessions and people, as `JSONWriter+Users` and the routes of sessions write them.
 

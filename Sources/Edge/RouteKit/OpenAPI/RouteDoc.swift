@@ -1,6 +1,5 @@
 import ChatModel
 import ClientProtocol
-import JSON
 
 /// What the contract says of a route beside its method, path and access.
 package struct RouteDoc: Sendable, Hashable {

@@ -1,6 +1,5 @@
 import ChatModel
 import ClientProtocol
-import JSON
 
 // The parameters that the searches for messages and for files share.
 

@@ -1,4 +1,3 @@
-import ClientProtocol
 import HTTPTypes
 import Hummingbird
 import Identity

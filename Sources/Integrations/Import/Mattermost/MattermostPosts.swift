@@ -1,6 +1,4 @@
 import Archives
-import ClientProtocol
-import JSON
 import SlackFormat
 
 /// Turns a Mattermost post, with the replies inside it, into messages.

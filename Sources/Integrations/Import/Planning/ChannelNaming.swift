@@ -1,6 +1,5 @@
 import ChatModel
 import ClientProtocol
-import JSON
 
 /// Finds the id and a free name for each channel. Writes nothing: texts refer to channels that do not exist yet.
 struct ChannelNaming {

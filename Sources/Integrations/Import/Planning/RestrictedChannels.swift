@@ -1,5 +1,4 @@
 import ChatModel
-import ClientProtocol
 import Foundation
 import JSON
 

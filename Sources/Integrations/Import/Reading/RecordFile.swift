@@ -1,5 +1,4 @@
 import Archives
-import ClientProtocol
 import JSON
 
 /// One JSON or JSON Lines file of an export, read record by record.

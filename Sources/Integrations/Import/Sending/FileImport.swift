@@ -1,6 +1,5 @@
 import Archives
 import ChatModel
-import ClientProtocol
 import JSON
 
 /// Uploads the files of messages, from the archive or from where the export links to.

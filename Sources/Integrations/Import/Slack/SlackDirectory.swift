@@ -1,6 +1,5 @@
 import Archives
 import ChatModel
-import ClientProtocol
 import JSON
 
 /// Reads the lists of a Slack export: people, apps and channels.

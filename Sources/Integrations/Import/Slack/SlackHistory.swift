@@ -1,4 +1,3 @@
-import ClientProtocol
 import JSON
 
 /// Reads the day files of one channel, newest first, and applies the records of edits and deletions.

@@ -1,4 +1,3 @@
-import ClientProtocol
 import JSON
 
 /// Parses filters, and the paths of PATCH, which can contain one.

@@ -6,12 +6,6 @@ extension JSONObject {
         JSONObject(pairs.compactMap { name, value in value.map { Member(name: name, value: $0) } })
     }
 
-    var bytes: [UInt8] {
-        var writer = JSONWriter()
-        writer.value(JSONValue.object(self))
-        return writer.bytes
-    }
-
     /// SCIM's names have no case. Null counts as absent.
     subscript(anyCase name: String) -> JSONValue? {
         self.members.first { $0.name.matchesIgnoringCase(name) && $0.value != .null }?.value

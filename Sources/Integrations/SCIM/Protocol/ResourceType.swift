@@ -1,5 +1,4 @@
 import ChatModel
-import ClientProtocol
 
 /// Users or groups, with their schemas.
 struct ResourceType: Sendable {

@@ -1,6 +1,5 @@
 import ChatMachine
 import ChatModel
-import ClientProtocol
 import ClusterModel
 import JSON
 import Logging

@@ -1,8 +1,8 @@
 import ChatMachine
 import ChatModel
 import ChatService
-import ClientProtocol
 import ClusterModel
+import JSON
 import Logging
 import SignOn
 import UseCases

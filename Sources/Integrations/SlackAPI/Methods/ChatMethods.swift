@@ -2,7 +2,6 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import JSON
-import SlackFormat
 import UseCases
 
 /// Posting, changing and deleting messages.

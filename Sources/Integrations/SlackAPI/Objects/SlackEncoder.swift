@@ -1,6 +1,5 @@
 import ChatModel
 import ChatService
-import ClientProtocol
 import ClusterModel
 import Foundation
 import JSON

@@ -1,6 +1,5 @@
 import ChatModel
 import ChatService
-import ClientProtocol
 import UseCases
 
 /// Slack has a topic and a purpose, and Roost has only a topic. Apps set both, so the topic holds both, with a sign

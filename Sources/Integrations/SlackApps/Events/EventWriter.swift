@@ -1,7 +1,6 @@
 import ChatMachine
 import ChatModel
 import ChatService
-import ClientProtocol
 import ClusterModel
 import JSON
 import Markdown

@@ -1,5 +1,4 @@
 import ChatModel
-import ClientProtocol
 import ClusterModel
 import JSON
 import SlackAPI

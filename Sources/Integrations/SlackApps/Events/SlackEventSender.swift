@@ -1,7 +1,6 @@
 import ChatModel
 import ChatService
 import ClusterModel
-import JSON
 import SlackAPI
 
 /// Sends stored events to apps as Slack's Events API does.

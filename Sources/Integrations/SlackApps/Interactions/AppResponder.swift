@@ -1,11 +1,9 @@
 import ChatMachine
 import ChatModel
 import ChatService
-import ClientProtocol
 import ClusterModel
 import JSON
 import SlackAPI
-import SlackFormat
 import UseCases
 
 /// Carries out what an app sends to a `response_url`, or acknowledges a command with. It acts with the bot's current rights.

@@ -2,7 +2,6 @@ import ChatModel
 import ClientProtocol
 import ClusterModel
 import Identity
-import JSON
 
 /// What a person did, for an app's later calls about it.
 struct InteractionClaim: Sendable, Hashable {

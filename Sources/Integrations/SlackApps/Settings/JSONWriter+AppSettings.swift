@@ -1,5 +1,4 @@
 import ChatModel
-import ClientProtocol
 import JSON
 
 extension JSONWriter {

@@ -1,5 +1,4 @@
 import CYaml
-import ClientProtocol
 import JSON
 
 /// Reads one YAML document as a JSON value, within the same limits as JSON.
