@@ -62,7 +62,9 @@ package enum ProvidersFile {
                 "groups_omitted_when_empty", "scim_match", "required_claims",
             ] + Self.fields(of: type))
         let label = try fields.optionalText("label") ?? name
-        if let complaint = TextRule.displayName.complaint(about: label) { throw fields.error("label", complaint) }
+        if let complaint = TextRule.displayName.complaint(about: label) {
+            throw fields.error("label", complaint.detail)
+        }
         let connection: ProviderSettings.Connection =
             switch type {
             case .oidc: .oidc(try Self.oidc(fields))
