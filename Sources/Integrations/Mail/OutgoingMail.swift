@@ -1,4 +1,5 @@
 import ChatModel
+import ClientProtocol
 import ClusterModel
 import Foundation
 
