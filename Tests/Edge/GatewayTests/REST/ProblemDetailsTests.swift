@@ -1,4 +1,5 @@
 import ChatMachine
+import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import JSON

@@ -1,3 +1,4 @@
+import ClientProtocol
 import ClusterModel
 import NIOCore
 import Testing
