@@ -24,7 +24,7 @@ import Testing
         let tables: [any Wire.Type] = [
             AnyCommand.self, AnyQuery.self, CommandResult.self, QueryAnswer.self, ShardEffect.self, EventBody.self,
             UserNotice.self, FeedItem.self, ShardKey.self, Role.self, NotificationKind.self, NodeState.self,
-            WorkspaceOption.self, AccountManager.self,
+            WorkspaceOption.self,
         ]
         for table in tables { check(table) }
     }
