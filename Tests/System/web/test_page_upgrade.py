@@ -43,7 +43,7 @@ def test_an_old_tab_reloads_into_the_thread_and_keeps_its_draft(tmp_path, old):
             page.sign_in("ada")
             page.find(".channel .composer textarea").send_keys("unfinished")
             page.execute_script("window.isOld = true")
-            node.stop()
+            node.terminate()
             node.program, node.options = None, options
             cluster.start()
 
