@@ -22,7 +22,7 @@ import Testing
     }
 
     @Test func `every frame that a client may send stands on the page, and no other`() throws {
-        let text = try self.source("ClientFrame.swift")
+        let text = try self.source("Socket/ClientFrame.swift")
         let parser = try #require(text.range(of: "switch type {"))
         let end = try #require(text[parser.upperBound...].range(of: "default:"))
         let lines = text[parser.upperBound..<end.lowerBound].split(separator: "\n").filter { $0.contains("case ") }
@@ -49,11 +49,11 @@ import Testing
 
     @Test func `every frame that a node may send stands on the page`() throws {
         var types: Set<String> = []
-        for name in ["ServerFrame.swift", "JSONWriter+Notices.swift"] {
+        for name in ["Socket/ServerFrame.swift", "Socket/JSONWriter+Notices.swift"] {
             let text = try self.source(name)
             types.formUnion(text.matches(of: /field\("type", "([a-z.]+)"\)/).map { String($0.output.1) })
         }
-        let events = try self.source("JSONWriter+Events.swift").matches(of: /: "([a-z]+\.[a-z]+)"/)
+        let events = try self.source("Messages/JSONWriter+Events.swift").matches(of: /: "([a-z]+\.[a-z]+)"/)
         #expect(events.count == 13)
         types.formUnion(events.map { String($0.output.1) })
         #expect(types.count >= 30)
