@@ -4,7 +4,9 @@ import UseCases
 
 extension RouteTable {
     /// People, channels and messages.
-    package static func chat(_ dispatcher: RouteDispatcher, push: (any PushOperations)?, links: (any LinkPreviewSource)?)
+    package static func chat(
+        _ dispatcher: RouteDispatcher, push: (any PushOperations)?, links: (any LinkPreviewSource)?
+    )
         -> RouteTable
     {
         let (actions, limits) = (dispatcher.actions, dispatcher.limits)
