@@ -239,11 +239,6 @@ extension JSONWriter {
         self.key(name)
         self.value(value)
     }
-    /// Other modules cannot specialise the generic method, and every event has several such numbers.
-    package mutating func field(_ name: StaticString, _ value: UInt64) {
-        self.key(name)
-        self.value(value)
-    }
     package mutating func field(_ name: StaticString, _ value: Timestamp) {
         self.key(name)
         self.value(value)
@@ -273,5 +268,25 @@ extension JSONWriter {
         self.key(name)
         self.beginArray()
         self.endArray()
+    }
+}
+
+// Other modules cannot specialise the generic methods, and every event has several fields of these types.
+extension JSONWriter {
+    package mutating func field(_ name: StaticString, _ value: Int) {
+        self.key(name)
+        self.value(value)
+    }
+    package mutating func field(_ name: StaticString, _ value: UInt64) {
+        self.key(name)
+        self.value(value)
+    }
+    package mutating func field(_ name: StaticString, _ value: UserID) {
+        self.key(name)
+        self.value(value)
+    }
+    package mutating func field(_ name: StaticString, _ value: ChannelID) {
+        self.key(name)
+        self.value(value)
     }
 }

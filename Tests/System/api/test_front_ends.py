@@ -81,7 +81,8 @@ ROWS = [
     row("an archived channel is frozen", "join", "channel_archived", archived=True, role=None),
     row("an archived channel is frozen", "kick", "channel_archived", archived=True, role="owner", user="colleague"),
     row("an archived channel can be read", "history thread search mark_read", ALLOWED, archived=True),
-    row("an archived channel is not listed", "find_channel", HIDDEN, archived=True),
+    row("an archived channel is not listed", "find_channel", HIDDEN, archived=True,
+        slack=Differs(ALLOWED, "As in Slack, a tool asks for `exclude_archived`.")),
 
     row("anyone may find and join a public channel", "join channel members search find_channel", ALLOWED, role=None),
     row("anyone may read a public channel", READING, ALLOWED, role=None, slack=MEMBERS_ONLY),
@@ -198,6 +199,8 @@ def test_every_front_end_follows_the_rule(workspace, scenes, case):
             is_spent = scene.has_changed()
             had_effect = scene.cancel_scheduled() if case.operation.startswith("schedule") else is_spent
             assert had_effect == (outcome == ALLOWED), f"{name} said {outcome}"
+            if case.operation == "reply" and outcome == ALLOWED:
+                assert scene.newest()["thread_id"] == scene.root, name
         if not is_spent:
             scenes[case.situation] = scene
     assert outcomes == case.expected
@@ -232,9 +235,10 @@ def test_a_new_slack_method_or_mcp_tool_needs_an_adapter(boss):
     assert tools and [tool["name"] for tool in tools if f'"{tool["name"]}"' not in inspect.getsource(Mcp)] == []
 
 
-def test_a_scheduled_message_changes_only_where_it_could_be_posted(workspace):
+@pytest.mark.parametrize("kind", ["public", "private"])
+def test_a_scheduled_message_changes_only_where_it_could_be_posted(workspace, kind):
     """Slack's API cannot change one, so this is not a row."""
-    scene = Scene(workspace, Situation())
+    scene = Scene(workspace, Situation(kind=kind))
     rest = FRONT_ENDS["rest"](scene)
     assert rest.schedule_reply() == ALLOWED
     path, channel = f"/v1/scheduled/{rest.response.json()['id']}", f"/v1/channels/{scene.channel}"

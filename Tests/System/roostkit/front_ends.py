@@ -117,8 +117,9 @@ class Scene:
 
     def make_message(self, kind):
         author = self.caller if kind in ("own", "deleted") else self.boss
-        message = author.say(self.channel, self.word)["id"]
+        message = self.root = author.say(self.channel, self.word)["id"]
         if kind == "missing":
+            self.root = None
             return f"{self.channel}.999999"
         if kind == "reply":
             return ok(self.boss.post(f"/v1/threads/{message}/replies", {"text": "A reply"}))["id"]
@@ -132,6 +133,9 @@ class Scene:
 
     def head(self):
         return ok(self.boss.get(f"/v1/channels/{self.channel}"))["seq"]
+
+    def newest(self):
+        return ok(self.boss.get("/v1/messages", params={"channel_id": self.channel}))["items"][-1]
 
     def has_changed(self):
         """Whether the channel has had an event since the scene was made."""
@@ -440,7 +444,7 @@ class Slack(FrontEnd):
         return self.call("users.info", user=self.scene.user)
 
     def find_channel(self):
-        return self.finds(self.scene.channel, "conversations.list", exclude_archived=True)
+        return self.finds(self.scene.channel, "conversations.list")
 
     def find_user(self):
         return self.finds(self.scene.user, "users.list")

@@ -63,7 +63,7 @@ extension ChatActions {
         // Both must still see the channel: the response may quote it.
         let asker = try await self.account(claim.user)
         for viewer in [bot, Principal(asker.id, as: asker.role)] {
-            _ = try await self.channel(claim.channel, viewer: viewer)
+            _ = try await self.usableChannel(claim.channel, by: viewer)
         }
         let answer = CommandAnswer(id: id, text: request.text, channel: claim.channel, bot: bot.user)
         try await self.perform(TellUser(claim.user, .commandAnswered(answer)))

@@ -37,6 +37,16 @@ extension ChatActions {
         }
     }
 
+    /// For tools, which join a public channel by posting there. They do not join for a message that a rule refuses.
+    package func scheduleJoining(
+        _ draft: MessageDraft, at time: Timestamp, by actor: Principal
+    ) async throws -> ScheduledMessage {
+        try Posting(self.chat).check(draft, by: actor.user)
+        return try await self.joining(draft.channel, by: actor) {
+            try await self.schedule(draft, at: time, id: self.newID(), by: actor)
+        }
+    }
+
     /// What is nil stays as it is.
     package func changeScheduled(
         _ id: ScheduledID, text: String?, sendAt time: Timestamp?, by actor: Principal
@@ -50,7 +60,13 @@ extension ChatActions {
             content = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content
                 .withoutOnlineUsers
         }
-        try await self.checkPostable(MessageDraft(channel: known.channel, content: content ?? known.content), by: actor)
+        do {
+            try await self.checkPostable(
+                MessageDraft(channel: known.channel, content: content ?? known.content), by: actor)
+        } catch let problem as Problem where problem.code == .notFound {
+            // The message exists. Its author has lost the private channel.
+            throw Problem(.forbidden)
+        }
         // The command carries only the text and its mentions.
         content?.thread = nil
         return try await self.performRepeatedly(

@@ -10,7 +10,9 @@ import UseCases
 /// Where a new message goes.
 package struct SlackDestination: Sendable {
     package let channel: ChannelRecord
-    package let root: MessageView?
+    package var thread: MessageID?
+    /// The thread's first message. nil if it has expired.
+    package var root: MessageView?
 }
 
 extension SlackActions {
@@ -39,9 +41,9 @@ extension SlackActions {
         guard let ts else {
             if let user = try await self.userID(name ?? "") {
                 return SlackDestination(
-                    channel: try await self.actions.openDirect(with: [user], by: self.actor).channel, root: nil)
+                    channel: try await self.actions.openDirect(with: [user], by: self.actor).channel)
             }
-            return SlackDestination(channel: try await self.channel(name).channel, root: nil)
+            return SlackDestination(channel: try await self.channel(name).channel)
         }
         let channel = try await self.channel(name).channel
         if self.encoder.ids == .native, MessageID(ts)?.channel != channel.id,
@@ -49,12 +51,16 @@ extension SlackActions {
         {
             throw SlackRefusal(SlackRefusal.noChannel.word, "'thread_ts' must be a message in that channel.")
         }
-        guard let named = try await self.browsing.find(ts, in: channel.id),
-            let root = try await self.browsing.root(of: named)
-        else {
-            throw SlackRefusal.noThread
+        if let named = try await self.browsing.find(ts, in: channel.id) {
+            return SlackDestination(
+                channel: channel, thread: named.content.thread ?? named.id,
+                root: try await self.browsing.root(of: named))
         }
-        return SlackDestination(channel: channel, root: root)
+        // A thread outlives an expired root, which `find` omits.
+        guard let id = MessageID(ts), id.channel == channel.id,
+            let thread = try await self.actions.threadRoot(of: id, for: self.actor.browsing)
+        else { throw SlackRefusal.noThread }
+        return SlackDestination(channel: channel, thread: thread)
     }
 
     /// Posts the message, and the rest of a long text into its thread.
@@ -68,7 +74,7 @@ extension SlackActions {
         let event: DurableEvent
         do {
             event = try await self.actions.postJoining(MessageDraft(channel: channel, content: content), by: self.actor)
-        } catch let problem as Problem where problem.code == .invalid && thread != nil {
+        } catch let problem as Problem where thread != nil && problem == Problem(Refusal.invalid) {
             throw SlackRefusal.noThread
         }
         guard let message = MessageView(created: event) else { throw ServiceError.foreignAnswer }

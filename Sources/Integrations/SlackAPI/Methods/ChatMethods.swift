@@ -35,12 +35,12 @@ enum ChatMethods {
         let place = try await call.slack.destination(
             call.arguments.text("channel"), thread: call.threadTS)
         let view = try await call.slack.post(
-            draft, to: place.channel.id, thread: place.root?.id, isAlsoInChannel: call.arguments.flag("reply_broadcast")
+            draft, to: place.channel.id, thread: place.thread, isAlsoInChannel: call.arguments.flag("reply_broadcast")
         )
         let message =
             call.isApp
             ? call.encoder.message(view, in: place.channel.type, root: place.root)
-            : Self.nativeMessage(view, thread: place.root?.id)
+            : Self.nativeMessage(view, thread: place.thread)
         return JSONObject(fields: [
             "channel": call.ids.channel(place.channel), "ts": call.ids.ts(view), "message": message,
         ])

@@ -33,12 +33,10 @@ enum ScheduleMethods {
             call.arguments.text("channel"), thread: call.threadTS)
         let channel = place.channel
         let written = await call.slack.content(
-            of: draft, in: channel.id, thread: place.root?.id, isAlsoInChannel: call.arguments.flag("reply_broadcast"))
+            of: draft, in: channel.id, thread: place.thread, isAlsoInChannel: call.arguments.flag("reply_broadcast"))
         let message = try await SlackRefusal.translating([.quota: "restricted_too_many"]) {
-            try await actions.joining(channel.id, by: call.actor) {
-                try await actions.schedule(
-                    MessageDraft(channel: channel.id, content: written), at: time, id: actions.newID(), by: call.actor)
-            }
+            try await actions.scheduleJoining(
+                MessageDraft(channel: channel.id, content: written), at: time, by: call.actor)
         }
         let content = message.content
         var shown = JSONObject(fields: [

@@ -70,7 +70,7 @@ package struct UploadMethods: Sendable {
             files.append(try await self.copy(file, pieces, to: place.channel.id, by: call.actor))
         }
         let message = try await call.slack.post(
-            draft, to: place.channel.id, thread: place.root?.id, files: files.map(\.id))
+            draft, to: place.channel.id, thread: place.thread, files: files.map(\.id))
         for (file, _) in arrived { try await self.actions.performRepeatedly(RemoveFile(file.id, by: call.actor)) }
         let described = files.map { file in
             guard call.isApp else { return JSONObject(fields: ["id": file.id.description, "title": file.name]) }

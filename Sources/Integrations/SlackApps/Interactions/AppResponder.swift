@@ -110,7 +110,7 @@ package struct AppResponder: Sendable {
     private func post(_ draft: SlackDraft, _ body: JSONObject, in channel: ChannelID) async throws {
         var thread = self.claim.thread
         if let ts = SlackArguments(body).text("thread_ts") {
-            thread = try await self.slack.destination(channel.description, thread: ts).root?.id
+            thread = try await self.slack.destination(channel.description, thread: ts).thread
         }
         try await self.slack.post(draft, to: channel, thread: thread, isAlsoInChannel: body.isSet("reply_broadcast"))
     }

@@ -33,7 +33,7 @@ struct EphemeralMessages: Sendable {
             throw SlackRefusal("user_not_in_channel", "The user is not a member of the channel.")
         }
         let messages = EphemeralMessages(
-            slack: call.slack, user: user, channel: place.channel.id, thread: place.root?.id)
+            slack: call.slack, user: user, channel: place.channel.id, thread: place.thread)
         return JSONObject(fields: ["message_ts": try await messages.post(draft)])
     }
 

@@ -71,6 +71,16 @@ final class MachineService: ChatService, FeedSource {
     @discardableResult
     func apply(_ command: any Command) -> CommandResult { self.performNow(command) }
 
+    /// Moves the clock an hour at a time, and runs the timers of the channel's shard as its leader would.
+    func idle(hours: Int, in channel: ChannelID) {
+        self.state.withLock { state in
+            for _ in 0..<hours {
+                state.now = state.now.advanced(byMilliseconds: 3_600_000)
+                _ = self.apply(TimersDue(), self.shard(of: channel), &state)
+            }
+        }
+    }
+
     // MARK: The seam
 
     var feeds: any FeedSource { self }

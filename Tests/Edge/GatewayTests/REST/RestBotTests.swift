@@ -24,6 +24,33 @@ import Testing
         return (id, try #require(reply.json["token"]?.asString))
     }
 
+    @Test func `a thread whose root has expired takes replies over REST and Slack's API`() async throws {
+        let node = Self.node()
+        let ada = try await node.register("ada")
+        let token = try await self.bot("ci", of: ada.access, scopes: #"["read","write","manage"]"#, on: node).token
+        let channel = try await node.createChannel("builds", token: token)
+        func reply(to thread: String, by path: String = "/v1/messages") async throws -> JSONObject {
+            let body = """
+                {"channel_id":"\(channel)","channel":"\(channel)","thread_id":"\(thread)","thread_ts":"\(thread)","text":"ok"}
+                """
+            return try await node.send(.post, path, body, token: token).json
+        }
+        _ = try await node.send(.patch, "/v1/channels/\(channel)", #"{"retention_days":3}"#, token: token)
+        let first = try await node.send(
+            .post, "/v1/messages", #"{"channel_id":"\#(channel)","text":"a"}"#, token: token)
+        let root = try #require(first.json["id"]?.asString)
+        node.service.idle(hours: 60, in: try #require(ChannelID(channel)))
+        let live = try #require(await reply(to: root)["id"]?.asString)
+        node.service.idle(hours: 48, in: try #require(ChannelID(channel)))
+        try #require(await node.send(.get, "/v1/messages/\(root)", token: token).json["text"] != .string("a"))
+
+        #expect(try await reply(to: root)["thread_id"] == .string(root))
+        for named in [root, live] {
+            let posted = try await reply(to: named, by: "/api/chat.postMessage")
+            #expect(posted["message"]?.asObject?["thread_ts"] == .string(root), "\(posted)")
+        }
+    }
+
     @Test func `a bot is marked, works with its token and knows its bounds`() async throws {
         let node = Self.node()
         let ada = try await node.register("ada")
