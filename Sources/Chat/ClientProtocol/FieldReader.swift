@@ -62,6 +62,16 @@ package struct FieldReader: Sendable {
         return self.checked(field, text, rule)
     }
 
+    /// A text without control characters. Its own limit is checked first, so that the error names that one.
+    mutating func optionalLine(_ field: String, bytesMax: Int, ifLonger violation: Violation) -> String? {
+        guard let text = self.optionalString(field) else { return nil }
+        guard text.utf8.count <= bytesMax else {
+            self.refuse(field, violation)
+            return nil
+        }
+        return self.checked(field, text, .topic)
+    }
+
     private mutating func checked(_ field: String, _ text: String, _ rule: TextRule) -> String? {
         let text = rule.normal(text)
         guard let complaint = rule.complaint(about: text) else { return text }

@@ -108,6 +108,13 @@ import Testing
         }
     }
 
+    @Test(arguments: [101, 1_100])
+    func `a long status is told its own limit`(length: Int) throws {
+        let object = try Self.object(#"{"status_text": "\#(String(repeating: "a", count: length))"}"#)
+        let problem = #expect(throws: Problem.self) { try ProfilePatch(object, now: Self.now) }
+        #expect(problem?.errors == [FieldError(field: "status_text", .tooLong(max: 100, .characters))])
+    }
+
     @Test func `a profile's field is kept when absent and emptied by null`() throws {
         let kept = try ProfilePatch(JSONObject(), now: Self.now)
         #expect(kept == ProfilePatch())

@@ -12,14 +12,11 @@ extension ProfilePatch {
         var fields = FieldReader(object)
         let displayName = fields.optionalString("display_name", .displayName)
         let email = fields.optionalString("email", .emailAddress)
-        var statusText = fields.optionalString("status_text", .topic)
+        let tooLong = Violation.tooLong(max: Self.statusCharactersMax, .characters)
+        var statusText = fields.optionalLine("status_text", bytesMax: FormLimits.statusTextBytesMax, ifLonger: tooLong)
         let until = fields.optionalTime("status_until")
         if object["display_name"] == .null { fields.refuse("display_name", .cannotBeEmpty) }
-        if let text = statusText,
-            text.utf8.count > FormLimits.statusTextBytesMax || text.count > Self.statusCharactersMax
-        {
-            fields.refuse("status_text", .tooLong(max: Self.statusCharactersMax, .characters))
-        }
+        if let text = statusText, text.count > Self.statusCharactersMax { fields.refuse("status_text", tooLong) }
         if object["status_text"] == .null { statusText = "" }
         if let until, until <= now { fields.refuse("status_until", .notInFuture) }
         let file = fields.optionalString("avatar_file_id")

@@ -113,8 +113,6 @@ extension FieldReader {
 
     /// A line; empty when absent.
     fileprivate mutating func shortText(_ field: String, _ bytesMax: Int) -> String {
-        guard let text = self.optionalString(field, .topic) else { return "" }
-        if text.utf8.count > bytesMax { self.refuse(field, .tooLong(max: bytesMax, .bytes)) }
-        return text
+        self.optionalLine(field, bytesMax: bytesMax, ifLonger: .tooLong(max: bytesMax, .bytes)) ?? ""
     }
 }

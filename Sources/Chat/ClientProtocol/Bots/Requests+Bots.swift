@@ -30,8 +30,12 @@ extension FieldReader {
     fileprivate mutating func scopes(_ field: String) -> Scopes {
         let value = self.object[field] ?? .null
         guard value != .null else { return [.read, .write] }
+        guard let names = value.asArray else {
+            self.refuse(field, .wrongType("an array with at least one scope"))
+            return []
+        }
         var scopes: Scopes = []
-        for name in value.asArray ?? [] {
+        for name in names {
             guard let scope = name.asString.flatMap(Scopes.init(name:)), scope.fitBot else {
                 self.refuse(field, .notAllowedValue("must contain only \(Scopes.ofBots.names.joined(separator: ", "))"))
                 return []

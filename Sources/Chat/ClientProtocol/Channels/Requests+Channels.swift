@@ -79,7 +79,10 @@ package struct OpenDirectRequest: Sendable, Hashable {
     package init(_ object: JSONObject) throws(Problem) {
         var fields = FieldReader(object)
         guard case .array(let items)? = object["user_ids"], !items.isEmpty else {
-            fields.refuse("user_ids", .tooFew("user id", lead: "must be a list of"))
+            let isList = object["user_ids"]?.asArray != nil
+            fields.refuse(
+                "user_ids",
+                isList ? .tooFew("user id", lead: "must be a list of") : .wrongType("a list of at least one user id"))
             throw fields.problem ?? Problem(.invalid)
         }
         // The caller is among them at most once.
