@@ -2,7 +2,7 @@
 // The nodes on the cluster page, grouped by zone, and what an administrator can do to them.
 
 import { nodes } from "../../state/nodes.js"
-import { post } from "../../state/rest.js"
+import { post, postOnce } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { locale } from "../../phrases.js"
 import { confirm } from "../widgets/confirm.js"
@@ -276,6 +276,7 @@ function askToRemove({ id, name }, { shards }) {
     title: phrases.removeNamed(name),
     text: phrases.removeNodeAbout,
     verb: phrases.remove,
-    act: () => post(`/v1/cluster/nodes/${id}/remove`).catch(explain),
+    // An idempotency key is stored in the administrator's shard, which may be among the stopped ones.
+    act: () => postOnce(`/v1/cluster/nodes/${id}/remove`).catch(explain),
   })
 }
