@@ -9,6 +9,17 @@ extension ChatActions {
     private static let mentionPagesMax = 20
     private static let mentionPageLength: UInt32 = 250
 
+    /// Moves a read marker forward, or only counts.
+    package func read(_ command: ReadChannel) async throws -> ReadState {
+        // A marker that is already in place does not change, so the command may be repeated.
+        guard let request = CountsRequest(command) else { return try await self.performRepeatedly(command) }
+        do throws(ServiceError) {
+            return try await request.answer(from: self.chat)
+        } catch .refused(let refusal) {
+            throw Problem(refusal)
+        }
+    }
+
     /// Marks a channel's messages from `seq` on as unread, with their mentions.
     package func markUnread(_ channel: ChannelID, from seq: UInt64, by actor: Principal) async throws -> ReadState {
         guard self.hasFourthVersion else { throw Problem(.unsupportedVersion) }

@@ -20,8 +20,7 @@ struct ReadRoutes: Sendable {
                 let channel: ChannelID = try call.pathID()
                 let request = try ReadRequest(try await call.object())
                 let command = ReadChannel(channel, seq: request.seq, by: try call.actor)
-                // A marker that is where it should be is no change: to be said twice does no harm.
-                let state = try await self.actions.performRepeatedly(command)
+                let state = try await self.actions.read(command)
                 return .json { $0.readState(state) }
             },
             RestRoute(

@@ -17,10 +17,7 @@ extension SocketLoop {
         case .typingStop(let channel): self.type(in: channel, isOver: true, ref, for: socket)
         case .presenceSet(let choice): self.choose(choice, ref, for: socket)
         case .presenceWatch(let users, let profiles): self.watch(users, profiles: profiles, ref, for: socket)
-        case .read(let channel, let seq):
-            self.perform(ReadChannel(channel, seq: seq, by: actor), ref, for: socket) {
-                ServerFrame.ok(ref, read: $0)
-            }
+        case .read(let channel, let seq): self.read(ReadChannel(channel, seq: seq, by: actor), ref, for: socket)
         case .delete(let message):
             let service = self.services.service
             self.perform(
@@ -60,6 +57,23 @@ extension SocketLoop {
 }
 
 extension SocketLoop {
+    private func read(_ command: ReadChannel, _ ref: FrameRef?, for socket: ClientSocket) {
+        guard let request = CountsRequest(command) else {
+            return self.perform(command, ref, for: socket) { ServerFrame.ok(ref, read: $0) }
+        }
+        let id = socket.id
+        let service = self.services.service
+        self.services.run {
+            let frame: [UInt8]
+            do throws(ServiceError) {
+                frame = ServerFrame.ok(ref, read: try await request.answer(from: service))
+            } catch {
+                frame = ServerFrame.error(ref, ProblemDetails().explain(Problem(error)))
+            }
+            self.call { $0.sockets[id]?.step(.answered(frame)) }
+        }
+    }
+
     /// Reads the message first, and again when somebody else has changed it in between.
     private func edit(_ message: MessageID, _ text: String, _ ref: FrameRef?, for socket: ClientSocket) {
         guard let actor = socket.actor else { return }
