@@ -149,7 +149,7 @@ class Traffic:
                 followers.add(message.author)
 
     def _send(self, channel: Channel, message: Message, root: str | None) -> dict[str, Any]:
-        """The author pauses once while typing, which shares the draft. Each change of it makes the client list them."""
+        """The author turns away once while typing, which shares the draft. Sending the message deletes it."""
         clients, author, channel_id = self.clients, message.author, self.workspace.channel_ids[channel.name]
         text = with_typo(message.text) if message.is_edited else message.text
         draft = f"{DRAFTS}/{channel_id}{f'?thread_id={root}' if root else ''}"
@@ -158,7 +158,6 @@ class Traffic:
             fields["thread_id"] = root
         clients.tell(author, "typing.start", channel_id=channel_id)
         clients.call(author, "PUT", draft, {"text": text[: len(text) // 2 + 1]})
-        clients.call(author, "GET", DRAFTS)
         began = time.monotonic()
         if message.file:
             files = [clients.upload(author, channel_id, message.file)]
@@ -167,7 +166,6 @@ class Traffic:
             sent = clients.ask(author, "send", **fields)["message"]
         self.longest_wait = max(self.longest_wait, time.monotonic() - began)
         _unless_gone(lambda: clients.call(author, "DELETE", draft))
-        clients.call(author, "GET", DRAFTS)
         return dict(sent)
 
     def _change(self, message: Message, sent: dict[str, Any], unaware: list[str]) -> None:
@@ -178,11 +176,9 @@ class Traffic:
             self.clients.ask(message.author, "edit", message_id=sent["id"], text=message.text)
         elif message.is_deleted:
             _unless_gone(lambda: self.clients.ask(message.author, "delete", message_id=sent["id"]))
-        else:
-            return
-        # A client that has not read the message asks for its new counts.
-        for member in unaware:
-            self.clients.tell(member, "read", channel_id=sent["channel_id"], seq=0)
+            # A client that has not read the message asks for its new counts.
+            for member in unaware:
+                self.clients.tell(member, "read", channel_id=sent["channel_id"], seq=0)
 
     def _record(self, channel: Channel, message: Message, sent: dict[str, Any]) -> None:
         with self._lock:

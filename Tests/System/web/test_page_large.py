@@ -3,6 +3,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from roostkit.browser import Browser
+from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
@@ -10,6 +11,15 @@ from selenium.webdriver.common.keys import Keys
 CHANNELS = 150
 MESSAGES = 2_200
 NAMES = "return [...document.querySelectorAll('.sidebar a[href^=\"#/c/\"] .title')].map((name) => name.textContent)"
+HOLD_AUTH = """
+const { send } = WebSocket.prototype
+WebSocket.prototype.send = function (data) {
+  const frame = JSON.parse(data)
+  window.socket = this
+  if (frame.resume) window.auth = frame
+  window.isAway ? this.close() : send.call(this, data)
+}
+"""
 
 
 @pytest.mark.long
@@ -50,6 +60,33 @@ def test_many_channels_and_a_long_history(cluster):
         page.sees(texts[last], ".channel .message")
         page.write("The tide is high")
         assert page.complaints() == []
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("chromium")
+def test_a_member_of_two_thousand_channels_reconnects():
+    with Cluster(1) as cluster, Browser("about:blank") as page:
+        node = cluster.start().nodes[0]
+        ada, ben = register(node, "ada"), register(node, "ben")
+        with ThreadPoolExecutor(8) as pool:
+            here, there, *_ = pool.map(lambda number: ada.channel(f"room-{number:04}")["id"], range(2_000))
+        for room in (here, there):
+            ben.post(f"/v1/channels/{room}/join")
+        ben.say(here, "before the gap")
+        page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": HOLD_AUTH})
+        page.driver.get(f"{node.http}/#/c/{here}")
+        page.sign_in("ada")
+        page.sees("before the gap", ".channel .message")
+
+        page.execute_script("window.isAway = true; socket.close()")
+        ben.say(here, "in the gap")
+        ben.say(there, "@ada, over here")
+        page.execute_script("window.isAway = false")
+        page.sees("in the gap", ".channel .message")
+        page.find(".sidebar .badge.calls", "1")
+        assert list(page.execute_script("return auth.resume")) == [here]
+        page.go(f"#/c/{there}")
+        page.sees("over here", ".channel .message")
 
 
 @pytest.mark.long

@@ -42,8 +42,8 @@ def test_the_client_drops_lost_messages_and_keeps_drafts_and_the_outbox(tmp_path
         with Browser(f"{node.http}/#/c/{other}") as page:
             page.sign_in("ada")
             page.find(".composer textarea").send_keys("half a thought")
-            until(lambda: drafts(ada) == ["half a thought"], what="the draft on the server")
             page.go(f"#/c/{room}")
+            until(lambda: drafts(ada) == ["half a thought"], what="the draft on the server")
             ada.say(room, "lost in the restore")
             page.sees("lost in the restore", ".channel")
             page.until(lambda: "lost in the restore" in stored(page, ada, "log"))

@@ -67,7 +67,8 @@ def test_live_traffic_makes_the_requests_of_the_web_client():
 
         page.execute_script("sent = []")
         page.find(".channel .composer textarea").send_keys("Hello")
-        wait_for([f"GET {DRAFTS}"])
+        page.execute_script("dispatchEvent(new Event('blur'))")
+        wait_for([f"PUT {DRAFTS}/{workspace.channel_ids[channel.name]}"])
         page.type("\n")
         wait_for(simulated)
         assert set(sent()) - {"presence.watch", f"GET {AFTER_READY[0]}"} == set(simulated)

@@ -455,6 +455,7 @@ def test_what_is_typed_while_a_page_or_dialog_loads_is_kept(ada, browser):
 def test_a_draft_follows_the_other_device(page, ada, room):
     path = f"/v1/users/me/drafts/{room['id']}"
     press(page, "from the desk")
+    page.execute_script("document.activeElement.blur()")
     page.until(lambda: "from the desk" in ada.get("/v1/users/me/drafts").text, "the server has the draft")
     ada.put(path, {"text": "from the phone"})
     has(page, "from the phone")
@@ -463,8 +464,17 @@ def test_a_draft_follows_the_other_device(page, ada, room):
 
 
 @long
+def test_a_draft_survives_a_reload_before_it_is_shared(page, ada, room):
+    press(page, "not shared yet")
+    page.driver.refresh()
+    has(page, "not shared yet")
+    page.until(lambda: "not shared yet" in ada.get("/v1/users/me/drafts").text, "the server has the draft")
+
+
+@long
 def test_a_draft_that_was_sent_elsewhere_does_not_come_back(page, ada, room):
     press(page, "sent elsewhere")
+    page.execute_script("document.activeElement.blur()")
     page.until(lambda: "sent elsewhere" in ada.get("/v1/users/me/drafts").text, "the server has the draft")
     address = page.driver.current_url
     page.driver.get("about:blank")

@@ -29,8 +29,8 @@ const waiting = new Map()
 const listener = {}
 
 /**
- * `resume` gives a promise of the cursors and their `cluster_id`, `ready` takes the first answer, `hear` every event after it. `state` is what `ready` would
- * say now, for the other tabs.
+ * `resume` gives a promise of the cursors and their `cluster_id`, `ready` takes the first answer and those cursors,
+ * `hear` every event after it. `state` is what `ready` would say now, for the other tabs.
  */
 export function connect(handlers) {
   Object.assign(listener, handlers)
@@ -56,7 +56,8 @@ export function ask(type, fields = {}) {
   const ref = (lastRef += 1)
   const frame = JSON.stringify({ type, ref, ...fields })
   if (frame.length > frameMax / 3 && new Blob([frame]).size > frameMax) return Promise.reject(tooLong())
-  const answer = new Promise((resolve, reject) => waiting.set(ref, { resolve, reject }))
+  const countsOf = type === "read" && fields.seq === 0 ? fields.channel_id : null
+  const answer = new Promise((resolve, reject) => waiting.set(ref, { resolve, reject, countsOf }))
   socket.send(frame)
   if (type !== "ping") setTimeout(() => waiting.has(ref) && check(), doubt)
   return answer
@@ -77,8 +78,9 @@ async function open() {
   shownToken = token
   const opened = (socket = openSocket(socketAddress()))
   const deadline = setTimeout(() => drop(opened, address), patience)
+  let position
   opened.onopen = async () => {
-    const position = await listener.resume()
+    position = await listener.resume()
     if (opened === socket) opened.send(JSON.stringify({ type: "auth", token, summarize_members_above, ...position }))
   }
   opened.onmessage = ({ data }) => {
@@ -87,7 +89,7 @@ async function open() {
     if (frame.code === "second_factor_required") return drop(opened, address, lacksFactor)
     if (frame.type !== "ready") return take(frame, data)
     clearTimeout(deadline)
-    welcome(frame)
+    welcome(frame, position)
   }
   opened.onclose = ({ code }) => {
     clearTimeout(deadline)
@@ -95,12 +97,12 @@ async function open() {
   }
 }
 
-function welcome(ready) {
+function welcome(ready, position) {
   failures = 0
   clearInterval(heartbeat)
   heartbeat = setInterval(check, ready.heartbeat_ms * 0.8)
   learnNodes(ready.nodes, ready.node_id)
-  const missed = listener.ready(ready)
+  const missed = listener.ready(ready, position)
   show({ state: "live", missed, reason: null })
   listener.live()
   admit()
@@ -108,15 +110,24 @@ function welcome(ready) {
 
 function take(frame, data) {
   const asked = waiting.get(frame.ref)
+  if ("read_seq" in frame && !asked?.isOvertaken) overtakeCounts(frame, asked)
   if (!asked) {
     listener.hear(frame)
     return relay(data)
   }
   waiting.delete(frame.ref)
   if (frame.type === "error") return asked.reject(new Problem(frame))
+  if (asked.isOvertaken) return asked.resolve(ask("read", { channel_id: asked.countsOf, seq: 0 }))
   asked.resolve(frame)
   // The node tells other devices how far one has read. The other tabs are this device.
   if ("read_seq" in frame) hearAll({ ...frame, type: "read.updated", ref: undefined })
+}
+
+/** Counts are not answered in order with markers. Older ones would move the marker back, so they are asked for again. */
+function overtakeCounts(frame, asked) {
+  for (const [ref, each] of waiting) {
+    if (each.countsOf === frame.channel_id && (!asked?.countsOf || ref < frame.ref)) each.isOvertaken = true
+  }
 }
 
 function hearAll(frame) {

@@ -1,0 +1,90 @@
+// Which requests a draft costs.
+
+import assert from "node:assert/strict"
+import { openClient } from "./kit/client.js"
+import { general } from "./kit/frames.js"
+
+const list = "GET /v1/users/me/drafts"
+const put = `PUT /v1/users/me/drafts/${general}`
+const remove = `DELETE /v1/users/me/drafts/${general}`
+const notice = { type: "draft.updated", channel_id: general }
+
+async function open(client) {
+  await client.advance(300)
+  await (await client.request(list)).respond({ items: [] })
+  return client
+}
+
+async function typing(text) {
+  const client = await open(await openClient())
+  client.drafts.keep(general, null, text)
+  return client
+}
+
+async function requestsAfter(client, milliseconds) {
+  await client.advance(milliseconds)
+  return client.requests.map(({ route }) => route).filter((route) => route.includes("/drafts"))
+}
+
+Deno.test("a message that is sent within the pause costs no request for its draft", async () => {
+  const client = await typing("Hello")
+  await client.advance(9_999)
+  client.drafts.keep(general, null, "")
+  assert.deepEqual(await requestsAfter(client, 20_000), [])
+})
+
+Deno.test("a shared draft costs one PUT and one DELETE, whether the notice or the response is first", async () => {
+  const client = await typing("Hello")
+  assert.deepEqual(await requestsAfter(client, 10_000), [put])
+  await client.receive(notice)
+  await (await client.request(put)).respond({})
+  client.drafts.keep(general, null, "")
+  assert.deepEqual(await requestsAfter(client, 1_000), [remove])
+  await (await client.request(remove)).respond({})
+  await client.receive(notice)
+  assert.deepEqual(await requestsAfter(client, 20_000), [])
+})
+
+for (const type of ["blur", "hashchange", "visibilitychange"]) {
+  Deno.test(`${type} shares a draft at once`, async () => {
+    const client = await typing("Hello")
+    document.hidden = type === "visibilitychange"
+    if (document.hidden) document.dispatchEvent(new Event(type))
+    else await client.dispatch(type)
+    assert.deepEqual((await client.request(put)).body, { text: "Hello" })
+  })
+}
+
+Deno.test("another device's change right after one's own is fetched", async () => {
+  const client = await typing("Hello")
+  await client.dispatch("blur")
+  await (await client.request(put)).respond({})
+  await client.receive(notice, notice)
+  await client.advance(300)
+  await (await client.request(list)).respond({ items: [{ channel_id: general, text: "From the phone" }] })
+  assert.equal(client.drafts.of(general), "From the phone")
+})
+
+Deno.test("a draft that another tab may have shared is deleted", async () => {
+  const client = await typing("Hello")
+  await client.receive(notice)
+  client.drafts.keep(general, null, "")
+  assert.deepEqual(await requestsAfter(client, 0), [remove])
+})
+
+Deno.test("a draft whose PUT has failed may be on the server, and is deleted", async () => {
+  const client = await typing("Hello")
+  await client.dispatch("blur")
+  await (await client.request(put)).refuse("outcome_unknown")
+  client.drafts.keep(general, null, "")
+  assert.deepEqual(await requestsAfter(client, 0), [remove])
+})
+
+Deno.test("after a reload, a draft that was not shared outlasts the server's list and is sent", async () => {
+  const client = await openClient()
+  client.drafts.recall([[general, { text: "Hello", isShared: false }]])
+  client.drafts.sync()
+  await open(client)
+  assert.equal(client.drafts.of(general), "Hello")
+  assert.deepEqual((await client.request(put)).body, { text: "Hello" })
+})
