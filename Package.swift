@@ -159,7 +159,7 @@ let package = Package(
             ]),
         module("Chat", "Semaphores", [deque]),
         module("Chat", "JSON", ["ClusterModel", "ChatModel"]),
-        module("Chat", "Markdown", ["ChatModel", "CSearchWords", "JSON"]),
+        module("Chat", "Markdown", ["ChatModel", "JSON"]),
         module("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "CSearchWords", "JSON", "Markdown"]),
         module(
             "Chat", "Identity",
@@ -411,7 +411,7 @@ let package = Package(
         tests("Chat", "Replication", ["ClusterModel", "ChatModel", "Raft", "WriteAheadLog"]),
         tests("Chat", "Semaphores"),
         tests("Chat", "JSON", ["ClusterModel", "ChatModel", "ClientProtocol"]),
-        tests("Chat", "Markdown", ["ClusterModel", "ChatModel", "JSON", "ClientProtocol"]),
+        tests("Chat", "Markdown", ["ClusterModel", "ChatModel", "ChatMachine", "JSON", "ClientProtocol"]),
         tests("Chat", "ClientProtocol", ["ClusterModel", "ChatModel", "JSON"]),
         tests(
             "Files", "FileStore",

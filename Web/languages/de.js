@@ -594,6 +594,7 @@ export default {
   filesIn: (title) => `Dateien in ${title}`,
   findFile: "Datei nach Namen suchen",
   noFiles: "Hier gibt es keine Dateien.",
+  foundInFile: (name) => `In der Datei ${name}`,
   noFileFound: "Keine Datei hat diesen Namen.",
   yourPicture: "Dein Bild",
   choosePicture: "Bild auswählen …",

@@ -294,6 +294,7 @@ export default {
   filesIn: (title) => `Files in ${title}`,
   findFile: "Find a file by name",
   noFiles: "There are no files here.",
+  foundInFile: (name) => `In the file ${name}`,
   noFileFound: "No files match that name.",
   yourPicture: "Your picture",
   choosePicture: "Choose a picture…",

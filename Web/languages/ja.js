@@ -574,6 +574,7 @@ export default {
   filesIn: (title) => `${title} のファイル`,
   findFile: "ファイル名で検索",
   noFiles: "ファイルはありません。",
+  foundInFile: (name) => `ファイル ${name} 内`,
   noFileFound: "その名前のファイルはありません。",
   yourPicture: "プロフィール画像",
   choosePicture: "画像を選択…",

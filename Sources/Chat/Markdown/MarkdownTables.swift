@@ -1,3 +1,5 @@
+import ChatModel
+
 /// How the cells of a table's column are aligned.
 package enum ColumnAlignment: String, Hashable, Sendable {
     case left

@@ -145,6 +145,19 @@ extension ReplicationHost {
         return replica.machine.filesToInspect
     }
 
+    /// As `ShardMachine.fileAwaitingText`, in a shard that is led here.
+    package func fileAwaitingText(
+        _ source: FileText.Source, in shard: ShardID, where isWanted: (FileID) -> Bool
+    ) -> FileID? {
+        guard let replica = self.serving(shard), replica.isLeader else { return nil }
+        return replica.machine.fileAwaitingText(source, where: isWanted)
+    }
+
+    package func filesAwaitingText(in shard: ShardID) -> Int {
+        guard let replica = self.serving(shard), replica.isLeader else { return 0 }
+        return replica.machine.filesAwaitingText
+    }
+
     /// The number of a channel's last event, by this node's replica; 0 for one that is not there.
     package func head(of channel: ChannelID, in shard: ShardID) -> UInt64 {
         guard channel != .accounts else { return self.serving(shard)?.machine.accountEventsHead ?? 0 }

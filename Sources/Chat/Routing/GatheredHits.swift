@@ -36,7 +36,8 @@ struct GatheredHits {
             guard let hit = hits[position.message] else { return nil }
             // The place that it was found at: a page's cursor is made of it.
             return SearchHit(
-                message: hit.message, highlight: hit.highlight, score: self.order == .relevance ? position.rank : 0)
+                message: hit.message, highlight: hit.highlight, score: self.order == .relevance ? position.rank : 0,
+                files: hit.files)
         }
     }
 }

@@ -17,6 +17,9 @@ extension ShardRouter {
     /// The wall clock. Tests and the simulator replace it, so duties read no other.
     package var now: Timestamp { self.settings.now() }
 
+    /// Whether the cluster's data version allows such commands. Call it on the loop.
+    package func mayPropose(_ kind: CommandKind) -> Bool { self.settings.introducedIn(kind) <= self.activeVersion }
+
     /// Appends a command to the log of a shard that this node leads. Call it on the loop; `completion` runs there too.
     ///
     /// Unlike `perform`, it neither retries nor forwards, so a deposed leader cannot report stale progress.

@@ -23,10 +23,11 @@ struct PreviewMaker: Sendable {
     static let fileBytesMax: UInt64 = 64 << 20
     static let pixelsMax: UInt64 = 200_000_000
 
-    /// Both bound how many there are at a time: a decoder may take a gigabyte and a processor.
+    /// Bounds how many there are at a time: a decoder may take a gigabyte and a processor.
     private static let turns = AsyncSemaphore(limit: 2)
+    /// The third is for `TextExtractor`, which takes no turn, so that it never delays an upload.
     private static let threads = {
-        let pool = NIOThreadPool(numberOfThreads: 2)
+        let pool = NIOThreadPool(numberOfThreads: 3)
         pool.start()
         return pool
     }()

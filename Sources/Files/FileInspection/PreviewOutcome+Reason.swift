@@ -2,8 +2,8 @@ import CPictures
 import Glibc
 
 extension PreviewProcess.Outcome {
-    /// The status of a process that could not start `pdftoppm`.
-    private static let notFound = 127
+    /// The status of a process that could not start poppler's program.
+    static let notFound = 127
 
     /// Whether the cause is outside the file, such as a shortage of memory, so that another try may succeed.
     var mayPass: Bool {
@@ -36,7 +36,7 @@ extension PreviewProcess.Outcome {
     }
 
     private static func reason(ofStatus status: Int, _ source: PreviewProgram.Source) -> String {
-        if source == .document {
+        if source == .document || source == .documentText {
             return status == Self.notFound ? "poppler-utils is not installed" : "the PDF is damaged or encrypted"
         }
         return switch roost_preview_outcome(UInt32(status)) {

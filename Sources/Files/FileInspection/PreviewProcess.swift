@@ -20,6 +20,8 @@ final class PreviewProcess: @unchecked Sendable {
         var arguments: [String]
         var time = Duration.seconds(20)
         var outputMax = 4 << 20
+        /// Whether the beginning of a longer output is a result.
+        var keepsHead = false
     }
 
     private let plan: Plan
@@ -118,7 +120,9 @@ final class PreviewProcess: @unchecked Sendable {
         let count = recv(self.socket, &buffer, buffer.count, CInt(MSG_DONTWAIT))
         guard count > 0 else { return count < 0 && (errno == EAGAIN || errno == EINTR) }
         self.output += buffer.prefix(count)
-        if self.output.count > self.plan.outputMax { self.failure = .wroteTooMuch }
+        if self.output.count > self.plan.outputMax {
+            self.failure = self.plan.keepsHead ? .made(Array(self.output.prefix(self.plan.outputMax))) : .wroteTooMuch
+        }
         return self.failure == nil
     }
 

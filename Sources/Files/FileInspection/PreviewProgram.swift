@@ -4,7 +4,7 @@ import Glibc
 /// The process that makes a preview: it trusts nothing that it reads, and has nothing to lose.
 ///
 /// The original comes by standard input, and the preview goes to standard output as a JPEG or PNG without metadata. Every
-/// other end than status 0 means that there is none.
+/// other end than status 0 means that there is none. The text of a file is extracted in the same way, as UTF-8.
 package enum PreviewProgram {
     package enum Source: String, CaseIterable, Sendable {
         case picture
@@ -14,6 +14,10 @@ package enum PreviewProgram {
         case largeHEIF = "heif-large"
         /// A PDF, whose first page `pdftoppm` draws.
         case document
+        /// A text file in any encoding.
+        case text
+        /// A PDF, whose text `pdftotext` reads.
+        case documentText = "document-text"
 
         /// nil for arguments that are another command's.
         package init?(_ arguments: [String]) {
@@ -35,7 +39,11 @@ package enum PreviewProgram {
         case .picture: self.decode(isHEIF: false, side: self.side)
         case .heif: self.decode(isHEIF: true, side: self.side)
         case .largeHEIF: self.decode(isHEIF: true, side: 2 * self.side)
-        case .document: self.draw()
+        case .document:
+            self.execute(
+                "pdftoppm", ["-q", "-jpeg", "-singlefile", "-f", "1", "-l", "1", "-scale-to", "\(self.side)", "-"])
+        case .text: self.decodeText()
+        case .documentText: self.execute("pdftotext", ["-q", "-enc", "UTF-8", "-", "-"])
         }
     }
 
@@ -63,15 +71,27 @@ package enum PreviewProgram {
         }
     }
 
-    private static func draw() -> Never {
+    private static func decodeText() -> Never {
+        let decoder = TextDecoder()
+        roost_limit_process(self.memoryMax, self.secondsMax, 0, false)
+        roost_forbid_calls(false)
+        var text = Array(decoder.decode(self.readInput()).utf8)[...]
+        while !text.isEmpty {
+            let count = text.withUnsafeBytes { write(STDOUT_FILENO, $0.baseAddress, $0.count) }
+            if count < 0, errno != EINTR { _exit(CInt(ROOST_PREVIEW_UNHEARD.rawValue)) }
+            text = text.dropFirst(max(count, 0))
+        }
+        _exit(0)
+    }
+
+    private static func execute(_ program: String, _ options: [String]) -> Never {
         // Libraries, and the fonts that the page names.
         roost_limit_process(self.memoryMax, self.secondsMax, 64, false)
         roost_forbid_folders()
         roost_allow_only_reading()
-        let words = ["pdftoppm", "-q", "-jpeg", "-singlefile", "-f", "1", "-l", "1", "-scale-to", "\(self.side)", "-"]
-        var arguments = words.map { strdup($0) }
+        var arguments = ([program] + options).map { strdup($0) }
         arguments.append(nil)
-        execvp("pdftoppm", arguments)
+        execvp(program, arguments)
         _exit(127)
     }
 }

@@ -15,11 +15,15 @@ package struct PreviewTool: Sendable {
         PreviewTool(package: "libheif1", purpose: "HEIC and AVIF") { Self.loads(ROOST_HEIF_LIBRARY) },
         PreviewTool(package: "libwebp7", purpose: "WebP") { Self.loads(ROOST_WEBP_LIBRARY) },
         PreviewTool(package: "liblcms2-2", purpose: "colour profiles") { Self.loads(ROOST_COLOUR_LIBRARY) },
-        PreviewTool(package: "poppler-utils", purpose: "PDF") {
-            let path = getenv("PATH").map { String(cString: $0) } ?? "/bin:/usr/bin"
-            return path.split(separator: ":").contains { access("\($0)/pdftoppm", X_OK) == 0 }
+        PreviewTool(package: "poppler-utils", purpose: "PDF (also for search)") {
+            Self.has(program: "pdftoppm") && Self.has(program: "pdftotext")
         },
     ]
+
+    static func has(program: String) -> Bool {
+        let path = getenv("PATH").map { String(cString: $0) } ?? "/bin:/usr/bin"
+        return path.split(separator: ":").contains { access("\($0)/\(program)", X_OK) == 0 }
+    }
 
     private static func loads(_ library: String) -> Bool { dlopen(library, RTLD_LAZY | RTLD_LOCAL) != nil }
 }

@@ -176,19 +176,24 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
     private static let detailBytesMax = 200
 }
 
-/// The time until something is tried again: a second, and then twice as long each time, up to a minute.
+/// The time until something is tried again: a second, and then twice as long each time, up to a limit.
 struct GrowingPause: Hashable {
     private(set) var end: Timestamp
     private var milliseconds: Int64 = 1_000
 
-    private static let millisecondsMax: Int64 = 60_000
+    private let millisecondsMax: Int64
 
-    init(_ now: Timestamp) { self.end = now }
+    init(_ now: Timestamp, millisecondsMax: Int64 = 60_000) {
+        self.end = now
+        self.millisecondsMax = millisecondsMax
+    }
+
+    func isOver(at now: Timestamp) -> Bool { now >= self.end }
 
     /// Several attempts that began together count once.
     mutating func grow(at now: Timestamp) {
         guard now >= self.end else { return }
         self.end = now.advanced(byMilliseconds: self.milliseconds)
-        self.milliseconds = min(self.milliseconds * 2, Self.millisecondsMax)
+        self.milliseconds = min(self.milliseconds * 2, self.millisecondsMax)
     }
 }

@@ -112,12 +112,12 @@ package struct ChatTools: Sendable {
         guard let query = fields.string("query") else { throw fields.problem ?? Problem(.invalid) }
         let text = try SearchText(query)
         guard !text.isEmpty else { throw Problem([FieldError(field: "query", .noSearchTerm)]) }
-        let messages = try await self.lookups.search(text, UInt32(Tool.limitDefault)).map(\.message)
-        guard !messages.isEmpty else { return "No messages found." }
-        let ids = Array(Set(messages.map(\.id.channel)))
+        let hits = try await self.lookups.search(text, UInt32(Tool.limitDefault))
+        guard !hits.isEmpty else { return "No messages found." }
+        let ids = Array(Set(hits.map(\.message.id.channel)))
         let channels = try await self.actions.channels(ids, viewer: self.actor, .linearizable).map(\.channel)
-        return messages.map { message in
-            self.lines.message(message, in: channels.first { $0.id == message.id.channel })
+        return hits.map { hit in
+            self.lines.message(hit.message, in: channels.first { $0.id == hit.message.id.channel }, matches: hit.files)
         }.joined(separator: "\n")
     }
 

@@ -9,8 +9,10 @@ import JSON
 struct ResultLines {
     let chat: any ChatService
 
-    /// - Parameter channel: named in the line, for results from several channels.
-    func message(_ message: MessageView, in channel: ChannelRecord? = nil) -> String {
+    /// - Parameters:
+    ///   - channel: named in the line, for results from several channels.
+    ///   - matches: what a search has found inside its files.
+    func message(_ message: MessageView, in channel: ChannelRecord? = nil, matches: [FileMatch] = []) -> String {
         var notes: [String] = []
         if let channel { notes.append("in " + (channel.type.isDirectOrGroup ? "\(channel.id)" : "#\(channel.name)")) }
         if let root = message.content.thread { notes.append("reply to \(root)") }
@@ -22,7 +24,10 @@ struct ResultLines {
         } else if message.editedAt != nil {
             notes.append("edited")
         }
-        let files = message.content.files.filter { !$0.isDeleted }.map { "[file: \($0.name)]" }
+        let files = message.content.files.filter { !$0.isDeleted }.map { file in
+            guard let match = matches.first(where: { $0.file == file.id }) else { return "[file: \(file.name)]" }
+            return "[file: \(file.name), matches\(match.excerpt.isEmpty ? "" : ": " + match.excerpt)]"
+        }
         let text = ([message.content.text] + files).filter { !$0.isEmpty }.joined(separator: " ")
         let head = "\(message.id) \(CalendarTime(message.createdAt).text) \(self.name(of: message.author))"
         return Self.line(head, notes, text)

@@ -42,7 +42,8 @@ enum Tool: String, CaseIterable, Sendable {
         case .readMessages:
             "Read the latest messages of a channel, or of one of its threads, oldest first. \(format)"
         case .searchMessages:
-            "Search the messages that you can read. Returns the newest \(Self.limitDefault) matches. \(format)"
+            "Search the messages that you can read, and the text files and PDFs that they carry. "
+                + "Returns the newest \(Self.limitDefault) matches. \(format)"
         case .postMessage: "Post a message in a channel, or reply in a thread. Returns the message's id."
         }
     }

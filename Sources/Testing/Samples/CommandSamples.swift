@@ -261,6 +261,7 @@ extension ValueGenerator {
                 by: self.actor())
         case .removeFile: return RemoveFile(self.id(), by: self.actor())
         case .rescanFile: return RescanFile(self.id(), by: self.actor())
+        case .putFileText: return PutFileText(self.id(), self.text())
         }
     }
 }

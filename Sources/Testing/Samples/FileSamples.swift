@@ -66,6 +66,7 @@ extension ValueGenerator {
         let actor = Principal(
             user: person, role: .admin, session: SessionID(high: 3 * Self.ones, low: 3 * Self.ones))
         samples.append(Sample("rescanFile", RescanFile(file, by: actor) as any Command))
+        samples.append(Sample("putFileText", PutFileText(file, "a") as any Command))
         let message = MessageID(channel: ChannelID(high: 4 * Self.ones, low: 4 * Self.ones), seq: 3)
         let content = MessageContent(text: "a", clientID: nil, thread: nil)
         let snapshot = MessageSnapshot(content: content, editedAt: nil, version: 0)

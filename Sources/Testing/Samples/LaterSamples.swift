@@ -29,6 +29,7 @@ extension ValueGenerator {
         .assignIdentity, .removeIdentity, .changeUsername, .startLimitedSession,
         .startVerifiedSession, .changeSecondFactors, .resetSecondFactors,
         .createFile, .putFilePiece, .completeFile, .settleFile, .removeFile, .rescanFile, .removePostedFile,
+        .putFileText,
         .putExtendedSettings, .markChannelUnread, .markThreadUnread,
         .postHookAnswer, .changeSettings, .demoteMemberAndBots,
     ]

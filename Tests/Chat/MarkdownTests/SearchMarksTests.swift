@@ -1,8 +1,8 @@
+import ChatMachine
 import ChatModel
 import Testing
 
 @testable import ClientProtocol
-@testable import Markdown
 
 /// The places that a client marks in a message that was found.
 @Suite struct SearchMarksTests {

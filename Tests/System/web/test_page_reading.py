@@ -454,6 +454,16 @@ def test_a_text_file_is_shown_as_text(team, page, room):
     page.sees("9", "dialog .code-value")
 
 
+@pytest.mark.long
+def test_a_search_result_names_the_file_that_matched(team, page, room):
+    attach(team, room, "tides.txt", b"<b>High</b> water at the breakwater\n")
+    page.until(lambda: team.ben.get("/v1/search/messages", params={"q": "breakwater"}).json()["items"])
+    page.go("#/search?q=breakwater")
+    page.sees("tides.txt", ".results .found-in-file .quiet")
+    page.sees("<b>High</b> water", ".results .found-in-file")
+    page.sees("breakwater", ".results mark")
+
+
 def test_a_pdf_opens_in_a_tab(team, page, room):
     document = io.BytesIO()
     Image.new("RGB", (30, 20)).save(document, "PDF")

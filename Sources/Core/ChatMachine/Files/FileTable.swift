@@ -16,6 +16,12 @@ struct FileTable: Sendable, Equatable {
         let seq: UInt64
     }
 
+    /// Sorts the newest file first.
+    struct Awaiting: SortKeyed, Sendable, Equatable {
+        let file: FileID
+        var sortKey: FileID { FileID(high: ~self.file.high, low: ~self.file.low) }
+    }
+
     struct Usage: Sendable, Equatable {
         var bytes: UInt64 = 0
         var pending = 0
@@ -27,6 +33,8 @@ struct FileTable: Sendable, Equatable {
     private(set) var posted: [ChannelID: [Posted]] = [:]
     /// Complete files that nobody has looked through, sorted by id.
     private(set) var scanning: [FileID] = []
+    /// Files whose text is due. No list is empty.
+    private(set) var awaitingText: [FileText.Source: SortedList<Awaiting>] = [:]
     /// Sorted by number.
     private(set) var parts: [FileID: [Part]] = [:]
     private var usage: [UserID: Usage] = [:]
@@ -56,6 +64,9 @@ struct FileTable: Sendable, Equatable {
             let (place, isPresent) = self.scanning.place(of: record.id, by: \.self)
             if !isPresent { self.scanning.insert(record.id, at: place) }
         }
+        if let source = record.dueText {
+            self.awaitingText[source, default: SortedList()].insert(Awaiting(file: record.id))
+        }
         if let message = record.message {
             var posted = self.posted.removeValue(forKey: message.channel) ?? []
             let (place, isPresent) = posted.place(of: record.id, by: \.id)
@@ -82,6 +93,10 @@ struct FileTable: Sendable, Equatable {
         if record.state == .scanning {
             let (place, isPresent) = self.scanning.place(of: record.id, by: \.self)
             if isPresent { self.scanning.remove(at: place) }
+        }
+        if let source = record.dueText {
+            self.awaitingText[source]?.remove(Awaiting(file: record.id).sortKey)
+            if self.awaitingText[source]?.isEmpty == true { self.awaitingText[source] = nil }
         }
     }
 

@@ -107,6 +107,10 @@ extension ShardMachine {
         guard var record = self.files[file] else { throw .notFound }
         guard record.state != .pending else { throw .conflict }
         record.state = state
+        if state != .clean, record.text == .stored {
+            self.dropText(of: record, &effects)
+            record.text = .absent
+        }
         record.sha256 = sha256 ?? record.sha256
         let key = RecordKey.of(file, piece: 0)
         if let preview {
@@ -165,6 +169,7 @@ extension ShardMachine {
         self.files.remove(record)
         self.record(.delete(kind: .file, key: RecordKey.of(record.id)), &effects)
         self.record(.clear(.filePiece, prefix: RecordKey.of(record.id)), &effects)
+        self.dropText(of: record, &effects)
     }
 
     /// A file whose time is over. `key` is the timer's.

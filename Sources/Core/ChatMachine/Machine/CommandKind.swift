@@ -162,6 +162,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case removeFile = 104
     case rescanFile = 105
     case removePostedFile = 118
+    case putFileText = 63
     /// Of a channel's shard.
     case postHookAnswer = 110
     /// Of a user's shard.
@@ -328,6 +329,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .removeFile: RemoveFile.self
         case .removePostedFile: RemovePostedFile.self
         case .rescanFile: RescanFile.self
+        case .putFileText: PutFileText.self
         case .postHookAnswer: PostHookAnswer.self
         case .changeSettings: ChangeSettings.self
         }

@@ -130,6 +130,7 @@ package enum ItemKind: UInt16, Hashable, Sendable, CaseIterable {
     case draftText = 8
     case hookDelivery = 9
     case filePiece = 10
+    case fileText = 11
     case surface = 162
 }
 

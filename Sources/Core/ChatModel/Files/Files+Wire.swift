@@ -108,7 +108,10 @@ extension FileRecord: Wire {
         writer.write(self.state)
         writer.write(self.picture)
         writer.write(self.preview)
-        writer.write(self.message)
+        guard let message = self.message, let text = self.text else { return writer.write(self.message) }
+        // In place of the optional's 1.
+        writer.write(UInt8(text == .stored ? 2 : 3))
+        writer.write(message)
     }
     package init(from reader: inout ByteReader) throws(WireError) {
         self.init(
@@ -116,7 +119,15 @@ extension FileRecord: Wire {
             name: try reader.read(String.self, max: WireLimits.name),
             contentType: try reader.read(String.self, max: WireLimits.name), size: try reader.readVariable(),
             sha256: try reader.readOptional(), state: try reader.read(), picture: try reader.readOptional(),
-            preview: try reader.readOptional(), message: try reader.readOptional())
+            preview: try reader.readOptional())
+        switch try reader.read() as UInt8 {
+        case 0: return
+        case 1: break
+        case 2: self.text = .stored
+        case 3: self.text = .absent
+        default: throw .invalid("file's message")
+        }
+        self.message = try reader.read() as MessageID
     }
 }
 

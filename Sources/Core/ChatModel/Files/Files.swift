@@ -151,6 +151,8 @@ package struct FileRecord: Hashable, Sendable {
     package var preview: FilePreview?
     /// The message that carries it.
     package var message: MessageID?
+    /// nil until it was extracted. Only of a file that a message carries.
+    package var text: FileText?
 
     package init(
         id: FileID, home: FileHome, uploader: UserID, createdAt: Timestamp, name: String, contentType: String,

@@ -75,15 +75,38 @@ extension SearchRequest: Wire {
     }
 }
 
+extension FileMatch: Wire {
+    package func encode(into writer: inout ByteWriter) {
+        writer.write(self.file)
+        writer.write(self.excerpt)
+    }
+    package init(from reader: inout ByteReader) throws(WireError) {
+        self.init(file: try reader.read(), excerpt: try reader.read(String.self, max: WireLimits.text))
+    }
+}
+
 extension SearchHit: Wire {
+    /// No score has this value. In the score's place, it announces files, so a hit without any keeps its old layout.
+    private static let hasFiles = Int64.max
+
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.message)
         writer.write(self.highlight)
+        if !self.files.isEmpty || self.score == Self.hasFiles {
+            writer.write(Self.hasFiles)
+            writer.write(self.files)
+        }
         writer.write(self.score)
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        self.init(
-            message: try reader.read(), highlight: try reader.read(String.self, max: WireLimits.text),
-            score: try reader.read())
+        let message: MessageView = try reader.read()
+        let highlight = try reader.read(String.self, max: WireLimits.text)
+        var score: Int64 = try reader.read()
+        var files: [FileMatch] = []
+        if score == Self.hasFiles {
+            files = try reader.readArray(bytesEach: 17)
+            score = try reader.read()
+        }
+        self.init(message: message, highlight: highlight, score: score, files: files)
     }
 }

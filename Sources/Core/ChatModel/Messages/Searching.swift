@@ -76,6 +76,18 @@ package struct SearchRequest: Hashable, Sendable {
     }
 }
 
+/// A file of a message whose text has what was looked for.
+package struct FileMatch: Hashable, Sendable {
+    package let file: FileID
+    /// Plain text around the first match, in one line. Empty if the page had too much text to read.
+    package let excerpt: String
+
+    package init(file: FileID, excerpt: String) {
+        self.file = file
+        self.excerpt = excerpt
+    }
+}
+
 /// A message that was found.
 package struct SearchHit: Hashable, Sendable {
     package let message: MessageView
@@ -83,10 +95,20 @@ package struct SearchHit: Hashable, Sendable {
     package let highlight: String
     /// Lower is better; 0 when the order is by time.
     package let score: Int64
+    /// Empty before data version 5.
+    package var files: [FileMatch]
 
-    package init(message: MessageView, highlight: String, score: Int64) {
+    package init(message: MessageView, highlight: String, score: Int64, files: [FileMatch] = []) {
         self.message = message
         self.highlight = highlight
         self.score = score
+        self.files = files
+    }
+
+    /// The matching files as the message names them.
+    package var excerpts: [(file: AttachedFile, excerpt: String)] {
+        self.files.compactMap { match in
+            self.message.content.files.first { $0.id == match.file }.map { ($0, match.excerpt) }
+        }
     }
 }

@@ -7,7 +7,6 @@ import HTTPTypes
 import Hummingbird
 import Identity
 import JSON
-import Markdown
 import RouteKit
 import UseCases
 
@@ -86,18 +85,35 @@ extension JSONWriter {
         self.beginObject()
         self.key("message")
         self.message(hit.message, showsClientID: hit.message.author == viewer, isBot: isBot)
+        self.matches(marks.places(in: hit.message.content.text))
+        self.field("highlight", hit.highlight)
+        if !hit.files.isEmpty {
+            self.key("files")
+            self.beginArray()
+            for (file, excerpt) in hit.excerpts {
+                self.beginObject()
+                self.field("id", file.id)
+                self.field("name", file.name)
+                self.field("excerpt", excerpt)
+                self.matches(marks.places(in: excerpt))
+                self.endObject()
+            }
+            self.endArray()
+        }
+        // Higher is better for people; the index has it the other way round.
+        if order == .relevance { self.field("score", -hit.score) }
+        self.endObject()
+    }
+
+    private mutating func matches(_ places: [TextPlace]) {
         self.key("matches")
         self.beginArray()
-        for place in marks.places(in: hit.message.content.text) {
+        for place in places {
             self.beginObject()
             self.field("offset", place.offset)
             self.field("length", place.length)
             self.endObject()
         }
         self.endArray()
-        self.field("highlight", hit.highlight)
-        // Higher is better for people; the index has it the other way round.
-        if order == .relevance { self.field("score", -hit.score) }
-        self.endObject()
     }
 }

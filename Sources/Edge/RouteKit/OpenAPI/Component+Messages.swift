@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 import Markdown
@@ -121,13 +122,27 @@ extension Component {
 
     static let searchHitSchema = Schema.object([
         .init("message", .ref(.message)),
+        Self.matches(in: "the message's `text`"),
+        .init("highlight", .described(.text, "Escaped HTML with the matches wrapped in `<mark>`.")),
+        .sometimes(
+            "files",
+            .described(
+                .array(
+                    .object([
+                        .init("id", .id(FileID.self)), .init("name", .text),
+                        .init("excerpt", .described(.text, "Plain text around the first match. It may be empty.")),
+                        Self.matches(in: "`excerpt`"),
+                    ])),
+                "The message's files whose content matches.")),
+        .sometimes(
+            "score", .described(.integer(Int64.min...Int64.max), "The relevance score, when sorting by relevance.")),
+    ])
+
+    private static func matches(in text: String) -> Schema.Field {
         .init(
             "matches",
             .described(
                 .array(.object([.init("offset", .count), .init("length", .count)]), count: 0...SearchMarks.placesMax),
-                "The positions of the matches in the message's `text`, in UTF-16 code units.")),
-        .init("highlight", .described(.text, "Escaped HTML with the matches wrapped in `<mark>`.")),
-        .sometimes(
-            "score", .described(.integer(Int64.min...Int64.max), "The relevance score, when sorting by relevance.")),
-    ])
+                "The positions of the matches in \(text), in UTF-16 code units."))
+    }
 }

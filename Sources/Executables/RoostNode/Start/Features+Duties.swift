@@ -27,6 +27,7 @@ extension Features {
                     on: system, router: router, posts: self.service.posts,
                     apps: SlackEventSender(transport: self.apps, nodeURL: nodeURL), readAnswer: HookAnswers.read),
                 FileDuty(inspector: inspector),
+                FileTextDuty(extractor: TextExtractor(store: self.service)),
                 FileDrainDuty(system: system),
                 BotRightsDuty(),
                 push,

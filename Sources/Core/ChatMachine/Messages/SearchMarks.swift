@@ -1,17 +1,6 @@
 import CSearchWords
 import ChatModel
 
-/// A part of a text, in UTF-16 units, as browsers count.
-package struct TextPlace: Hashable, Sendable {
-    package let offset: Int
-    package let length: Int
-
-    package init(offset: Int, length: Int) {
-        self.offset = offset
-        self.length = length
-    }
-}
-
 /// Finds in a message what a search has found it by. Texts and words are cut as for the index, so both agree.
 ///
 /// Linear in the length of a text: words are compared by their hashes, and only where a term may begin is it held
@@ -56,7 +45,10 @@ package struct SearchMarks: Sendable {
     }
 
     /// In their order; none of them touch.
-    package func places(in text: String) -> [TextPlace] {
+    package func places(in text: String) -> [TextPlace] { Self.inUnits(self.ranges(in: text), of: text) }
+
+    /// The same as ranges of bytes.
+    package func ranges(in text: String) -> [Range<Int>] {
         guard !self.terms.isEmpty else { return [] }
         let words = Self.words(of: text, search_words_document, among: self.wanted, self.prefixes)
         var found: [Range<Int>] = []
@@ -71,7 +63,7 @@ package struct SearchMarks: Sendable {
                 break
             }
         }
-        return Self.inUnits(found, of: text)
+        return found
     }
 
     /// How many words the longest term has that begins here.
@@ -90,7 +82,7 @@ package struct SearchMarks: Sendable {
             var (byte, unit) = (0, 0)
             func units(to end: Int) -> Int {
                 while byte < end {
-                    unit += MarkdownText.units(bytes[byte])
+                    if !UTF8.isContinuation(bytes[byte]) { unit += bytes[byte] >= 0xF0 ? 2 : 1 }
                     byte += 1
                 }
                 return unit

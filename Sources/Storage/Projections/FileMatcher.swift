@@ -1,0 +1,79 @@
+import ChatMachine
+import ChatModel
+import ClusterModel
+import GRDB
+
+/// Finds which files of a page's messages have what was looked for. The index knows only the messages.
+struct FileMatcher {
+    /// Of text that is cut into words for one page: some tenths of a second.
+    static let bytesMax = 4 << 20
+    /// A frequent word is found early, and a rare one has few hits.
+    private static let headBytes = 8 << 10
+    private static let bytesBefore = 60
+    private static let bytesAfter = 160
+
+    /// The longest first, as the likeliest to be rare.
+    private let terms: [SearchMarks]
+    private var bytesLeft: Int
+
+    init(_ request: SearchRequest, bytesMax: Int = Self.bytesMax) {
+        func length(_ term: SearchTerm) -> Int {
+            switch term.words {
+            case .word(let text), .prefix(let text), .phrase(let text): text.utf8.count
+            }
+        }
+        self.terms = request.terms.filter { !$0.isExcluded }.sorted { length($0) > length($1) }.map {
+            SearchMarks([$0])
+        }
+        self.bytesLeft = bytesMax
+    }
+
+    /// The files that have the most telling term: one that the message's own text lacks, if there is one.
+    mutating func matches(in message: MessageView, _ db: Database) throws -> [FileMatch] {
+        guard !self.terms.isEmpty, !message.content.files.isEmpty else { return [] }
+        let texts = try FileTexts.read(of: message.id, db)
+        guard !texts.isEmpty else { return [] }
+        let lacking = self.terms.filter { $0.ranges(in: message.content.text).isEmpty }
+        for term in lacking.isEmpty ? self.terms : lacking {
+            var found: [FileMatch] = []
+            for (file, text) in texts {
+                if self.bytesLeft > 0 {
+                    if let excerpt = self.excerpt(term, in: text) {
+                        found.append(FileMatch(file: file, excerpt: excerpt))
+                    }
+                } else if !lacking.isEmpty {
+                    found.append(FileMatch(file: file, excerpt: ""))
+                }
+            }
+            if !found.isEmpty { return found }
+        }
+        return []
+    }
+
+    private mutating func excerpt(_ term: SearchMarks, in text: String) -> String? {
+        let bytes = Array(text.utf8)
+        let head = bytes.count > Self.headBytes ? bytes.prefix(Self.headBytes).lastIndex(of: Self.space) : nil
+        for end in [head, bytes.count].compactMap(\.self) {
+            self.bytesLeft -= end
+            guard let match = term.ranges(in: String(decoding: bytes[..<end], as: UTF8.self)).first else { continue }
+            return Self.excerpt(around: match, in: bytes)
+        }
+        return nil
+    }
+
+    private static let space = UInt8(ascii: " ")
+
+    /// It begins and ends at a space if there is one nearby, and otherwise between two characters.
+    private static func excerpt(around match: Range<Int>, in bytes: [UInt8]) -> String {
+        var start = max(match.lowerBound - Self.bytesBefore, 0)
+        var end = min(match.lowerBound + Self.bytesAfter, bytes.count)
+        if start > 0 { start = bytes[start..<match.lowerBound].firstIndex(of: Self.space).map { $0 + 1 } ?? start }
+        if end < bytes.count, end > match.upperBound {
+            end = bytes[match.upperBound..<end].lastIndex(of: Self.space) ?? end
+        }
+        while UTF8.isContinuation(bytes[start]) { start += 1 }
+        while end < bytes.count, UTF8.isContinuation(bytes[end]) { end += 1 }
+        return (start > 0 ? "…" : "") + String(decoding: bytes[start..<end], as: UTF8.self)
+            + (end < bytes.count ? "…" : "")
+    }
+}
