@@ -204,8 +204,11 @@ extension ShardReplica {
 }
 
 extension CommandKind {
-    /// Messages and read markers: most of what a cluster logs. They take no right away, erase nothing and start no duty.
+    /// Messages, read markers and drafts: most of what a cluster logs. They take no right away and start no duty.
     fileprivate var isOrdinary: Bool {
-        self == .postMessage || self == .postRichMessage || self == .readChannel || self == .readThread
+        switch self {
+        case .postMessage, .postRichMessage, .readChannel, .readThread, .putDraft, .removeDraft: true
+        default: false
+        }
     }
 }
