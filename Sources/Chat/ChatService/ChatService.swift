@@ -43,6 +43,9 @@ package protocol ChatService: Sendable {
     /// Asks the shard's state. A refusal is an answer here; most callers want `answer`.
     func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer
 
+    /// As `ask` for each read, in their order, with one call to each node. Most callers want `read` or `results`.
+    func ask(all reads: [BatchedRead], consistency: Consistency) async -> [Result<QueryAnswer, ServiceError>]
+
     /// By this node's copy of the directory. It is asked for each message that is delivered.
     func isBot(_ user: UserID) -> Bool
 
@@ -96,10 +99,7 @@ extension ChatService {
     package func answer<Asked: Query>(
         _ query: Asked, consistency: Consistency = .linearizable
     ) async throws(ServiceError) -> Asked.Answer {
-        let found = try await self.ask(query, consistency: consistency)
-        if case .refused(let refusal) = found { throw .refused(refusal) }
-        guard let answer = Asked.result.unwrap(found) else { throw .foreignAnswer }
-        return answer
+        try Asked.answer(in: try await self.ask(query, consistency: consistency)).get()
     }
 }
 

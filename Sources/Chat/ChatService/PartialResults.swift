@@ -30,33 +30,38 @@ package struct PartialSearch: Sendable {
     }
 }
 
-extension ChatService {
-    package func groupedByShard(_ channels: [ChannelID]) -> [[ChannelID]] {
-        Array(Dictionary(grouping: channels) { self.shard(of: $0) }.values)
-    }
-
-    /// Asks about all `groups` at once. A group must lie in one shard. Any other failure than `unavailable` is thrown.
-    package func askAvailable<Answer: Sendable>(
-        _ groups: [[ChannelID]], _ ask: @escaping @Sendable ([ChannelID]) async throws(ServiceError) -> Answer
-    ) async throws(ServiceError) -> Partial<[Answer]> {
-        let results = await withTaskGroup(of: ([ChannelID], Result<Answer, ServiceError>).self) { tasks in
-            for group in groups {
-                tasks.addTask {
-                    do throws(ServiceError) {
-                        return (group, .success(try await ask(group)))
-                    } catch {
-                        return (group, .failure(error))
-                    }
+extension ReadSet {
+    /// Adds a read for each group. A group must lie in one shard. Any other failure than `unavailable` fails the whole.
+    package mutating func addAvailable<Answer>(
+        _ groups: [[ChannelID]], _ add: (inout ReadSet, [ChannelID]) -> PendingResult<Answer>
+    ) -> PendingResult<Partial<[Answer]>> {
+        let parts = groups.map { (group: $0, pending: add(&self, $0)) }
+        return PendingResult { results in
+            var answers: [Answer] = []
+            var unavailable: [ChannelID] = []
+            for part in parts {
+                switch results[part.pending] {
+                case .success(let answer): answers.append(answer)
+                case .failure(.unavailable): unavailable += part.group
+                case .failure(let error): return .failure(error)
                 }
             }
-            return await tasks.reduce(into: []) { $0.append($1) }
+            return .success(Partial(answers, unavailable: unavailable))
         }
-        var answers: [Answer] = []
-        var unavailable: [ChannelID] = []
-        for (group, result) in results {
-            if case .failure(.unavailable) = result { unavailable += group } else { answers.append(try result.get()) }
-        }
-        return Partial(answers, unavailable: unavailable)
+    }
+}
+
+extension ChatService {
+    /// Asks about all `groups` at once, as `ReadSet.addAvailable` describes.
+    package func askAvailable<Answer>(
+        _ groups: [[ChannelID]], consistency: Consistency = .linearizable,
+        _ add: (inout ReadSet, [ChannelID]) -> PendingResult<Answer>
+    ) async throws(ServiceError) -> Partial<[Answer]> {
+        try await self.read(consistency: consistency) { $0.addAvailable(groups, add) }
+    }
+
+    package func groupedByShard(_ channels: [ChannelID]) -> [[ChannelID]] {
+        Array(Dictionary(grouping: channels) { self.shard(of: $0) }.values)
     }
 
     /// For services without shards that can stop.

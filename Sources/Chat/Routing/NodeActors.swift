@@ -200,6 +200,12 @@ package struct NodeActors: Sendable {
                 Task { answer.answer(reply) }
             }
         }
+        system.registerDirectCall(.persistenceReadBatch) { (_, batch: ReadBatch, answer) in
+            router.serve(batch) { reply in
+                guard router.isOnLoop else { return answer.answer(reply) }
+                Task { answer.answer(reply) }
+            }
+        }
         system.register(.presenceReport, on: PresenceActor.self, sender: { $0.from }) { try await $0.report($1) }
         system.register(.presenceWatch, on: PresenceActor.self, sender: { $0.from }) { try await $0.watch($1) }
         system.register(.presenceUpdate, on: PresenceActor.self, sender: { $0.from }) { try await $0.update($1) }

@@ -118,6 +118,13 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
         }
     }
 
+    package func read(_ batch: ReadBatch, at node: NodeID, completion: @escaping @Sendable (ReadBatchReply?) -> Void) {
+        let address = ActorAddress(node: node, kind: .persistence)
+        self.system.ask(.persistenceReadBatch, at: address, batch, timeout: .seconds(2)) { result in
+            completion((try? result.get()).flatMap { try? ReadBatchReply(encoded: $0) })
+        }
+    }
+
     package func search(
         _ batch: SearchBatch, at node: NodeID, completion: @escaping @Sendable (SearchReply?) -> Void
     ) {

@@ -14,6 +14,8 @@ package protocol RouterLinks: Sendable {
     /// `completion` runs once, on any thread; `.unavailable` when the node does not answer in time.
     func read(
         _ request: ReadRequest, at node: NodeID, completion: @escaping @Sendable (ReadReply) -> Void)
+    /// The same, with nil for no answer.
+    func read(_ batch: ReadBatch, at node: NodeID, completion: @escaping @Sendable (ReadBatchReply?) -> Void)
     func groups(ledBy node: NodeID) async -> [GroupStatus]
     /// nil when the node does not answer in time, or is too old to know the question.
     func usage(of node: NodeID) async -> NodeUsage?
@@ -75,6 +77,11 @@ extension RouterLinks {
 }
 
 extension RouterLinks {
+    /// Links without batches: the router then sends each read by itself.
+    package func read(_ batch: ReadBatch, at node: NodeID, completion: @escaping @Sendable (ReadBatchReply?) -> Void) {
+        completion(nil)
+    }
+
     /// Links that search shard by shard, and reach nobody's indices.
     package func search(
         _ batch: SearchBatch, at node: NodeID, completion: @escaping @Sendable (SearchReply?) -> Void

@@ -33,18 +33,62 @@ extension ShardRouter: ChatService {
                 completion(result.map { .hits($0.hits, isComplete: $0.isIndexed) })
             }
         }
+        self.onLoop {
+            if let read = self.pending(query, consistency, completion) { self.attempt(read) }
+        }
+    }
+
+    package func ask(all reads: [BatchedRead], consistency: Consistency) async -> [Result<QueryAnswer, ServiceError>] {
+        await withCheckedContinuation { continuation in
+            let results = Gathering<Result<QueryAnswer, ServiceError>>(count: reads.count) {
+                continuation.resume(returning: $0)
+            }
+            self.onLoop { self.begin(reads, consistency, results) }
+        }
+    }
+
+    private func begin(
+        _ reads: [BatchedRead], _ consistency: Consistency, _ results: Gathering<Result<QueryAnswer, ServiceError>>
+    ) {
+        var forwards: [NodeID: [Forward]] = [:]
+        for (index, each) in reads.enumerated() {
+            let read = self.pending(each.query, consistency) { results.set($0, at: index) }
+            if let forward = read.flatMap(self.attemptHere) { forwards[forward.leader, default: []].append(forward) }
+        }
+        // Older nodes do not know batches.
+        let length = self.activeVersion >= .fifth ? ReadBatch.requestsMax : 1
+        for all in forwards.values {
+            for start in stride(from: 0, to: all.count, by: length) {
+                self.forward(Array(all[start...].prefix(length)))
+            }
+        }
+        let optional = reads.indices.filter { reads[$0].isOptional }
+        guard !optional.isEmpty else { return }
+        self.loop.scheduleTask(in: Self.batchPatience) {
+            for index in optional { results.set(.failure(.unavailable(retryAfterSeconds: 1)), at: index) }
+        }
+    }
+
+    /// How long one slow read holds up the others of its batch.
+    private static let batchPatience = TimeAmount.seconds(1)
+
+    /// Nil if the read is complete already.
+    private func pending(
+        _ query: any Query, _ consistency: Consistency,
+        _ completion: @escaping @Sendable (Result<QueryAnswer, ServiceError>) -> Void
+    ) -> PendingQuery? {
         let shard = self.shardMap.shard(of: query.shardKey)
         // As for commands.
-        guard self.shardMap.contains(shard) else { return completion(.success(.refused(.notFound))) }
-        self.onLoop {
-            let needsOthers = consistency != .local || !self.host.holdsReplica(of: shard)
-            let isInVain = needsOthers && self.reach.isStopped(shard)
-            let timeout = isInVain ? self.settings.stoppedReadDeadline : self.settings.readDeadline
-            self.attempt(
-                PendingQuery(
-                    shard: shard, query: query, consistency: consistency,
-                    deadline: self.loop.now + timeout, complete: completion))
+        guard self.shardMap.contains(shard) else {
+            completion(.success(.refused(.notFound)))
+            return nil
         }
+        let needsOthers = consistency != .local || !self.host.holdsReplica(of: shard)
+        let isInVain = needsOthers && self.reach.isStopped(shard)
+        let timeout = isInVain ? self.settings.stoppedReadDeadline : self.settings.readDeadline
+        return PendingQuery(
+            shard: shard, query: query, consistency: consistency, deadline: self.loop.now + timeout,
+            complete: completion)
     }
 
     package func searchAvailable(
@@ -68,7 +112,19 @@ extension ShardRouter: ChatService {
         var isRetry = false
     }
 
+    /// An attempt that another node must serve.
+    private struct Forward: Sendable {
+        let read: PendingQuery
+        let leader: NodeID
+        let request: ReadRequest
+    }
+
     private func attempt(_ read: PendingQuery) {
+        if let forward = self.attemptHere(read) { self.forward([forward]) }
+    }
+
+    /// Nil unless the attempt is for another node.
+    private func attemptHere(_ read: PendingQuery) -> Forward? {
         let shard = read.shard
         // A damaged replica gets one try: it may be the only one that this node can reach.
         let avoidsReplica = self.host.isImpaired(shard) && (read.isRetry || self.host.diskState == .stalled)
@@ -80,21 +136,40 @@ extension ShardRouter: ChatService {
             self.attempt(read) { self.host.read(shard, read.query, $0) }
         } else {
             guard let leader = self.leaders.find(shard), leader != self.nodeID else {
-                return self.attempted(read, .notLeader(nil))
+                self.attempted(read, .notLeader(nil))
+                return nil
             }
             let isLocal = read.consistency == .local
             // Taken anew for each attempt: it must not be older than the question, and may be as new as possible.
             let request = ReadRequest(
                 shard: shard, query: read.query, isLocal: isLocal,
                 voucher: isLocal ? nil : self.host.readVoucher(for: shard))
-            self.links.read(request, at: leader) { reply in
-                // Whoever waits for it need not wait for the loop too.
-                if case .answer(let answer) = reply { return read.complete(.success(answer)) }
-                self.onLoop {
-                    self.leaders.learn(from: reply, of: leader, about: shard)
-                    self.attempted(read, reply)
-                }
+            return Forward(read: read, leader: leader, request: request)
+        }
+        return nil
+    }
+
+    /// One call to the node that all of them are for. Each that fails is retried by itself.
+    private func forward(_ all: [Forward]) {
+        guard let first = all.first else { return }
+        guard all.count > 1 else {
+            return self.links.read(first.request, at: first.leader) { self.take($0, of: first) }
+        }
+        self.links.read(ReadBatch(all.map(\.request)), at: first.leader) { reply in
+            let replies = reply?.replies ?? []
+            for (index, forward) in all.enumerated() {
+                self.take(replies.count == all.count ? replies[index] : .unavailable, of: forward)
             }
+        }
+    }
+
+    /// Any thread.
+    private func take(_ reply: ReadReply, of forward: Forward) {
+        // Whoever waits for it need not wait for the loop too.
+        if case .answer(let answer) = reply { return forward.read.complete(.success(answer)) }
+        self.onLoop {
+            self.leaders.learn(from: reply, of: forward.leader, about: forward.read.shard)
+            self.attempted(forward.read, reply)
         }
     }
 
@@ -144,6 +219,18 @@ extension ShardRouter: ChatService {
                 self.host.readLocally(request.shard, request.query, complete)
             } else {
                 self.host.read(request.shard, request.query, voucher: request.voucher, complete)
+            }
+        }
+    }
+
+    /// The same for each read. One that takes too long is `unavailable`, so that the others are not lost with it.
+    package func serve(_ batch: ReadBatch, completion: @escaping @Sendable (ReadBatchReply) -> Void) {
+        let indices = batch.requests.indices
+        let replies = Gathering<ReadReply>(count: indices.count) { completion(ReadBatchReply($0)) }
+        self.onLoop {
+            for index in indices { self.serve(batch.requests[index]) { replies.set($0, at: index) } }
+            self.loop.scheduleTask(in: Self.batchPatience) {
+                for index in indices { replies.set(.unavailable, at: index) }
             }
         }
     }

@@ -112,10 +112,11 @@ package struct ChatActions: Sendable {
     ) async throws -> Partial<[ChannelView]> {
         let chat = self.chat
         let asksSidebar = forSidebar && chat.directory.registry.activeVersion >= .third
-        let found = try await chat.askAvailable(chat.groupedByShard(channels)) { group throws(ServiceError) in
+        let found = try await chat.askAvailable(chat.groupedByShard(channels), consistency: consistency) {
+            reads, group -> PendingResult<[ChannelView]> in
             asksSidebar
-                ? try await chat.answer(GetSidebarChannels(group, viewer: viewer), consistency: consistency).channels
-                : try await chat.answer(GetChannels(group, viewer: viewer), consistency: consistency)
+                ? reads.add(GetSidebarChannels(group, viewer: viewer)).map { $0.channels }
+                : reads.add(GetChannels(group, viewer: viewer))
         }
         let views = Dictionary(found.available.joined().map { ($0.channel.id, $0) }) { first, _ in first }
         return Partial(channels.compactMap { views[$0] }, unavailable: found.unavailable)

@@ -23,6 +23,9 @@ extension CallTarget {
     /// A read that the shard's leader, or any replica where the caller says so, is to serve.
     package static let persistenceRead = CallTarget(
         number: 4, kind: .persistence, name: "replication.read", delivery: .directCall)
+    /// Several such reads. From data version 5.
+    package static let persistenceReadBatch = CallTarget(
+        number: 12, kind: .persistence, name: "replication.read.batch", delivery: .directCall)
     /// The groups that a node leads, for the cluster's status.
     package static let hostGroups = CallTarget(
         number: 5, kind: .host, name: "Routing.HostActor.groups()", delivery: .concurrentCall)
@@ -204,7 +207,7 @@ extension CallTarget {
 extension CallTable {
     package static let roost = CallTable([
         .raftControl, .raftAppend, .raftBulk, .persistenceRead, .hostGroups, .hostRebuildIndices, .hostFind,
-        .nodeHeartbeat, .hostUsage, .hostIntegrity, .hostSurvey, .hostClock,
+        .nodeHeartbeat, .hostUsage, .hostIntegrity, .hostSurvey, .hostClock, .persistenceReadBatch,
         .backupCut, .backupEntries, .backupMakeBase, .backupReadBase, .backupDropBase,
         .routingSubmit, .routingResults,
         .connectionDeliver, .connectionInterest,

@@ -27,6 +27,8 @@ final class InProcessCluster: @unchecked Sendable {
         var cut: Set<NodeID> = []
         /// Commands that are on their way and do not arrive; nil while everything does.
         var heldCommands: [(CommandBatch, NodeID)]?
+        /// How many reads each call to another node has had.
+        var readCalls: [Int] = []
     }
 
     struct Member {
@@ -120,6 +122,16 @@ final class InProcessCluster: @unchecked Sendable {
             guard state.heldCommands?.isEmpty == true else { return false }
             state.heldCommands?.append((batch, node))
             return true
+        }
+    }
+
+    fileprivate func noteReadCall(of count: Int) { self.state.withLock { $0.readCalls.append(count) } }
+
+    /// The sizes of the calls since the last time. Any thread.
+    func takeReadCalls() -> [Int] {
+        self.state.withLock { state in
+            defer { state.readCalls = [] }
+            return state.readCalls
         }
     }
 
@@ -235,7 +247,15 @@ struct TableLinks: ReplicationLinks, RouterLinks {
         guard let member = self.cluster.member(node), let decoded = try? ReadRequest(encoded: request.encoded) else {
             return completion(.unavailable)
         }
+        self.cluster.noteReadCall(of: 1)
         member.router.serve(decoded, completion: completion)
+    }
+    func read(_ batch: ReadBatch, at node: NodeID, completion: @escaping @Sendable (ReadBatchReply?) -> Void) {
+        guard let member = self.cluster.member(node), let decoded = try? ReadBatch(encoded: batch.encoded) else {
+            return completion(nil)
+        }
+        self.cluster.noteReadCall(of: decoded.requests.count)
+        member.router.serve(decoded) { completion(try? ReadBatchReply(encoded: $0.encoded)) }
     }
     func search(_ batch: SearchBatch, at node: NodeID, completion: @escaping @Sendable (SearchReply?) -> Void) {
         guard let member = self.cluster.member(node), let decoded = try? SearchBatch(encoded: batch.encoded) else {

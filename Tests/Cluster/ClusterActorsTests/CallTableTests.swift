@@ -18,6 +18,7 @@ import Testing
         9 kind 3 direct control replication.heartbeat
         10 kind HOST concurrentCall calls Routing.HostActor.usage()
         11 kind HOST concurrentCall calls Routing.HostActor.integrity()
+        12 kind 3 directCall calls replication.read.batch
         20 kind 3 concurrentCall calls Persistence.PersistenceActor.cut(_:)
         21 kind 3 concurrentCall bulk Persistence.PersistenceActor.readEntries(_:)
         22 kind 3 concurrentCall bulk Persistence.PersistenceActor.makeBase(_:)

@@ -54,7 +54,9 @@ package struct MessageDraft: Sendable, Hashable {
 package enum ClientFrame: Sendable, Hashable {
     /// `cluster` is the `cluster_id` of the `ready` that `resume` follows from, as the client sent it.
     /// In a channel with more members than `summarizesAbove`, the client wants `members.changed` for others' joins and leaves.
-    case auth(token: String, resume: [ResumePoint], cluster: String? = nil, summarizesAbove: Int? = nil)
+    case auth(
+        token: String, resume: [ResumePoint], cluster: String? = nil, summarizesAbove: Int? = nil,
+        include: ReadyLists = [])
     case ping
     case send(MessageDraft)
     case fetch(ChannelID, after: UInt64, limit: UInt32)
@@ -161,7 +163,8 @@ package enum ClientFrame: Sendable, Hashable {
         let threshold = fields.integer("summarize_members_above", in: 0...Int64(Int32.max), default: -1) ?? -1
         return .auth(
             token: token, resume: resume, cluster: fields.optionalString("cluster_id"),
-            summarizesAbove: threshold < 0 ? nil : Int(threshold))
+            summarizesAbove: threshold < 0 ? nil : Int(threshold),
+            include: ReadyLists(names: fields.optionalStrings("include") ?? []))
     }
 
     private static func fetch(_ fields: inout FieldReader) -> ClientFrame? {

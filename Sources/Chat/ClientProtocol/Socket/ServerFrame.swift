@@ -12,7 +12,7 @@ package enum ServerFrame {
         hasSecondFactor: Bool? = nil,
         channels: [ChannelView], muted: Set<ChannelID> = [],
         unreadThreads: [MessageID] = [], unavailable: [ChannelID] = [], hasPresence: Bool = true,
-        nodes: [NodeRecord] = []
+        nodes: [NodeRecord] = [], lists: ReadyListBodies? = nil
     ) -> [UInt8] {
         JSONWriter.object { writer in
             writer.field("type", "ready")
@@ -41,6 +41,7 @@ package enum ServerFrame {
                 writer.endObject()
             }
             writer.endArray()
+            lists?.write(to: &writer)
         }
     }
 

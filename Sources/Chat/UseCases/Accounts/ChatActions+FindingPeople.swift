@@ -27,21 +27,7 @@ extension ChatActions {
         var seen: Set<UserID> = []
         let ids = users.filter { seen.insert($0).inserted }
         let known = try await SharedPeople(self.chat).known(of: ids, to: viewer)
-        let found = try await withThrowingTaskGroup(of: GetProfile.Answer?.self) { tasks in
-            for id in ids where known.contains(id) {
-                tasks.addTask {
-                    do {
-                        return try await self.listedProfile(of: id, consistency)
-                    } catch let problem as Problem where problem.code == .notFound {
-                        return nil
-                    }
-                }
-            }
-            return try await tasks.reduce(into: [UserID: GetProfile.Answer]()) { found, person in
-                if let person { found[person.user.id] = person }
-            }
-        }
-        return ids.compactMap { found[$0] }
+        return try await self.listedProfiles(of: ids.filter(known.contains), consistency).compactMap { $0 }
     }
 
     /// What a guest's list looks through: so many accounts, so often.
@@ -81,18 +67,17 @@ extension ChatActions {
         return (shown, nil)
     }
 
-    /// The people of a page, in its order; each is of a shard of its own.
+    /// The people of a page, in its order, with the standing that the directory gives them.
     package func people(
         of accounts: [AccountRecord], _ consistency: Consistency
     ) async throws -> [(user: UserRecord, profile: ProfileExtra)] {
-        var found: [UserID: (user: UserRecord, profile: ProfileExtra)] = [:]
-        try await withThrowingTaskGroup(of: (user: UserRecord, profile: ProfileExtra).self) { tasks in
-            for account in accounts {
-                tasks.addTask { try await self.person(of: account, consistency) }
-            }
-            for try await person in tasks { found[person.user.id] = person }
+        try zip(accounts, try await self.listedProfiles(of: accounts.map(\.id), consistency)).map { account, found in
+            guard var person = found else { throw Problem(Refusal.notFound) }
+            person.user.username = account.username
+            person.user.role = account.role
+            person.user.deactivatedAt = account.deactivatedAt
+            return person
         }
-        return accounts.compactMap { found[$0.id] }
     }
 
     /// With the user's current role; nil for an unknown or deactivated user.

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ChatService
+import ClientProtocol
 import ClusterModel
 
 extension ChatActions {
@@ -17,24 +18,35 @@ extension ChatActions {
         return (record, profile)
     }
 
-    /// For lists of people. One user's stopped shard must not hide everybody's name, so a surviving replica answers then.
-    package func listedProfile(of user: UserID, _ consistency: Consistency) async throws -> (UserRecord, ProfileExtra) {
-        do {
-            return try await self.profile(of: user, consistency)
-        } catch ServiceError.unavailable where consistency != .local {
-            return try await self.profile(of: user, .local)
+    /// For lists of people, in the order of `users`, with nil for an unknown id. One user's stopped shard must not hide
+    /// everybody's name, so a surviving replica answers then.
+    func listedProfiles(of users: [UserID], _ consistency: Consistency) async throws -> [GetProfile.Answer?] {
+        var reads = ReadSet()
+        let pending = users.map { reads.add(GetProfile($0)) }
+        let results = await self.chat.results(of: reads, consistency: consistency)
+        var found = [GetProfile.Answer?](repeating: nil, count: users.count)
+        var stopped: [Int] = []
+        for index in users.indices {
+            switch results[pending[index]] {
+            case .success(let person): found[index] = person
+            case .failure(.refused(.notFound)): break
+            case .failure(.unavailable) where consistency != .local: stopped.append(index)
+            case .failure(.refused(let refusal)): throw Problem(refusal)
+            case .failure(let error): throw error
+            }
         }
+        guard !stopped.isEmpty else { return found }
+        for (index, person) in zip(stopped, try await self.listedProfiles(of: stopped.map { users[$0] }, .local)) {
+            found[index] = person
+        }
+        return found
     }
 
     /// A person with the standing that the directory gives it.
     package func person(
         of account: AccountRecord, _ consistency: Consistency = .linearizable
     ) async throws -> (user: UserRecord, profile: ProfileExtra) {
-        var (user, profile) = try await self.listedProfile(of: account.id, consistency)
-        user.username = account.username
-        user.role = account.role
-        user.deactivatedAt = account.deactivatedAt
-        return (user, profile)
+        try await self.people(of: [account], consistency)[0]
     }
 
     /// What this node's copy of the directory says of an account beside its standing; nil for people.

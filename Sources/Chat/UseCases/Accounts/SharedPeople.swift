@@ -25,8 +25,8 @@ package struct SharedPeople: Sendable {
         } catch .refused {
             return own
         }
-        let found = try await self.chat.askAvailable(self.chat.groupedByShard(channels)) { group throws(ServiceError) in
-            try await self.chat.answer(FindSharing(group, others, viewer: viewer))
+        let found = try await self.chat.askAvailable(self.chat.groupedByShard(channels)) {
+            $0.add(FindSharing($1, others, viewer: viewer))
         }
         let known = own.union(found.available.joined())
         // A stopped channel matters only if it could make somebody else known.

@@ -54,31 +54,47 @@ extension ChatActions {
         UInt32(clamping: try await self.unreadEntries(of: reader, .linearizable).count)
     }
 
-    /// All unread entries, newest first.
-    private func unreadEntries(of reader: Principal, _ consistency: Consistency) async throws -> [NotificationView] {
-        let query = ListNotifications(
-            reader.user, kind: nil, unreadOnly: true, before: nil, limit: ListNotifications.limitMax)
-        let entries = try await self.answer(query, consistency).notifications
-        let messages = Set(entries.compactMap(\.record.settlingMessage))
-        guard !messages.isEmpty else { return entries }
-        let settled = await withTaskGroup(of: [MessageID].self) { tasks in
-            for group in Dictionary(grouping: messages, by: { self.chat.shard(of: $0.channel) }).values {
-                tasks.addTask { await self.settled(group, for: reader, consistency) }
-            }
-            return await tasks.reduce(into: Set()) { $0.formUnion($1) }
-        }
-        return entries.filter { entry in entry.record.settlingMessage.map { !settled.contains($0) } ?? true }
+    /// The messages that the entries are about.
+    package func messages(
+        of entries: [NotificationView], viewer: Principal, _ consistency: Consistency = .linearizable,
+        isOptional: Bool = false
+    ) async throws -> Partial<[MessageID: MessageView]> {
+        let messages = entries.compactMap(\.record.message).filter { $0.seq > 0 }
+        return try await self.availableMessages(messages, viewer: viewer, consistency, isOptional: isOptional)
     }
 
-    private func settled(_ messages: [MessageID], for reader: Principal, _ consistency: Consistency) async
-        -> [MessageID]
-    {
-        do throws(ServiceError) {
-            return try await self.chat.answer(FindSettled(messages, viewer: reader), consistency: consistency)
-        } catch {
-            // A shard that does not answer, or is led by a node of the version before, keeps nobody from the inbox: its
-            // entries stay unread.
-            return []
+    /// All unread entries, newest first.
+    private func unreadEntries(of reader: Principal, _ consistency: Consistency) async throws -> [NotificationView] {
+        let entries = try await self.answer(ListNotifications(unreadOf: reader.user), consistency).notifications
+        return try await self.chat.read(consistency: consistency) { self.unsettled(entries, of: reader, adding: &$0) }
+            .entries
+    }
+
+    package struct UnreadEntries: Sendable {
+        package let entries: [NotificationView]
+        /// False if a shard has not answered. That keeps nobody from the inbox: its entries stay unread.
+        package let isExact: Bool
+    }
+
+    /// Those of `entries` whose messages are neither read, deleted nor out of sight.
+    package func unsettled(
+        _ entries: [NotificationView], of reader: Principal, adding reads: inout ReadSet
+    ) -> PendingResult<UnreadEntries> {
+        let messages = Set(entries.compactMap(\.record.settlingMessage))
+        let parts = Dictionary(grouping: messages) { self.chat.shard(of: $0.channel) }.values
+            .map { reads.add(FindSettled($0, viewer: reader)) }
+        return PendingResult { results in
+            let found = parts.compactMap { try? results[$0].get() }
+            let settled = Set(found.joined())
+            let left = entries.filter { entry in entry.record.settlingMessage.map { !settled.contains($0) } ?? true }
+            return .success(UnreadEntries(entries: left, isExact: found.count == parts.count))
         }
+    }
+}
+
+extension ListNotifications {
+    /// All entries that the user has not marked as read.
+    package init(unreadOf user: UserID) {
+        self.init(user, kind: nil, unreadOnly: true, before: nil, limit: Self.limitMax)
     }
 }

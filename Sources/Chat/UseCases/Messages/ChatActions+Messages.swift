@@ -54,12 +54,17 @@ extension ChatActions {
     /// Those of channels that one still sees. The others are kept: one may come back.
     package func visibleDrafts(of actor: Principal, _ consistency: Consistency) async throws -> [Draft] {
         let drafts = try await self.answer(ListDrafts(actor.user), consistency)
-        guard !drafts.isEmpty else { return [] }
-        let channels = Array(Set(drafts.map(\.channel)))
-        let found = try await self.availableChannels(channels, viewer: actor, consistency)
-        // The text is the user's own, and a client would take a missing draft for a deleted one.
-        let visible = Set(found.available.map(\.channel.id) + found.unavailable)
-        return drafts.filter { visible.contains($0.channel) }
+        return try await self.chat.read(consistency: consistency) { self.visible(drafts, of: actor, adding: &$0) }
+    }
+
+    package func visible(_ drafts: [Draft], of actor: Principal, adding reads: inout ReadSet) -> PendingResult<[Draft]>
+    {
+        let groups = self.chat.groupedByShard(Array(Set(drafts.map(\.channel))))
+        return reads.addAvailable(groups) { $0.add(GetChannels($1, viewer: actor)) }.map { found in
+            // The text is the user's own, and a client would take a missing draft for a deleted one.
+            let visible = Set(found.available.joined().map(\.channel.id) + found.unavailable)
+            return drafts.filter { visible.contains($0.channel) }
+        }
     }
 
     package func put(_ draft: Draft, by actor: Principal) async throws {

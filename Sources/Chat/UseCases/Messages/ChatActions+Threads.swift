@@ -25,9 +25,8 @@ extension ChatActions {
     ) async throws -> ThreadPage {
         guard self.chat.directory.registry.activeVersion >= .second else { throw Problem(.unsupportedVersion) }
         let channels = try await self.answer(ListMemberships(reader.user), consistency)
-        let found = try await self.chat.askAvailable(self.chat.groupedByShard(channels)) { group throws(ServiceError) in
-            let query = ListThreads(group, viewer: reader, isUnreadOnly: isUnreadOnly, before: before, limit: limit)
-            return try await self.chat.answer(query, consistency: consistency)
+        let found = try await self.chat.askAvailable(self.chat.groupedByShard(channels), consistency: consistency) {
+            $0.add(ListThreads($1, viewer: reader, isUnreadOnly: isUnreadOnly, before: before, limit: limit))
         }
         let page = found.available.flatMap(\.threads).sorted { $0.place > $1.place }.prefix(Int(limit))
         let roots = try await self.availableMessages(page.map(\.root), viewer: reader, consistency)
@@ -41,18 +40,14 @@ extension ChatActions {
     /// Those of these messages that the viewer may see and that are still there: a query for each channel. None as long as a
     /// node of the version before may be asked.
     package func availableMessages(
-        _ messages: [MessageID], viewer: Principal, _ consistency: Consistency
+        _ messages: [MessageID], viewer: Principal, _ consistency: Consistency, isOptional: Bool = false
     ) async throws -> Partial<[MessageID: MessageView]> {
         guard self.chat.directory.registry.activeVersion >= .second else { return Partial([:], unavailable: []) }
         let byChannel = Dictionary(grouping: messages, by: \.channel)
-        let found = try await self.chat.askAvailable(byChannel.keys.map { [$0] }) {
-            group throws(ServiceError) -> [MessageView] in
+        let found = try await self.chat.askAvailable(byChannel.keys.map { [$0] }, consistency: consistency) {
+            reads, group in
             let query = GetMessages(group[0], seqs: byChannel[group[0], default: []].map(\.seq), viewer: viewer)
-            do throws(ServiceError) {
-                return try await self.chat.answer(query, consistency: consistency).messages
-            } catch .refused {
-                return []
-            }
+            return reads.add(query, isOptional: isOptional).map { $0.messages }.replacingRefusal(with: [])
         }
         let views = Dictionary(found.available.joined().map { ($0.id, $0) }) { first, _ in first }
         return Partial(views, unavailable: found.unavailable)

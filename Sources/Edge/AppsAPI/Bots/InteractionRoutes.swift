@@ -41,7 +41,9 @@ struct InteractionRoutes: Sendable {
                 let request = try ControlRequest(object)
                 return .json(.ok, try await self.openView(call, request).close(all: request.closesAll).bytes)
             },
-            RestRoute(.get, "/v1/apps", .bearer(.read), doc: .listApps) { _ in self.listApps() },
+            RestRoute(.get, "/v1/apps", .bearer(.read), doc: .listApps) { _ in
+                .json { $0.runningApps(of: self.actions.chat.directory.accounts) }
+            },
             RestRoute(.post, "/v1/bots/:id/shortcuts", .bearer(.account), doc: .runShortcut) {
                 try await self.runShortcut($0)
             },
@@ -106,22 +108,6 @@ struct InteractionRoutes: Sendable {
     }
 
     // MARK: Apps
-
-    private func listApps() -> RestAnswer {
-        let accounts = self.actions.chat.directory.accounts
-        let items = accounts.apps.compactMap { accounts.runningApp($0.bot) }.sorted { $0.bot < $1.bot }.map { app in
-            let shortcuts = app.settings.shortcuts.map {
-                JSONObject(fields: [
-                    "callback_id": $0.callbackID, "type": $0.isForMessages ? "message" : "global", "name": $0.name,
-                    "description": $0.about,
-                ])
-            }
-            return JSONObject(fields: [
-                "bot_id": app.bot.description, "home": app.settings.hasHome, "shortcuts": shortcuts,
-            ])
-        }
-        return .json(.ok, JSONObject(fields: ["items": items, "next_cursor": JSONValue.null]).bytes)
-    }
 
     private func runShortcut(_ call: RestCall) async throws -> RestAnswer {
         let bot: UserID = try call.pathID()

@@ -16,12 +16,7 @@ struct DraftRoutes: Sendable {
         [
             RestRoute(.get, "/v1/users/me/drafts", .bearer(.read), doc: .listDrafts) { call in
                 let drafts = try await self.actions.visibleDrafts(of: try call.actor, call.consistency)
-                // A hundred at most: all of them are one page.
-                return await .json(texts: drafts.reduce(0) { $0 + $1.text.utf8.count }) {
-                    $0.onePage { writer in
-                        for draft in drafts { writer.draft(draft) }
-                    }
-                }
+                return await .json(texts: drafts.reduce(0) { $0 + $1.text.utf8.count }) { $0.drafts(drafts) }
             },
             RestRoute(.put, "/v1/users/me/drafts/:channel_id", .bearer(.write), doc: .putDraft) {
                 try await self.putDraft($0)

@@ -54,24 +54,12 @@ struct NotificationRoutes: Sendable {
         let (views, unread) = try await self.actions.inbox(
             of: actor, .init(kind: kind, unreadOnly: unreadOnly, before: before, limit: limit), call.consistency)
         let next = views.count == Int(limit) ? views.last.map { "\($0.record.number)" } : nil
-        let found = try await self.actions.availableMessages(
-            views.compactMap(\.record.message).filter { $0.seq > 0 }, viewer: actor, call.consistency)
-        let messages = found.available
-        return await .json(texts: messages.values.textBytes) { writer in
-            writer.beginObject()
-            writer.key("items")
-            writer.beginArray()
-            for view in views {
-                writer.notification(
-                    view, about: view.record.message.flatMap { messages[$0] }, reader: actor.user,
-                    isBot: self.actions.chat.isBot)
-            }
-            writer.endArray()
-            writer.field(
-                "next_cursor", next.map { page.cursors.cursor(at: $0, list: page.name, reader: page.reader) })
-            writer.field("unread", unread)
-            writer.unavailableChannels(found.unavailable)
-            writer.endObject()
+        let messages = try await self.actions.messages(of: views, viewer: actor, call.consistency)
+        let cursor = next.map { page.cursors.cursor(at: $0, list: page.name, reader: page.reader) }
+        return await .json(texts: messages.available.values.textBytes) {
+            $0.notifications(
+                views, about: messages, reader: actor.user, nextCursor: cursor, unread: unread,
+                isBot: self.actions.chat.isBot)
         }
     }
 }

@@ -19,14 +19,7 @@ struct SavedRoutes: Sendable {
             RestRoute(.get, "/v1/saved", .bearer(.read), doc: .listSaved) { try await self.listSaved($0) },
             RestRoute(.get, "/v1/saved-ids", .bearer(.read), doc: .listSavedIDs) { call in
                 let saved = try await self.saved(call)
-                return .json { writer in
-                    writer.beginObject()
-                    writer.key("message_ids")
-                    writer.beginArray()
-                    for entry in saved { writer.value(entry.message.description) }
-                    writer.endArray()
-                    writer.endObject()
-                }
+                return .json { $0.savedIDs(saved) }
             },
             RestRoute(.put, "/v1/saved/:id", .bearer(.write), doc: .saveMessage) { call in
                 try await self.actions.save(try call.pathMessageID(), by: try call.actor)

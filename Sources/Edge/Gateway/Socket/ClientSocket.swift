@@ -227,6 +227,7 @@ final class ClientSocket: ChannelInboundHandler {
 
     var summarizesAbove: Int? { self.state.summarizesAbove }
     /// `ready` was said.
+    var lists: ReadyLists { self.state.lists }
     var hasEntered: Bool { self.state.session != nil }
     var isOpen: Bool { self.context != nil && self.state.isOpen }
 

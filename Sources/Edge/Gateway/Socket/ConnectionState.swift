@@ -117,6 +117,8 @@ struct ConnectionState {
     private var resumedCluster: String?
     /// From the first `auth`. See `MemberSummary`.
     private(set) var summarizesAbove: Int?
+    /// From the first `auth` too.
+    private(set) var lists: ReadyLists = []
     /// Who the verified token is, while the channels load.
     private var candidate: Session?
     private var strayControls = 0
@@ -226,7 +228,8 @@ extension ConnectionState {
         switch (ClientFrame.parse(bytes), self.phase) {
         case (.malformed, _):
             self.close(.malformed, at: now, into: &effects)
-        case (.frame(.auth(let token, let resume, let cluster, let threshold), _), .awaitingAuth):
+        case (.frame(.auth(let token, let resume, let cluster, let threshold, let lists), _), .awaitingAuth):
+            self.lists = lists
             self.summarizesAbove = threshold
             self.resumedCluster = cluster
             self.verifyFirst(token, resume: resume, into: &effects)
@@ -254,7 +257,7 @@ extension ConnectionState {
         case .ping:
             effects.append(.say(ServerFrame.pong(ref)))
             return
-        case .auth(let token, _, _, _):
+        case .auth(let token, _, _, _, _):
             guard session.renewing.isEmpty else {
                 effects.append(.say(ServerFrame.error(ref, Problem(.rateLimited))))
                 return

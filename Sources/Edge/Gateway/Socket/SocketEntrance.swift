@@ -27,13 +27,14 @@ struct SocketEntrance: Sendable {
         channels: [ChannelView], muted: Set<ChannelID> = [],
         unreadThreads: [MessageID] = [], unavailable: [ChannelID] = [], resume: [ResumePoint],
         resumedCluster: String? = nil,
-        missedMax: UInt64, hasPresence: Bool = true, nodes: [NodeRecord] = []
+        missedMax: UInt64, hasPresence: Bool = true, nodes: [NodeRecord] = [], lists: ReadyListBodies? = nil
     ) {
         self.ready = ServerFrame.ready(
             session: session, cluster: cluster, node: node, user: user, profile: profile, bot: bot,
             hasSecondFactor: hasSecondFactor,
             channels: channels, muted: muted,
-            unreadThreads: unreadThreads, unavailable: unavailable, hasPresence: hasPresence, nodes: nodes)
+            unreadThreads: unreadThreads, unavailable: unavailable, hasPresence: hasPresence, nodes: nodes,
+            lists: lists)
         // Of several entries for one channel the last one holds, as in any JSON object.
         let points = Dictionary(resume.map { ($0.channel, $0.seq) }, uniquingKeysWith: { $1 })
         // A restored cluster reuses sequence numbers for other events.

@@ -67,6 +67,7 @@ extension SocketLoop {
     func load(_ actor: Principal, resume: [ResumePoint], cluster: String?, for socket: ClientSocket) {
         self.watch(socket, actor.user)
         let resume = self.distrusting(resume)
+        let lists = socket.lists
         let id = socket.id
         let services = self.services
         services.run {
@@ -74,7 +75,7 @@ extension SocketLoop {
                 guard try await !services.service.lacksSecondFactor(actor) else {
                     return self.call { $0.sockets[id]?.closeForSecondFactor() }
                 }
-                let sidebar = try await services.sidebar(of: actor)
+                let sidebar = try await services.sidebar(of: actor, lists: lists)
                 let entrance = sidebar.map { sidebar in
                     SocketEntrance(
                         session: actor.session, cluster: services.service.clusterID, node: services.service.nodeID,
@@ -86,13 +87,15 @@ extension SocketLoop {
                         unavailable: sidebar.unavailable, resume: resume, resumedCluster: cluster,
                         missedMax: services.settings.missedEventsMax,
                         hasPresence: services.service.presence.isAvailable,
-                        nodes: services.service.directory.registry.members)
+                        nodes: services.service.directory.registry.members, lists: sidebar.lists)
                 }
                 let isDeactivated = sidebar?.user.deactivatedAt != nil
+                let listed = lists.isEmpty ? nil : sidebar?.directory
                 self.call { loop in
                     guard let socket = loop.sockets[id] else { return }
                     guard let entrance, !isDeactivated else { return socket.step(.loadFailed(.sessionRevoked)) }
                     socket.loaded(entrance)
+                    if let listed { loop.announceDirectoryChanges(since: listed, to: socket) }
                 }
             } catch {
                 self.call { $0.sockets[id]?.step(.loadFailed(.tryAgainLater)) }

@@ -47,8 +47,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     private var accountsVersion: UInt64?
     /// What the sockets were told of last; nil before the directory is known.
     var emojiTold: [EmojiRecord]?
-    /// The user groups as the sockets last heard of them; nil before the first look.
-    var announcedGroups: [UserGroup]?
+    /// Nil before the first tick.
+    var announcedDirectory: AnnouncedDirectory?
     /// When an operator last forced these shards, in milliseconds of uptime.
     var forcedAt: [ShardID: Int64] = [:]
     var presences = LanePresence()
@@ -324,7 +324,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         for id in self.buckets[self.turn] { if let socket = self.sockets[id] { self.impatient[id] = socket } }
         self.followAccounts()
         self.followEmoji()
-        self.announceGroupChanges()
+        self.announceDirectoryChanges()
         // Ticking may close sockets, which leave both tables.
         for (id, socket) in Array(self.impatient) where !socket.tick() { self.impatient[id] = nil }
         self.endRevokedSessions()

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ChatService
+import ClientProtocol
 import ClusterModel
 import Fanout
 import Foundation
@@ -8,6 +9,7 @@ import Identity
 import Logging
 import NIOCore
 import RouteKit
+import UseCases
 
 /// What all sockets of a node share. Thread-safe.
 struct SocketServices: Sendable {
@@ -52,21 +54,33 @@ struct SocketServices: Sendable {
     func ownChannels(
         _ channels: [ChannelID], viewer: Principal, consistency: Consistency = .linearizable
     ) async throws(ServiceError) -> Partial<GetOwnChannels.Answer> {
-        let service = self.service
-        let version = service.directory.registry.activeVersion
-        let groups = service.groupedByShard(channels).flatMap { Self.slices(of: $0, max: 200) }
-        let answers = try await service.askAvailable(groups) { group throws(ServiceError) -> GetOwnChannels.Answer in
-            do throws(ServiceError) {
-                guard version >= .second else {
-                    return (try await service.answer(GetChannels(group, viewer: viewer), consistency: consistency), [])
-                }
-                return version >= .third
-                    ? try await service.answer(GetSidebarChannels(group, viewer: viewer), consistency: consistency)
-                    : try await service.answer(GetOwnChannels(group, viewer: viewer), consistency: consistency)
-            } catch .refused {
-                return ([], [])
-            }
+        try await self.service.read(consistency: consistency) {
+            self.ownChannels(channels, viewer: viewer, adding: &$0)
         }
+    }
+
+    private func ownChannels(
+        _ channels: [ChannelID], viewer: Principal, adding reads: inout ReadSet
+    ) -> PendingResult<Partial<GetOwnChannels.Answer>> {
+        let version = self.service.directory.registry.activeVersion
+        let groups = self.service.groupedByShard(channels).flatMap { Self.slices(of: $0, max: 200) }
+        let answers = reads.addAvailable(groups) { reads, group -> PendingResult<GetOwnChannels.Answer> in
+            let own: PendingResult<GetOwnChannels.Answer> =
+                if version >= .third {
+                    reads.add(GetSidebarChannels(group, viewer: viewer))
+                } else if version >= .second {
+                    reads.add(GetOwnChannels(group, viewer: viewer))
+                } else {
+                    reads.add(GetChannels(group, viewer: viewer)).map { ($0, []) }
+                }
+            return own.replacingRefusal(with: ([], []))
+        }
+        return answers.map { Self.merge($0, inOrderOf: channels) }
+    }
+
+    private static func merge(
+        _ answers: Partial<[GetOwnChannels.Answer]>, inOrderOf channels: [ChannelID]
+    ) -> Partial<GetOwnChannels.Answer> {
         var found: [ChannelID: ChannelView] = [:]
         var unreadThreads: [MessageID] = []
         for own in answers.available {
@@ -85,20 +99,34 @@ struct SocketServices: Sendable {
     }
 
     /// What `ready` says: the user, and the channels with where they stand. nil when there is no such user.
-    func sidebar(of actor: Principal) async throws(ServiceError) -> Sidebar? {
+    ///
+    /// It asks the leader of the user's shard once, and then each leader of the user's channels once.
+    func sidebar(of actor: Principal, lists wanted: ReadyLists) async throws(ServiceError) -> Sidebar? {
+        var userReads = ReadSet()
+        let pendingProfile = userReads.add(GetProfile(actor.user))
+        let pendingSidebar = userReads.add(GetSidebar(actor.user))
+        var lists = ReadyListReads(wanted, of: actor, ChatActions(self.service) { Self.now().wall }, to: &userReads)
+        let userResults = await self.service.results(of: userReads)
         let (user, profile): GetProfile.Answer
         let (channels, settings): GetSidebar.Answer
         do throws(ServiceError) {
-            (user, profile) = try await self.service.answer(GetProfile(actor.user))
-            (channels, settings) = try await self.service.answer(GetSidebar(actor.user))
+            (user, profile) = try userResults[pendingProfile].get()
+            (channels, settings) = try userResults[pendingSidebar].get()
         } catch .refused {
             return nil
         }
+
+        var channelReads = ReadSet()
+        let pendingOwn = self.ownChannels(channels, viewer: actor, adding: &channelReads)
+        lists.take(userResults, settings: settings, adding: &channelReads)
+        let channelResults = await self.service.results(of: channelReads)
+        let own = try channelResults[pendingOwn].get()
         let muted = settings.overrides.lazy.filter(\.muted).map(\.channel)
-        let own = try await self.ownChannels(channels, viewer: actor)
+        let directory = self.service.directory
         return Sidebar(
             user: user, profile: profile, channels: own.available.channels, muted: Set(muted),
-            unreadThreads: own.available.unreadThreads, unavailable: own.unavailable)
+            unreadThreads: own.available.unreadThreads, unavailable: own.unavailable,
+            lists: await lists.finish(channelResults, directory), directory: AnnouncedDirectory(directory))
     }
 
     struct Sidebar: Sendable {
@@ -108,5 +136,8 @@ struct SocketServices: Sendable {
         let muted: Set<ChannelID>
         let unreadThreads: [MessageID]
         let unavailable: [ChannelID]
+        let lists: ReadyListBodies
+        /// As of `lists`.
+        let directory: AnnouncedDirectory
     }
 }

@@ -87,6 +87,11 @@ final class NodeService: ChatService, FeedSource {
         return try await router.ask(query, consistency: consistency)
     }
 
+    func ask(all reads: [BatchedRead], consistency: Consistency) async -> [Result<QueryAnswer, ServiceError>] {
+        guard let router = self.router else { return reads.map { _ in .failure(.unavailable(retryAfterSeconds: 1)) } }
+        return await router.ask(all: reads, consistency: consistency)
+    }
+
     func searchAvailable(
         _ request: SearchRequest, viewer: Principal, consistency: Consistency
     ) async throws(ServiceError) -> PartialSearch {

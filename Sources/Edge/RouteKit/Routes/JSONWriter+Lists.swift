@@ -1,0 +1,69 @@
+// Lists that both a route and the socket's `ready` send.
+
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import JSON
+
+extension JSONWriter {
+    /// - Parameter unread: of every kind and page.
+    package mutating func notifications(
+        _ views: [NotificationView], about messages: Partial<[MessageID: MessageView]>, reader: UserID,
+        nextCursor: String?, unread: UInt32, isBot: (UserID) -> Bool
+    ) {
+        self.beginObject()
+        self.key("items")
+        self.beginArray()
+        for view in views {
+            let message = view.record.message.flatMap { messages.available[$0] }
+            self.notification(view, about: message, reader: reader, isBot: isBot)
+        }
+        self.endArray()
+        self.field("next_cursor", nextCursor)
+        self.field("unread", unread)
+        self.unavailableChannels(messages.unavailable)
+        self.endObject()
+    }
+
+    /// A hundred at most, so all are one page.
+    package mutating func drafts(_ drafts: [Draft]) {
+        self.onePage { writer in
+            for draft in drafts { writer.draft(draft) }
+        }
+    }
+
+    package mutating func savedIDs(_ saved: [SavedMessage]) {
+        self.beginObject()
+        self.key("message_ids")
+        self.beginArray()
+        for entry in saved { self.value(entry.message.description) }
+        self.endArray()
+        self.endObject()
+    }
+
+    package mutating func runningApps(of accounts: AccountTable) {
+        let apps = accounts.apps.compactMap { accounts.runningApp($0.bot) }.sorted { $0.bot < $1.bot }
+        self.onePage { writer in
+            for app in apps { writer.runningApp(app) }
+        }
+    }
+
+    private mutating func runningApp(_ app: BotApp) {
+        self.beginObject()
+        self.field("bot_id", app.bot)
+        self.field("home", app.settings.hasHome)
+        self.key("shortcuts")
+        self.beginArray()
+        for shortcut in app.settings.shortcuts {
+            self.beginObject()
+            self.field("callback_id", shortcut.callbackID)
+            self.field("type", shortcut.isForMessages ? "message" : "global")
+            self.field("name", shortcut.name)
+            self.field("description", shortcut.about)
+            self.endObject()
+        }
+        self.endArray()
+        self.endObject()
+    }
+}
