@@ -2,11 +2,12 @@
 
 import ChatMachine
 import ClusterModel
+import Failpoints
 import Projections
 
 /// The shards' files as a host uses them; see `ShardFolder` for what they are on a disk.
 ///
-/// Every call may block. For one shard they come one at a time from the platform's bulk pool, those that touch the
+/// Every call may block. For one shard they come one at a time from the platform's copy pool, those that touch the
 /// projection itself from its writer pool.
 package protocol ShardStore: Sendable {
     /// Clears away what a stopped process had under way. Before anything else.
@@ -73,6 +74,7 @@ struct DiskShardStore: ShardStore {
         guard let projection = projection as? ShardProjection else {
             preconditionFailure("a disk's projections are files")
         }
+        Failpoints.hit(.baseMakeBefore)
         return try self.folder.makeBase(projection)
     }
     func readBase(of shard: ShardID, at offset: UInt64, count: Int) throws(ProjectionError) -> [UInt8] {

@@ -86,6 +86,8 @@ package enum Failpoint: String, CaseIterable, Sendable {
     case snapshotSwapAfter = "snapshot.swap.after"
     /// The machine is loaded and takes over.
     case snapshotAdopt = "snapshot.adopt"
+    /// A leader copies its file for a backup.
+    case baseMakeBefore = "base.make.before"
 
     // MARK: Projections
 

@@ -9,9 +9,13 @@ struct EntryScan {
     var settled: [FileID: FileState] = [:]
     /// The time of the first command that was not the writer's own.
     var firstWrite: Timestamp?
+    /// The highest index so far. A renewed chain repeats entries that earlier points have, and these are no new writes.
+    var lastIndex: LogIndex = .zero
 
     mutating func add(_ entries: [Entry]) throws(WireError) {
         for entry in entries {
+            let isNew: Bool = entry.index > self.lastIndex
+            self.lastIndex = max(self.lastIndex, entry.index)
             guard case .command(let bytes) = entry.payload else { continue }
             var places = LoggedCommandPlaces(bytes)
             while let place = try places.next() {
@@ -19,7 +23,9 @@ struct EntryScan {
                 _ = try reader.read(UInt8.self)  // The version of the rules.
                 let time: Timestamp = try reader.read()
                 let kind: CommandKind = try reader.read()
-                if kind != .claimBackupLease, kind != .recordBackupPoint { self.firstWrite = self.firstWrite ?? time }
+                if isNew, kind != .claimBackupLease, kind != .recordBackupPoint {
+                    self.firstWrite = self.firstWrite ?? time
+                }
                 guard kind == .settleFile else { continue }
                 let command = try SettleFile(from: &reader)
                 self.settled[command.file] = command.state

@@ -25,12 +25,11 @@ actor PointWriter {
     private var nextCatchUp = ContinuousClock.now
     private var pointCount = 0
     private var isPointWanted = false
+    private var renewal: BaseRenewal?
 
     private static let cutsMax = 8
-    /// Renewing bases delays a point by this time and one more base at most.
+    /// How long a point waits for bases that are renewed.
     private static let renewalBudget = Duration.seconds(2)
-    /// Far below what a log keeps after a checkpoint.
-    private static let backlogMin: UInt64 = 512
 
     /// - Parameter continuesChains: false if the logs may have other entries than the last point at the same indices.
     init(
@@ -65,10 +64,10 @@ actor PointWriter {
     /// Whether a point is needed even without new writes. Erased text leaves the archive only through new bases.
     var isMaintenanceDue: Bool {
         get async {
-            if self.isPointWanted { return true }
+            if self.isPointWanted || self.renewal?.isDone == true { return true }
             if await !self.archive.repairs().isEmpty { return true }
             for copier in self.copiers {
-                if await copier.isRenewalDue { return true }
+                if self.renewal == nil, await copier.isRenewalDue { return true }
                 if await copier.isListingDue { return true }
             }
             return false
@@ -77,13 +76,15 @@ actor PointWriter {
 
     func wantPoint() { self.isPointWanted = true }
 
+    func cancelRenewal() async { await self.renewal.take()?.cancel() }
+
     /// Copies long backlogs of entries before the logs release them. Otherwise, a busy cluster would need new bases
     /// after each long interval, and would never finish a slow first backup.
     func catchUp() async throws {
         guard self.nextCatchUp <= .now else { return }
         let heads = try await self.context.source.heads()
         _ = try await Array(zip(self.copiers, heads)).mapConcurrently(width: 4) { copier, head in
-            try await copier.copyEntries(through: head.position, backlogMin: Self.backlogMin)
+            try await copier.copyEntries(through: head.position, backlogMin: ShardCopier.backlogMin)
         }
         self.nextCatchUp = .now + .seconds(1)
     }
@@ -112,12 +113,20 @@ actor PointWriter {
         throw WriterError.cutsOvertaken
     }
 
+    /// Renews one base at a time. One that outlasts the budget goes on in the background, and a later point takes it.
     private func renewBases() async throws {
+        guard self.renewal?.isDone != false else { return }
+        try await self.renewal.take()?.finish()
         let deadline = ContinuousClock.now + Self.renewalBudget
         // Starts at another shard each time, so that busy shards cannot use up the budget for good.
         let first = self.pointCount % self.copiers.count
         for copier in self.copiers[first...] + self.copiers[..<first] where ContinuousClock.now < deadline {
-            if await !copier.needsBase, await copier.isRenewalDue { try await copier.renewBase() }
+            guard await !copier.needsBase, await copier.isRenewalDue else { continue }
+            let renewal = BaseRenewal(copier)
+            self.renewal = renewal
+            try await renewal.wait(until: deadline)
+            guard renewal.isDone else { return }
+            try await self.renewal.take()?.finish()
         }
     }
 
@@ -126,7 +135,8 @@ actor PointWriter {
         for copier in self.copiers {
             if await copier.needsBase {
                 self.isAfterGap = true
-                try await copier.writeBase()
+                if self.renewal?.copier === copier { await self.cancelRenewal() }
+                try await copier.writeBase { try await self.catchUp() }
             }
             if await copier.isListingDue { try await copier.copyAllFiles { try await self.catchUp() } }
             try await self.catchUp()

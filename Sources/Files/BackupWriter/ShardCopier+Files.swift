@@ -21,6 +21,7 @@ extension ShardCopier {
     private static let filesPerPage = 200
     /// At most 128 MiB between two turns of the other shards.
     private static let chunksPerBatch = 256
+    private static let archivedChunksPerList: Int = 16_384
     private static let absentRetryInterval = Duration.seconds(600)
     /// For this long, a point waits for chunks that may be on a node or in a bucket that is down.
     private static let outageWaitMax = Duration.seconds(60)
@@ -32,12 +33,31 @@ extension ShardCopier {
     /// - Parameter interlude: runs between batches, which can take hours in all.
     func copyAllFiles(interlude: @Sendable () async throws -> Void) async throws {
         var absent: Set<Digest> = []
+        var archived: [FileChunk] = []
         var last: FileID?
         repeat {
             let query = ListKeptChunks(self.shard, after: last, limit: UInt32(Self.filesPerPage))
-            let ids = try await self.context.router.answer(query).map(\.id)
-            absent.formUnion(try await self.keep(try await self.settledFiles(among: ids), interlude: interlude))
-            last = ids.last
+            let files: [KeptFile] = try await self.context.router.answer(query)
+            // After a renewal the archive has nearly every file. Those need no query, only a place in the chain's lists.
+            let lacking: Set<Digest> = try await self.archiver.lacking(among: files.flatMap(\.chunks).map(\.digest))
+            var ids: [FileID] = []
+            for file in files {
+                if file.chunks.contains(where: { lacking.contains($0.digest) }) {
+                    ids.append(file.id)
+                } else {
+                    archived += file.chunks
+                }
+            }
+            var chunks: [FileChunk] = try await self.settledFiles(among: ids).flatMap(\.chunks)
+            last = files.last?.id
+            if archived.count >= Self.archivedChunksPerList || last == nil {
+                // The scrub may have found one of them damaged meanwhile.
+                let lost: Set<Digest> = Set(try await self.upload(archived[...]))
+                chunks += archived.filter { lost.contains($0.digest) }
+                archived = []
+            }
+            absent.formUnion(try await self.keep(chunks, interlude: interlude))
+            try await interlude()
         } while last != nil
         (self.absentChunks, self.listingDue) = ([], nil)
         self.noteAbsent(absent)
@@ -52,7 +72,7 @@ extension ShardCopier {
         for start in stride(from: 0, to: ids.count, by: Self.filesPerPage) {
             let page = Array(ids[start...].prefix(Self.filesPerPage))
             let files = try await self.settledFiles(among: page)
-            self.noteAbsent(try await self.keep(files) {})
+            self.noteAbsent(try await self.keep(files.flatMap(\.chunks)) {})
             if files.count(where: { $0.state == self.scan.settled[$0.id] }) < page.count { isComplete = false }
             for id in page { self.scan.settled[id] = nil }
         }
@@ -76,9 +96,7 @@ extension ShardCopier {
     }
 
     /// - Returns: the chunks that the cluster has lost. They must not stop the backup of everything else.
-    private func keep(_ files: [SettledFile], interlude: @Sendable () async throws -> Void) async throws -> Set<Digest>
-    {
-        let chunks = files.flatMap(\.chunks)
+    private func keep(_ chunks: [FileChunk], interlude: @Sendable () async throws -> Void) async throws -> Set<Digest> {
         var absent: Set<Digest> = []
         for start in stride(from: 0, to: chunks.count, by: Self.chunksPerBatch) {
             let batch = chunks[start...].prefix(Self.chunksPerBatch)

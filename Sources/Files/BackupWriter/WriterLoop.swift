@@ -160,6 +160,7 @@ struct WriterLoop {
     private mutating func close() {
         self.lookout?.cancel()
         self.caretaker?.cancel()
+        if let writer { Task { await writer.cancelRenewal() } }
         (self.writer, self.lookout, self.caretaker) = (nil, nil, nil)
     }
 

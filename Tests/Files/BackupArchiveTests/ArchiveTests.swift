@@ -178,7 +178,8 @@ import Testing
         await #expect(throws: ArchiveError.self) { try await writer.point(at: 20, index: 10) }
         await #expect(throws: ArchiveError.self) { try await shard.keepChunks([.zero]) { _ in [1] } }
         await #expect(throws: ArchiveError.self) {
-            try await shard.writeBase(snapshot(of: [1], index: 9), incarnation: .founding, at: moment(20)) { _ in [2] }
+            try await shard.uploadBase(
+                snapshot(of: [1], index: 9), incarnation: .founding, at: moment(20), read: { _ in [2] })
         }
         #expect(await shard.chain?.baseIndex == LogIndex(3))
         // The next base removes the piece of the one that failed.

@@ -90,9 +90,11 @@ extension ArchiveWriter {
 
     @discardableResult
     func base(_ bytes: [UInt8] = Array("a secret base".utf8), index: UInt64, at second: Int64) async throws -> Chain {
-        try await self.shard(.directory).writeBase(
-            snapshot(of: bytes, index: index), incarnation: GroupIncarnation(9), at: moment(second)
-        ) { Array(bytes[Int($0)...].prefix(700_000)) }
+        let chain = try await self.shard(.directory).uploadBase(
+            snapshot(of: bytes, index: index), incarnation: GroupIncarnation(9), at: moment(second),
+            read: { Array(bytes[Int($0)...].prefix(700_000)) })
+        await self.shard(.directory).adopt(chain)
+        return chain
     }
 
     @discardableResult

@@ -6,7 +6,8 @@ import Semaphores
 
 import struct Crypto.SHA256
 
-/// Writes one shard's bases, entries and chunks. Calls run one after another, and never during the shard's expiry.
+/// Writes one shard's bases, entries and chunks. Calls run one after another, and never during the shard's expiry. Only
+/// `uploadBase` runs beside them.
 package actor ShardArchiver {
     package nonisolated let shard: ShardID
     /// What the next entries are appended to; nil until there is a base.
@@ -17,7 +18,7 @@ package actor ShardArchiver {
     private var listedChunks: Set<ChunkID> = []
     /// The chunks in the archive; nil until they are needed.
     private var storedChunks: Set<ChunkID>?
-    /// A base that failed halfway. The next attempt removes its pieces.
+    /// A base that was not adopted. The next upload removes its objects.
     private var abandoned: ChainID?
     /// Listed, but not known to be in the archive yet.
     private var awaitedChunks: Set<ChunkID> = []
@@ -40,24 +41,29 @@ package actor ShardArchiver {
         self.chain?.needsNewBase(at: now, keep: keep, measuredAge: self.beganAt.map { .now - $0 }) ?? false
     }
 
-    /// Starts a new chain. Before its first point, call `keepChunks` again for all files of the shard.
+    /// Uploads the base of a new chain. The current chain goes on until `adopt`. One upload at a time.
     ///
-    /// - Parameter read: returns some bytes of the vacuumed SQLite file from an offset on, at least one.
-    @discardableResult
-    package func writeBase(
+    /// - Parameters:
+    ///   - backlog: returns the entries that follow the new chain, or none. It is called between the pieces, because the
+    ///     log may release them before a large base is uploaded.
+    ///   - read: returns some bytes of the vacuumed SQLite file from an offset on, at least one.
+    package func uploadBase(
         _ file: SnapshotFile, incarnation: GroupIncarnation, at now: Timestamp,
+        backlog: @Sendable (Chain) async throws -> [Entry] = { _ in [] },
         read: @Sendable (_ offset: UInt64) async throws -> [UInt8]
     ) async throws -> Chain {
-        await self.serial.acquire()
-        defer { self.serial.release() }
         let (store, names) = (self.cluster.store, self.cluster.names)
-        if let abandoned { try await store.remove(all: store.names("\(names.bases(self.shard))\(abandoned)-")) }
+        if let abandoned {
+            for folder in [names.segments(self.shard), names.bases(self.shard)] {
+                try await store.remove(all: store.names("\(folder)\(abandoned)-"))
+            }
+        }
         // Expiry relies on the order of the chains, so it must hold even if the clock has gone back.
         let latest = try await store.names(names.bases(self.shard)).compactMap { ChainID(ofObject: $0) }.max()
         let time = [latest, self.chain?.id].compactMap { $0?.time.advanced(byMilliseconds: 1) }.reduce(now, max)
         try ObjectNames.requireRoom(for: now)
         let id = ChainID(time: time, random: .random(in: 0 ... .max))
-        let chain = Chain(shard: self.shard, id: id, base: file, incarnation: incarnation)
+        var chain = Chain(shard: self.shard, id: id, base: file, incarnation: incarnation)
         self.abandoned = chain.id
 
         var (hash, piece, offset, pieceCount) = (SHA256(), [UInt8](), UInt64(0), UInt32(0))
@@ -73,15 +79,23 @@ package actor ShardArchiver {
                 piece.removeFirst(min(piece.count, Self.pieceBytes))
                 pieceCount += 1
             }
+            try await self.append(try await backlog(chain), to: chain) { chain = $0 }
         }
         guard offset == file.bytes, Array(hash.finalize()) == file.digest else {
             throw ArchiveError.invalidInput("the base of shard \(self.shard) does not match its length and SHA-256")
         }
         let base = ArchivedBase(file: file, incarnation: incarnation, pieceCount: pieceCount)
         try await self.cluster.put(base, at: names.base(chain))
+        return chain
+    }
+
+    /// Continues with the chain of the last `uploadBase`. Before its first point, call `keepChunks` again for all files
+    /// of the shard.
+    package func adopt(_ chain: Chain) async {
+        await self.serial.acquire()
+        defer { self.serial.release() }
         (self.chain, self.abandoned, self.listedChunks, self.storedChunks) = (chain, nil, [], nil)
         self.beganAt = .now
-        return chain
     }
 
     /// Archives committed entries of all kinds. They must start right after `chain.lastIndex`.
@@ -91,7 +105,13 @@ package actor ShardArchiver {
     package func append(_ entries: [Entry]) async throws -> Chain {
         await self.serial.acquire()
         defer { self.serial.release() }
-        var chain = try self.requireChain()
+        try await self.append(entries, to: try self.requireChain()) { self.chain = $0 }
+        return try self.requireChain()
+    }
+
+    /// - Parameter didGrow: called after each segment.
+    private func append(_ entries: [Entry], to chain: Chain, didGrow: (Chain) -> Void) async throws {
+        var chain: Chain = chain
         guard entries.follow(chain.lastIndex) else {
             throw ArchiveError.invalidInput("the entries of shard \(self.shard) do not follow index \(chain.lastIndex)")
         }
@@ -105,10 +125,28 @@ package actor ShardArchiver {
                 ObjectList(Array(entries[start...end])), at: self.cluster.names.segment(name, of: chain))
             (chain.head, chain.lastIndex, chain.lastTerm) = (name.id, entry.index, entry.term)
             chain.weight += max(UInt64(bytes), Chain.segmentWeightMin)
-            self.chain = chain
+            didGrow(chain)
             (start, bytes) = (end + 1, 0)
         }
-        return chain
+    }
+
+    /// Which of these chunks `keepChunks` would upload.
+    package func lacking(among digests: [Digest]) async throws -> Set<Digest> {
+        guard !digests.isEmpty else { return [] }
+        await self.serial.acquire()
+        defer { self.serial.release() }
+        return Set(try await self.identify(digests).lacking.map(\.digest))
+    }
+
+    private typealias Chunk = (digest: Digest, id: ChunkID)
+
+    private func identify(_ digests: [Digest]) async throws -> (all: [Chunk], lacking: [Chunk]) {
+        let cluster: ClusterArchive = self.cluster
+        let chunks: [Chunk] = try await ArchiveThreads.run {
+            Set(digests).map { (digest: $0, id: cluster.envelope.chunkID($0)) }
+        }
+        if self.storedChunks == nil { self.storedChunks = try await cluster.storedChunks(of: self.shard) }
+        return (chunks, chunks.filter { self.storedChunks?.contains($0.id) != true || !self.trusts($0.id) })
     }
 
     /// Keeps chunks for as long as the current chain, and uploads those that the archive lacks. Chunks that were passed
@@ -123,14 +161,10 @@ package actor ShardArchiver {
         await self.serial.acquire()
         defer { self.serial.release() }
         let (chain, cluster) = (try self.requireChain(), self.cluster)
-        let chunks = try await ArchiveThreads.run {
-            Set(digests).map { (digest: $0, id: cluster.envelope.chunkID($0)) }
-        }
+        let (chunks, lacking) = try await self.identify(digests)
 
         // The list comes first, so that expiry finds every chunk through a chain.
         let unlisted = chunks.map(\.id).filter { !self.listedChunks.contains($0) }
-        if self.storedChunks == nil { self.storedChunks = try await cluster.storedChunks(of: self.shard) }
-        let lacking = chunks.filter { self.storedChunks?.contains($0.id) != true || !self.trusts($0.id) }
         self.awaitedChunks.formUnion(lacking.map(\.id).filter(self.trusts))
         try await cluster.listChunks(unlisted, for: chain.id, shard: self.shard)
         self.listedChunks.formUnion(unlisted)
