@@ -20,7 +20,9 @@ struct Comparison {
     let at: ContinuousClock.Instant
     let keepers: [NodeID]
     /// Everything was looked at and nothing had to be fetched, as in a look before with the same keepers.
-    let isSettled: Bool
+    var isSettled: Bool
+    /// When only the recent files were compared since.
+    var recentAt: ContinuousClock.Instant?
 }
 
 extension FileKeeper {
@@ -29,12 +31,20 @@ extension FileKeeper {
         let shards = await self.catalogue.shardsKept()
         var due: [(shard: ShardID, keepers: [NodeID], last: Comparison?)] = []
         let known = self.state.withLock { $0.comparisons }
-        for (shard, keepers) in shards.sorted(by: { $0.key < $1.key }) where self.isDue(known[shard], keepers) {
-            due.append((shard, keepers, known[shard]))
+        let steady: Duration = self.steadyInterval
+        for (shard, keepers) in shards.sorted(by: { $0.key < $1.key }) {
+            if self.isDue(shard, known[shard], keepers, steady: steady) {
+                due.append((shard, keepers, known[shard]))
+            } else if let last = known[shard], self.store.target == nil,
+                .now - (last.recentAt ?? last.at) >= self.settings.compareInterval
+            {
+                try await self.compareRecent(shard, keepers)
+            }
         }
         self.state.withLock { state in
             state.comparisons = state.comparisons.filter { shards[$0.key] != nil }
             state.missing = state.missing.filter { shards[$0.key] != nil }
+            state.namedCounts = state.namedCounts.filter { shards[$0.key] != nil }
         }
         for (shard, keepers, last) in due.sorted(by: { Self.comesBefore($0.last?.at, $1.last?.at) }) {
             guard !Task.isCancelled else { throw CancellationError() }
@@ -53,22 +63,45 @@ extension FileKeeper {
         return left.map { $0 < right } ?? true
     }
 
-    private func isDue(_ last: Comparison?, _ keepers: [NodeID]) -> Bool {
+    /// Between two full comparisons of a shard in which nothing is missing.
+    private var steadyInterval: Duration {
+        let least: Duration = self.store.target == nil ? self.settings.compareInterval : self.settings.sweepInterval
+        let count: Int = self.state.withLock { $0.namedCounts.values.reduce(0, +) }
+        let paced: Duration = .seconds(count / self.settings.comparedChunksPerSecond)
+        guard paced > least, !self.settings.isShortOfSpace() else { return least }
+        return min(paced, self.settings.compareIntervalMax)
+    }
+
+    private func isDue(_ shard: ShardID, _ last: Comparison?, _ keepers: [NodeID], steady: Duration) -> Bool {
         guard let last, Set(last.keepers) == Set(keepers) else { return true }
-        let steady = self.store.target == nil ? self.settings.compareInterval : self.settings.sweepInterval
-        return .now - last.at >= (last.isSettled ? steady : self.settings.retryInterval)
+        // A chunk that is lost for good keeps its shard unsettled, so retries are paced too.
+        let count: Int = self.state.withLock { $0.namedCounts[shard] } ?? 0
+        let retry: Duration = max(
+            self.settings.retryInterval, .seconds(count / (10 * self.settings.comparedChunksPerSecond)))
+        return .now - last.at >= (last.isSettled ? steady : retry)
+    }
+
+    /// Fetches the chunks of recent uploads that this node missed. If it missed any, a full comparison follows soon.
+    private func compareRecent(_ shard: ShardID, _ keepers: [NodeID]) async throws(CancellationError) {
+        let since: Timestamp = self.now().advanced(byMilliseconds: -self.settings.recentMilliseconds)
+        // An id begins with the time of its upload.
+        let first = FileID(high: UInt64(max(since.milliseconds, 0)) << 16, low: 0)
+        let found = try await self.fetchLacking(in: shard, after: first, from: keepers, .local)
+        self.state.withLock { state in
+            state.comparisons[shard]?.recentAt = .now
+            if found?.hadAll == false { state.comparisons[shard]?.isSettled = false }
+        }
     }
 
     /// Fetches what this node lacks of the chunks that the shard's files name.
     ///
-    /// - Returns: whether it lacked nothing.
-    private func compare(
-        _ shard: ShardID, _ keepers: [NodeID], _ consistency: Consistency
-    ) async throws(CancellationError) -> Bool {
-        if let bucket = self.store.target { return try await self.sweep(shard, keepers, bucket) }
+    /// - Returns: nil when not everything could be seen.
+    private func fetchLacking(
+        in shard: ShardID, after first: FileID?, from keepers: [NodeID], _ consistency: Consistency
+    ) async throws(CancellationError) -> (named: NamedChunks, missing: Int, hadAll: Bool)? {
         var missing = 0
         var hadAll = true
-        let named = try await self.named(in: shard, consistency) { chunks throws(CancellationError) in
+        let named = try await self.named(in: shard, after: first, consistency) { chunks throws(CancellationError) in
             guard let has = await self.has(chunks, of: shard) else { return false }
             for (chunk, isHere) in zip(chunks, has) where !isHere {
                 hadAll = false
@@ -76,7 +109,18 @@ extension FileKeeper {
             }
             return true
         }
-        guard let named else { return false }
+        return named.map { ($0, missing, hadAll) }
+    }
+
+    /// Fetches what this node lacks of a shard, and removes what no file names.
+    ///
+    /// - Returns: whether it lacked nothing.
+    private func compare(
+        _ shard: ShardID, _ keepers: [NodeID], _ consistency: Consistency
+    ) async throws(CancellationError) -> Bool {
+        if let bucket = self.store.target { return try await self.sweep(shard, keepers, bucket) }
+        let found = try await self.fetchLacking(in: shard, after: nil, from: keepers, consistency)
+        guard let (named, missing, hadAll) = found else { return false }
         self.note(missing: missing, in: shard)
         do throws(ChunkError) {
             try await self.removeUnnamed(in: shard, named)
@@ -100,11 +144,11 @@ extension FileKeeper {
     ///
     /// - Returns: nil when not everything could be seen.
     func named(
-        in shard: ShardID, _ consistency: Consistency,
+        in shard: ShardID, after first: FileID? = nil, _ consistency: Consistency,
         _ look: ([FileChunk]) async throws(CancellationError) -> Bool = { _ in true }
     ) async throws(CancellationError) -> NamedChunks? {
         var named = NamedChunks()
-        var last: FileID?
+        var last: FileID? = first
         while true {
             let page: [KeptFile]
             do throws(ServiceError) {
@@ -112,7 +156,10 @@ extension FileKeeper {
             } catch {
                 return nil  // No replica serves: the next look asks again.
             }
-            guard !page.isEmpty else { return named }
+            guard !page.isEmpty else {
+                if first == nil { self.state.withLock { [named] in $0.namedCounts[shard] = named.names.count } }
+                return named
+            }
             let chunks = page.flatMap(\.chunks)
             for chunk in chunks { named.insert(chunk) }
             for start in stride(from: 0, to: chunks.count, by: ChunkList.countMax) {

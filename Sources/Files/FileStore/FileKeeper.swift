@@ -12,7 +12,13 @@ package struct FileKeeperSettings: Sendable {
     package var lookInterval: Duration = .seconds(2)
     /// Between two comparisons of a shard's files with the disk, while nothing changes.
     package var compareInterval: Duration = .seconds(600)
-    /// The same after the first one, and after one that could not be finished or found something missing.
+    /// A node with many chunks compares all of them less often, so that it checks this many in a second on average.
+    package var comparedChunksPerSecond: Int = 100
+    /// The limit of that, since only a full comparison removes the chunks of deleted files.
+    package var compareIntervalMax: Duration = .seconds(12 * 3_600)
+    /// Files younger than this are compared at `compareInterval` in any case. An upload may take a day.
+    package var recentMilliseconds: Int64 = 25 * 3_600 * 1_000
+    /// The interval after the first comparison, and after one that could not be finished or found something missing.
     package var retryInterval: Duration = .seconds(30)
     /// The same for a bucket, whose listing costs money.
     package var sweepInterval: Duration = .seconds(3_600)
@@ -55,6 +61,8 @@ package final class FileKeeper: Sendable {
         var statistics = FileKeeperStatistics()
         var missing: [ShardID: Int] = [:]
         var comparisons: [ShardID: Comparison] = [:]
+        /// How many chunks each shard's files named in their last full listing.
+        var namedCounts: [ShardID: Int] = [:]
         /// The slot of time whose chunks were read last.
         var scrubbed: Int64?
         /// In a bucket that the cluster leaves, of the shards that this node empties.

@@ -8,6 +8,7 @@ import Synchronization
 extension FileChunks {
     /// Chunks that are written together: their syncs cost little more than one.
     private static let batchMax = 32
+    private static let countedAtOnce: Int = 1_000
 
     /// Writes all before it waits for any: the file system then commits them together.
     func writeArrivals() {
@@ -40,7 +41,9 @@ extension FileChunks {
                 draft.flatMap { draft in
                     Result { () throws(ChunkError) in
                         let old = try self.folder.adopt(draft, as: arrival.digest, of: arrival.shard)
-                        self.tell(of: arrival.shard) { $0.add(bytes: arrival.bytes.count, insteadOf: old) }
+                        self.tell(arrival.digest, of: arrival.shard) {
+                            $0.add(bytes: arrival.bytes.count, insteadOf: old)
+                        }
                         if old != nil { self.state.withLock { $0.rewritten.note(arrival.digest, at: .now) } }
                         folders.insert(self.folder.folder(of: arrival.shard, arrival.digest.part))
                         return arrival.digest
@@ -67,7 +70,7 @@ extension FileChunks {
     func setAside(_ digest: Digest, of shard: ShardID) {
         do throws(ChunkError) {
             guard let size = try self.folder.setAside(digest, of: shard) else { return }
-            self.tell(of: shard) { $0.remove(bytes: size) }
+            self.tell(digest, of: shard) { $0.remove(bytes: size) }
             self.state.withLock { $0.tally.rotten += 1 }
             self.logger.warning(
                 "Corrupt file chunk found on disk", metadata: ["shard": "\(shard)", "chunk": "\(digest)"])
@@ -77,27 +80,36 @@ extension FileChunks {
         }
     }
 
-    func tell(of shard: ShardID, _ change: (inout ChunkTally) -> Void) {
+    /// Changes the tally, unless the count of the start has yet to reach this chunk.
+    func tell(_ digest: Digest, of shard: ShardID, _ change: (inout ChunkTally) -> Void) {
         self.state.withLock { state in
-            if !state.uncounted.contains(shard) { change(&state.tally) }
+            if state.uncounted[shard].map({ digest.part < $0 }) ?? true { change(&state.tally) }
         }
     }
 
-    /// Adds what a shard had at the start.
-    func count(_ shard: ShardID) {
-        var found = ChunkTally()
-        for part in UInt8.min ... .max {
+    /// Counts the chunks that were there at the start. Millions take minutes, so uploads go on between the steps.
+    func continueCounting() {
+        _ = self.writer.submit { if self.countSome() { self.continueCounting() } }
+    }
+
+    /// - Returns: false when everything is counted.
+    func countSome() -> Bool {
+        var counted: Int = 0
+        while counted < Self.countedAtOnce {
+            guard let (shard, part) = self.state.withLock({ $0.uncounted.first }) else { return false }
+            var found: [HeldChunk] = []
             do throws(ChunkError) {
-                for chunk in try self.folder.chunks(of: shard, part) { found.add(bytes: chunk.size, insteadOf: nil) }
+                found = try self.folder.chunks(of: shard, part)
             } catch {
                 self.logger.warning(
                     "Cannot read a chunk directory", metadata: ["shard": "\(shard)", "error": "\(error)"])
             }
+            self.state.withLock { [found] state in
+                state.uncounted[shard] = part == .max ? nil : part + 1
+                for chunk in found { state.tally.add(bytes: chunk.size, insteadOf: nil) }
+            }
+            counted += found.count
         }
-        self.state.withLock { [found] state in
-            state.uncounted.remove(shard)
-            state.tally.chunks += found.chunks
-            state.tally.bytes += found.bytes
-        }
+        return true
     }
 }

@@ -17,8 +17,8 @@ package final class FileChunks: Sendable {
     struct State {
         var arrivals: [Arrival] = []
         var tally = ChunkTally()
-        /// Shards whose chunks from before the start are not in the tally yet.
-        var uncounted: Set<ShardID> = []
+        /// By shard, the first part whose chunks from before the start are not in the tally yet.
+        var uncounted: [ShardID: UInt8] = [:]
         var rewritten: RewrittenChunks = RewrittenChunks()
     }
 
@@ -43,8 +43,8 @@ package final class FileChunks: Sendable {
         self.logger = logger
         try self.folder.open()
         let shards = try self.folder.shards()
-        self.state.withLock { $0.uncounted = Set(shards) }
-        for shard in shards { _ = self.writer.submit { self.count(shard) } }
+        self.state.withLock { $0.uncounted = Dictionary(shards.map { ($0, 0) }) { first, _ in first } }
+        self.continueCounting()
     }
 
     /// Ends when what was begun is done.
@@ -143,7 +143,7 @@ package final class FileChunks: Sendable {
         try await self.finish(self.writer) { () throws(ChunkError) in
             for digest in digests {
                 guard let size = try self.folder.remove(digest, of: shard, writtenBefore: time) else { continue }
-                self.tell(of: shard) { $0.remove(bytes: size) }
+                self.tell(digest, of: shard) { $0.remove(bytes: size) }
             }
         }.get()
     }
@@ -158,7 +158,7 @@ package final class FileChunks: Sendable {
             guard !self.state.withLock({ $0.rewritten.mayContain(digest, at: .now) }),
                 let size = try self.folder.remove(digest, of: shard, writtenBefore: time)
             else { return false }
-            self.tell(of: shard) { $0.remove(bytes: size) }
+            self.tell(digest, of: shard) { $0.remove(bytes: size) }
             return true
         }.get()
     }

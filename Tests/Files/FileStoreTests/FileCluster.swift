@@ -21,6 +21,8 @@ final class SharedCatalogue: Sendable {
         var full: Set<NodeID> = []
         /// Added to the clock of all.
         var laterMilliseconds: Int64 = 0
+        /// Files that nodes have listed.
+        var listed = 0
     }
     let state = Mutex(State())
 
@@ -51,7 +53,9 @@ private struct NodeCatalogue: FileCatalogue {
     ) async throws(ServiceError) -> [KeptFile] {
         let files = self.shared.state.withLock { $0.files + (consistency == .linearizable ? $0.newer : []) }
         // Pages of two.
-        return Array(files.filter { file in after.map { file.id.low > $0.low } ?? true }.prefix(2))
+        let page = Array(files.filter { file in after.map { file.id > $0 } ?? true }.prefix(2))
+        self.shared.state.withLock { $0.listed += page.count }
+        return page
     }
 }
 
