@@ -12,14 +12,31 @@ extension ShardProjection {
         case .edits(let message, let head):
             guard message.seq <= head else { return .refused(.notFound) }
             return .edits(try self.read { db in try ItemKey.edits(Self.items(ItemPage(editsOf: message), db)) })
-        case .items(let page, let answer):
-            return try self.read { db in
-                let rows = try Self.items(page, db)
-                let marks = try Self.readMarks(of: rows, page.kind, db)
-                return try answer.answer(rows) { marks.contains($0) }
-            }
+        case .items(let page, let answer): return try self.read { db in try Self.answer(page, as: answer, db).result }
         case .search(let search): return try self.hits(of: search)
         case .messages, .scatteredMessages, .message, .events, .views, .thread, .lostThread: return .refused(.invalid)
+        }
+    }
+
+    /// A page allows for filters that drop most rows, so its limit is far above what a response usually needs. This reads
+    /// a few rows first, and more only while the response is not full.
+    static func answer(
+        _ page: ItemPage, as answer: ItemAnswer, _ db: Database
+    ) throws -> (result: QueryAnswer, rowsRead: Int) {
+        // A file has two rows if it has a preview.
+        var limit: Int = min(answer.resultsMax.map { 2 * $0 + 2 } ?? page.limit, page.limit)
+        var rowsRead: Int = 0
+        while true {
+            let part = ItemPage(
+                kind: page.kind, from: page.from, to: page.to, limit: limit, isDescending: page.isDescending)
+            let rows: [ItemRow] = try Self.items(part, db)
+            let marks: Set<[UInt8]> = try Self.readMarks(of: rows, page.kind, db)
+            let result: QueryAnswer = try answer.answer(rows) { marks.contains($0) }
+            rowsRead += rows.count
+            if rows.count < limit || limit == page.limit || answer.isFull(result, from: rows) {
+                return (result, rowsRead)
+            }
+            limit = min(limit * 8, page.limit)
         }
     }
 
@@ -52,5 +69,29 @@ extension ShardProjection {
         var keys: Set<[UInt8]> = []
         while let row = try marks.next() { keys.insert(try Self.bytes(row, 0)) }
         return keys
+    }
+}
+
+extension ItemAnswer {
+    /// Nil if the result needs every row of its page.
+    fileprivate var resultsMax: Int? {
+        switch self {
+        case .audit(_, let limit), .notifications(_, _, let limit, _), .deliveries(_, _, _, let limit),
+            .keptFiles(let limit):
+            limit
+        case .flags, .drafts, .filePieces, .surface, .keyed: nil
+        }
+    }
+
+    /// Whether further rows would leave the result as it is.
+    fileprivate func isFull(_ result: QueryAnswer, from rows: [ItemRow]) -> Bool {
+        switch result {
+        case .audit(let entries, _): entries.count == self.resultsMax
+        case .notifications(let views, _): views.count == self.resultsMax
+        case .deliveries(let deliveries): deliveries.count == self.resultsMax
+        // A file is complete once a row of the next one follows. Keys begin with the file's id.
+        case .keptFiles(let files): Set(rows.map { $0.key.prefix(16) }).count > files.count
+        default: false
+        }
     }
 }
