@@ -11,6 +11,7 @@ import pytest
 from roostkit import cleartext
 from roostkit.archives import roost
 from roostkit.exports import BEGINNING, DAY, SlackExport, run_import, slack_time
+from roostkit.faulty_proxy import FaultyProxy, response
 from roostkit.load import until
 from roostkit.nodes import ROOT, Cluster
 from roostkit.rest import register
@@ -36,14 +37,15 @@ def slack_id(roost_id):
     return (roost_id[0] + roost_id.partition("_")[2]).upper()
 
 
-def export(admin, *options, status=0, path=None):
+def export(admin, *options, status=0, path=None, server=None):
     folder = admin.node.folder / f"export-{uuid.uuid4().hex[:8]}"
     folder.mkdir()
     token, path = folder / "token", path or folder / "roost.zip"
     token.touch(0o600)
     token.write_text(admin.token)
     process = roost(
-        "ctl", "export", "--out", path, *options, "--server", admin.node.http, "--token-file", token, status=status
+        "ctl", "export", "--out", path, *options, "--server", server or admin.node.http, "--token-file", token,
+        status=status,
     )
     if not path.is_file():
         return SimpleNamespace(path=path, process=process)
@@ -359,3 +361,17 @@ def test_an_export_spans_pages_days_and_nodes(cluster, admin, tmp_path):
     members = {slack_id(imported.user_id(key)) for key in people}
     assert set(channels[slack_id(imported.channel_id(room))]["members"]) == members
     assert {user["id"] for user in result.lists["users"]} >= members
+
+
+def test_an_export_outlasts_its_token():
+    with Cluster(1) as cluster, FaultyProxy(cluster.start().nodes[0]) as proxy:
+        admin = register(cluster.nodes[0], "boss")
+        post(admin, admin.channel("plans")["id"], "hello")
+        expired = response(422, '{"code": "validation", "detail": "export has expired"}')
+        proxy.rule = lambda head: expired if "/messages" in head and proxy.count("POST /v1/admin/export") == 1 else None
+        assert [record["text"] for record in export(admin, server=proxy.url).records("plans")] == ["hello"]
+        assert len(audit(admin, "workspace.export")) == 2
+
+        proxy.rule = lambda head: expired if "/messages" in head else None
+        export(admin, server=proxy.url, status=1)
+        assert len(audit(admin, "workspace.export")) == 4, "a new token that is refused ends the export"

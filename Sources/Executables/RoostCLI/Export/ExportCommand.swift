@@ -83,7 +83,8 @@ private final class ClusterExport: ExportSource {
         let username: String?
     }
 
-    let start: Start
+    private(set) var start: Start
+    private let request: [UInt8]
     private let connection: ImportConnection
     /// Shared by all files, so that a scanner that is down delays the export once.
     private var scanWaitsLeft = 60
@@ -92,9 +93,9 @@ private final class ClusterExport: ExportSource {
         let username = options.onlyUser.map { String($0.trimmingPrefix("@")) }
         let body = try JSONEncoder().encode(Request(private: options.includesPrivate, username: username))
         self.connection = connection
+        self.request = Array(body)
         do {
-            let answer = try await connection.request("/v1/admin/export", body: Array(body))
-            self.start = try JSONDecoder().decode(Start.self, from: answer)
+            self.start = try await Self.begin(Array(body), on: connection)
         } catch let refusal as ImportRefusal where refusal.status == 422 {
             throw ExportFailure("--only-user: no account is named '\(username ?? "")'")
         } catch let refusal as ImportRefusal where refusal.status == 404 {
@@ -102,7 +103,23 @@ private final class ClusterExport: ExportSource {
         }
     }
 
+    private static func begin(_ request: [UInt8], on connection: ImportConnection) async throws -> Start {
+        try JSONDecoder().decode(Start.self, from: try await connection.request("/v1/admin/export", body: request))
+    }
+
+    /// A token expires after a day, and years of files take longer. Cursors stay valid with a new token.
     func get(_ path: String, query: [String: String]) async throws -> Data {
+        do {
+            return try await self.getOnce(path, query: query)
+        } catch let refusal as ImportRefusal where refusal.status == 422 {
+            let next: Start = try await Self.begin(self.request, on: self.connection)
+            guard next.clusterID == self.start.clusterID, next.userID == self.start.userID else { throw refusal }
+            self.start = next
+            return try await self.getOnce(path, query: query)
+        }
+    }
+
+    private func getOnce(_ path: String, query: [String: String]) async throws -> Data {
         let rest = query.map { "&\($0)=\(APIClient.escape($1))" }.joined()
         let target = "/v1/admin/export/\(path)?export=\(APIClient.escape(self.start.token))\(rest)"
         return try await self.connection.request(target, body: nil)
