@@ -14,7 +14,7 @@ import Synchronization
 /// No call holds more than about a megabyte, and none delays the truncation of a log. All end when their task is cancelled.
 package final class BackupSource: Sendable {
     private static let readTimeout: Duration = .seconds(20)
-    /// Pieces of a base wait on the holder's bulk thread, behind snapshots of other shards.
+    /// Pieces of a base wait on the holder's copy thread, behind snapshots of other shards.
     private static let pieceTimeout: Duration = .seconds(300)
     private static let baseTimeout: Duration = .seconds(3_600)
 

@@ -17,8 +17,10 @@ package protocol HostPlatform: Sendable {
     var readerPool: any WorkPool { get }
     /// Runs searches in any order: one may take a thousand times as long as a page of history.
     var searchPool: any WorkPool { get }
-    /// For snapshots: one piece of work at a time, in the order in which they were given.
+    /// For indexing, checkpoints and scrubs: one piece of work at a time, in the order in which they were given.
     var bulkPool: any WorkPool { get }
+    /// The same for snapshots and a backup's bases. Copying or verifying a large shard takes minutes.
+    var copyPool: any WorkPool { get }
     var shards: any ShardStore { get }
 
     /// Opens the node's log, once a process. Blocks.
@@ -115,6 +117,7 @@ package struct DiskPlatform: HostPlatform {
     package let searchPool: any WorkPool = ThreadWorkPool(threads: 2)
     // Copies of large shards would delay the exit, and a stopped host has no use for them.
     package let bulkPool: any WorkPool = ThreadWorkPool(threads: 1, atShutdown: .drop)
+    package let copyPool: any WorkPool = ThreadWorkPool(threads: 1, atShutdown: .drop)
     private let folder: ShardFolder
 
     package init(directory: String) {

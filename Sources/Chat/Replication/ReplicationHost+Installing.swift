@@ -19,18 +19,30 @@ extension ReplicationHost {
     /// The log's new beginning is on disk, or was there before: the file may take the projection's place.
     func switchState(of replica: ShardReplica, from source: StateSource) {
         Failpoints.hit(.snapshotRecordAfter)
-        let (store, shard, log) = (self.platform.shards, replica.shard, self.currentLog)
-        let (old, applied, configurations) = (replica.projection, replica.appliedIndex, replica.configurations)
-        // A salvaged file must lead to the state that was acknowledged.
-        let expectedHash: UInt64? = source == .salvage && applied > .zero ? replica.machine.stateHash : nil
+        let (store, shard, old) = (self.platform.shards, replica.shard, replica.projection)
         // On the writer: what was being written to the old file ends before it is closed.
-        self.run(on: self.writerPool) { () throws(ProjectionError) -> (ShardMachine, any ReplicaProjection) in
+        self.run(on: self.writerPool) { () throws(ProjectionError) -> any ReplicaProjection in
             try old.close()
             switch source {
             case .snapshot: try store.switchToSealed(of: shard)
             case .salvage: try store.switchToSalvaged(of: shard)
             }
-            let projection = try self.openProjection(of: shard)
+            return try self.openProjection(of: shard)
+        } _: { result in
+            switch result {
+            case .failure(let error): self.switchFailed(error, of: replica)
+            case .success(let projection): self.load(projection, for: replica, from: source)
+            }
+        }
+    }
+
+    /// Not on the writer: a large shard takes seconds to load, and reads of all other shards wait for their rows.
+    private func load(_ projection: any ReplicaProjection, for replica: ShardReplica, from source: StateSource) {
+        let (shard, log) = (replica.shard, self.currentLog)
+        let (applied, configurations) = (replica.appliedIndex, replica.configurations)
+        // A salvaged file must lead to the state that was acknowledged.
+        let expectedHash: UInt64? = source == .salvage && applied > .zero ? replica.machine.stateHash : nil
+        self.run(on: self.bulkPool) { () throws(ProjectionError) -> ShardMachine in
             do throws(ProjectionError) {
                 var machine = self.emptyMachine(of: shard)
                 try projection.load(into: &machine)
@@ -39,7 +51,7 @@ extension ReplicationHost {
                 guard expectedHash ?? machine.stateHash == machine.stateHash else {
                     throw .corrupt(path: "shard \(shard)", detail: Self.replayDiffers)
                 }
-                return (machine, projection)
+                return machine
             } catch {
                 try projection.close()
                 throw error
@@ -47,7 +59,7 @@ extension ReplicationHost {
         } _: { result in
             switch result {
             case .failure(let error): self.switchFailed(error, of: replica)
-            case .success(let (machine, projection)):
+            case .success(let machine):
                 let index = projection.appliedIndex
                 replica.adopt(machine, projection)
                 if source == .snapshot {

@@ -17,6 +17,7 @@ extension ReplicationHost {
         self.readerPool.start()
         self.searchPool.start()
         self.bulkPool.start()
+        self.copyPool.start()
         let opened = try self.openLog()
         let result: Result<Void, ReplicationFailure>
         do {
@@ -101,8 +102,10 @@ extension ReplicationHost {
             return self.log
         }.get()
         log?.close()
-        // First, so that it begins no long copy while the other pools drain.
+        // First and together, so that neither begins long work while another pool drains.
+        async let copies: Void = self.copyPool.shutdown()
         await self.bulkPool.shutdown()
+        await copies
         await self.writerPool.shutdown()
         await self.readerPool.shutdown()
         await self.searchPool.shutdown()

@@ -4,6 +4,7 @@ import ChatMachine
 import ClusterModel
 import Failpoints
 import Logging
+import NIOCore
 import Placement
 import Projections
 import Raft
@@ -113,7 +114,13 @@ extension ReplicationHost {
 
     /// The tombstone is durable.
     func removalRecorded(of replica: ShardReplica) {
-        guard replica.isLeaving else { return }
+        guard replica.isLeaving, !self.isStopped else { return }
+        // Its next file is being opened or loaded, and must be closed before it is removed.
+        guard replica.standing != .installing(after: nil) else {
+            let replica = LoopBox(replica)
+            self.loop.scheduleTask(in: .milliseconds(50)) { self.removalRecorded(of: replica.value) }
+            return
+        }
         Failpoints.hit(.removalFilesBefore)
         let (store, shard, projection) = (self.platform.shards, replica.shard, replica.projection)
         self.run(on: self.writerPool) { () throws(ProjectionError) in

@@ -6,6 +6,7 @@ import Logging
 import NIOCore
 import Projections
 import Raft
+import Synchronization
 import WriteAheadLog
 
 extension ReplicationHost {
@@ -110,9 +111,28 @@ extension ReplicationHost {
     /// Reads go on; writes wait until SQLite has caught up.
     var isProjectionBehind: Bool { self.projectionBacklogRows > self.settings.projectionBacklogRowsMax }
 
+    /// Calls `done` when all that the shard has applied is in its file, or will never be.
+    package func whenRowsAreWritten(of shard: ShardID, _ done: @escaping () -> Void) {
+        guard let replica = self.replicas[Int(shard.rawValue)], replica.isCurrent, !replica.isLeaving, !self.isStopped
+        else { return done() }
+        replica.whenProjected(replica.appliedIndex, orElse: done, done)
+    }
+
     func projectWhatIsDue() {
         let now = self.milliseconds
         for case let replica? in self.replicas where replica.isProjectionDue(at: now) { replica.project() }
+    }
+
+    /// As `run`, for work that copies a whole projection. A conversion replaces the file, so no copy may open it meanwhile.
+    func copyFile<Value: Sendable>(
+        on pool: any WorkPool, _ work: @escaping @Sendable () throws(ProjectionError) -> Value,
+        _ complete: @escaping (Result<Value, ProjectionError>) -> Void
+    ) {
+        self.run(on: pool) { () throws(ProjectionError) -> Value in
+            try self.copyLock.withLock { _ in Result { () throws(ProjectionError) in try work() } }.get()
+        } _: { result in
+            complete(result)
+        }
     }
 
     /// Runs `work` on a pool and gives its result back on the loop.

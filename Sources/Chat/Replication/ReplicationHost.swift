@@ -39,6 +39,9 @@ package final class ReplicationHost: @unchecked Sendable {
     let readerPool: any WorkPool
     let searchPool: any WorkPool
     let bulkPool: any WorkPool
+    let copyPool: any WorkPool
+    /// See `copyFile`.
+    let copyLock: Mutex<Void> = Mutex(())
 
     var log: (any ReplicaLog)?
     var replicas: [ShardReplica?]
@@ -112,6 +115,7 @@ package final class ReplicationHost: @unchecked Sendable {
         self.readerPool = platform.readerPool
         self.searchPool = platform.searchPool
         self.bulkPool = platform.bulkPool
+        self.copyPool = platform.copyPool
         self.node = identity.node
         self.cluster = identity.cluster
         self.shardMap = shardMap

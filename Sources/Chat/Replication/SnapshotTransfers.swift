@@ -146,7 +146,7 @@ final class SnapshotTransfers {
         switch effect {
         case .make(let shard): self.make(shard)
         case .read(let recipient, let id, let offset, let count):
-            self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+            self.host.run(on: self.host.copyPool) { () throws(ProjectionError) in
                 try store.readOutgoing(of: recipient.shard, at: offset, count: count)
             } _: { result in
                 self.send(.read(recipient, id, offset: offset, bytes: self.logged(result, recipient.shard)))
@@ -179,7 +179,7 @@ final class SnapshotTransfers {
             self.held[recipient] = nil
             self.answerCore(recipient, .snapshotFailed(to: recipient.replica.id))
         case .drop(let shard):
-            self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+            self.host.run(on: self.host.copyPool) { () throws(ProjectionError) in
                 try store.removeOutgoing(of: shard)
             } _: {
                 _ = self.logged($0, shard)
@@ -205,7 +205,7 @@ final class SnapshotTransfers {
         let index = min(replica.appliedIndex, replica.syncedIndex)
         replica.whenProjected(index, orElse: giveUp) {
             let (store, projection, generation) = (self.host.platform.shards, replica.projection, replica.generation)
-            self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+            self.host.copyFile(on: self.host.copyPool) { () throws(ProjectionError) in
                 (try store.makeOutgoing(of: shard, from: projection), try store.freeBytes())
             } _: { result in
                 if case .failure(let error) = result { self.host.noteFailure(error, of: replica, generation) }
@@ -277,7 +277,7 @@ final class SnapshotTransfers {
         let store = self.host.platform.shards
         // Two snapshots may arrive at a time, and the log needs room for its next segment.
         let needed: UInt64 = 2 * min(manifest.file.bytes, 1 << 60) + (64 << 20)
-        self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+        self.host.run(on: self.host.copyPool) { () throws(ProjectionError) in
             guard try store.freeBytes() > needed else { throw .diskFull(path: "a new replica needs \(needed) bytes") }
             try store.beginIncoming(of: shard)
         } _: { result in
@@ -292,7 +292,7 @@ final class SnapshotTransfers {
         _ shard: ShardID, _ id: SnapshotID, _ done: SnapshotReceiver.Input,
         _ work: @escaping @Sendable () throws(ProjectionError) -> Void
     ) {
-        self.host.run(on: self.host.bulkPool, work) { result in
+        self.host.run(on: self.host.copyPool, work) { result in
             if case .failure(.diskFull) = result { self.host.disk.projectionFoundNoRoom(at: self.host.milliseconds) }
             let isFull = if case .failure(.diskFull) = result { true } else { false }
             let isDone = self.logged(result, shard) != nil
@@ -302,7 +302,7 @@ final class SnapshotTransfers {
 
     private func discardIncoming(_ shard: ShardID) {
         let store = self.host.platform.shards
-        self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+        self.host.run(on: self.host.copyPool) { () throws(ProjectionError) in
             try store.removeIncoming(of: shard)
         } _: {
             _ = self.logged($0, shard)

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
+import NIOCore
 import Placement
 import Replication
 
@@ -25,14 +26,41 @@ struct TimerWatch {
 /// ends by steps of the log's time. One command a shard and look: what it leaves undone is due at the next.
 final class TimerDuty: LeaderDuty, @unchecked Sendable {
     private var timers = TimerWatch()
+    private var turns: RetentionTurns = RetentionTurns()
     private static let silenceMilliseconds: Int64 = 3600 * 1000
     private static let catchUpMilliseconds: Int64 = 7 * 24 * 3600 * 1000
 
     let ticksBetweenLooks: UInt64 = 10
 
     func look(at shard: ShardID, for router: ShardRouter) {
+        if router.host.inspect(ledShard: shard, { $0.hasOnlyRetentionDue(at: max(router.now, $0.clock)) }) == true {
+            self.turns.add(shard)
+            self.beginTurn(router)
+        } else {
+            self.proposeIfDue(shard, router) {}
+        }
+    }
+
+    /// A turn lasts until the shard's deletions are in its file.
+    private func beginTurn(_ router: ShardRouter) {
+        while let shard = self.turns.begin(at: router.loop.now) {
+            let isProposed: Bool = self.proposeIfDue(shard, router) {
+                // The shard is still applying the command.
+                router.loop.execute {
+                    router.host.whenRowsAreWritten(of: shard) {
+                        self.turns.end(shard)
+                        router.loop.execute { self.beginTurn(router) }
+                    }
+                }
+            }
+            if !isProposed { self.turns.end(shard) }
+        }
+    }
+
+    @discardableResult
+    private func proposeIfDue(_ shard: ShardID, _ router: ShardRouter, completion: @escaping () -> Void) -> Bool {
         let now = router.settings.now()
-        guard router.mayPropose(TimersDue()), let clock = router.host.clock(of: shard) else { return }
+        guard router.mayPropose(TimersDue()), let clock = router.host.clock(of: shard) else { return false }
         var next = router.host.nextTimer(of: shard)
         // By the first version's rules each command takes the log a day on, and sessions end by its time: a clock that is
         // wrong by years must not be followed there.
@@ -41,10 +69,12 @@ final class TimerDuty: LeaderDuty, @unchecked Sendable {
             let hour = clock.advanced(byMilliseconds: Self.silenceMilliseconds)
             next = min(next ?? hour, hour)
         }
-        guard self.timers.takes(shard, next: next, clock: max(now, clock)) else { return }
+        guard self.timers.takes(shard, next: next, clock: max(now, clock)) else { return false }
         router.host.propose(shard, router.logged(TimersDue(), at: now)) { _ in
             // Refused or lost: the next look, or the next leader, finds it due still.
             self.timers.finished(shard)
+            completion()
         }
+        return true
     }
 }

@@ -38,6 +38,7 @@ final class NodePlatform: HostPlatform, @unchecked Sendable {
     let readerPool: any WorkPool
     let searchPool: any WorkPool
     let bulkPool: any WorkPool
+    let copyPool: any WorkPool
     private let pools: [NodePool]
 
     init(loop: VirtualLoop, storage: NodeStorage, swarm: NodeSwarm, chance: Chance) {
@@ -49,11 +50,13 @@ final class NodePlatform: HostPlatform, @unchecked Sendable {
         let reader = NodePool(isOrdered: false)
         let search = NodePool(isOrdered: false)
         let bulk = NodePool(isOrdered: true)
+        let copy = NodePool(isOrdered: true)
         self.writerPool = writer
         self.readerPool = reader
         self.searchPool = search
         self.bulkPool = bulk
-        self.pools = [writer, reader, search, bulk]
+        self.copyPool = copy
+        self.pools = [writer, reader, search, bulk, copy]
         for pool in self.pools { pool.platform = self }
     }
 

@@ -16,6 +16,7 @@ extension ForwardingPlatform {
     var readerPool: any WorkPool { self.base.readerPool }
     var searchPool: any WorkPool { self.base.searchPool }
     var bulkPool: any WorkPool { self.base.bulkPool }
+    var copyPool: any WorkPool { self.base.copyPool }
     var shards: any ShardStore { self.base.shards }
 
     func openLog(

@@ -50,7 +50,7 @@ extension ReplicationHost {
             let (store, projection, id) = (self.platform.shards, replica.projection, self.platform.chance())
             let generation = replica.generation
             self.bases[shard] = BaseOnDisk(id: id)
-            self.run(on: self.bulkPool) { () throws(ProjectionError) in
+            self.copyFile(on: self.copyPool) { () throws(ProjectionError) in
                 try store.makeBase(of: shard, from: projection)
             } _: { result in
                 guard self.bases[shard]?.id == id else { return complete(.failure(.baseGone)) }
@@ -77,8 +77,8 @@ extension ReplicationHost {
         guard self.bases[shard]?.id == range.base.id, !self.isStopped else { return complete(.failure(.baseGone)) }
         self.bases[shard]?.usedAt = self.milliseconds
         let count = Int(min(length - min(range.offset, length), UInt64(BasePiece.bytesMax)))
-        // The bulk pool keeps the order, so a later base cannot replace the file first.
-        self.run(on: self.bulkPool) { () throws(ProjectionError) in
+        // The copy pool keeps the order, so a later base cannot replace the file first.
+        self.run(on: self.copyPool) { () throws(ProjectionError) in
             try store.readBase(of: shard, at: range.offset, count: count)
         } _: { result in
             complete(result.map(BasePiece.init).mapError { self.fault($0, of: shard) })
@@ -100,7 +100,7 @@ extension ReplicationHost {
     private func removeBase(of shard: ShardID) {
         let store = self.platform.shards
         self.bases[shard] = nil
-        self.run(on: self.bulkPool) { () throws(ProjectionError) in
+        self.run(on: self.copyPool) { () throws(ProjectionError) in
             try store.removeBase(of: shard)
         } _: { result in
             if case .failure(let error) = result { _ = self.fault(error, of: shard) }

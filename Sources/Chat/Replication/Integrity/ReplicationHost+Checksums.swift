@@ -32,7 +32,8 @@ extension ReplicationHost {
         guard let replica = next else { return }
         self.converting = replica.shard
         let (projection, generation) = (replica.projection, replica.generation)
-        self.run(on: self.bulkPool) { () throws(ProjectionError) in
+        // On the bulk pool, because the index must not change while its tables are copied.
+        self.copyFile(on: self.bulkPool) { () throws(ProjectionError) in
             try projection.addChecksums()
         } _: { result in
             self.converting = nil

@@ -20,12 +20,21 @@ extension ShardMachine {
         return timer.map { min($0, kept) } ?? kept
     }
 
+    /// Whether `TimersDue` at this time would do nothing but delete old messages and files.
+    package func hasOnlyRetentionDue(at time: Timestamp) -> Bool {
+        guard let kept = self.retentionTimers.first, kept.due <= time else { return false }
+        return self.timers.first.map { $0.due > time } ?? true
+    }
+
     mutating func timersDue(_ effects: inout ApplyEffects) throws(Refusal) {
         var left = Self.timersADecisionMax
+        var trimmed: UInt64 = 0
         while left > 0, let timer = self.takeTimerDue() {
             left -= 1
-            // Trimming is far more work than anything else that comes of a timer: one full helping ends the command.
-            guard self.fire(timer, &effects) < Self.trimmedADecisionMax else { break }
+            // Trimming is far more work than anything else that comes of a timer, and is one SQLite transaction. Earlier
+            // versions counted each channel alone, so a command could trim millions of events.
+            trimmed = self.fire(timer, &effects) + (self.rules >= .fifth ? trimmed : 0)
+            guard trimmed < Self.trimmedADecisionMax else { break }
         }
     }
 
