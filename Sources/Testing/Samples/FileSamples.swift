@@ -68,6 +68,8 @@ extension ValueGenerator {
         samples.append(Sample("rescanFile", RescanFile(file, by: actor) as any Command))
         samples.append(Sample("putFileText", PutFileText(file, "a") as any Command))
         let message = MessageID(channel: ChannelID(high: 4 * Self.ones, low: 4 * Self.ones), seq: 3)
+        samples.append(
+            Sample("findFiles", FindFiles(ListFiles(in: message.channel, for: actor, limit: 9)) as any Query))
         let content = MessageContent(text: "a", clientID: nil, thread: nil)
         let snapshot = MessageSnapshot(content: content, editedAt: nil, version: 0)
         samples.append(

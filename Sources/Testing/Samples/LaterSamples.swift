@@ -47,7 +47,7 @@ extension ValueGenerator {
         .scimToken, .scimResources,
         .certificates, .challengeResponse,
         .secondFactors, .identities, .providerSessions,
-        .file, .filePieces, .files, .keptChunks, .fileUsage, .sidebarChannels,
+        .file, .filePieces, .files, .findFiles, .keptChunks, .fileUsage, .sidebarChannels,
     ]
 
     /// The kinds that the golden table began with.

@@ -118,6 +118,8 @@ extension ValueGenerator {
             return ListFiles(
                 in: self.id(), for: self.actor(), before: self.optional(self.id()),
                 matching: self.optional(self.text()), limit: UInt32(self.number(200)))
+        case .findFiles:
+            return FindFiles(ListFiles(in: self.id(), for: self.actor(), matching: self.text(), limit: 9))
         case .keptChunks:
             return ListKeptChunks(
                 ShardID(UInt16(self.number(300))), after: self.optional(self.id()), limit: UInt32(self.number(200)))

@@ -81,6 +81,14 @@ import Testing
         #expect(try list(before: file(3)) == [file(2), file(1)])
         #expect(try list("PLAN") == [file(3), file(1)])
         #expect(try list("dog").isEmpty)
+
+        func step(before: FileID?) throws -> FileStep {
+            let query = ListFiles(in: general, for: actor(grace), before: before, matching: "plan", limit: 9)
+            return try rig.machine.files(query, examining: 2)
+        }
+        let (first, last) = (try step(before: nil), try step(before: file(2)))
+        #expect(first.files.map(\.id) == [file(3)] && first.next == file(2))
+        #expect(last.files.map(\.id) == [file(1)] && last.next == nil)
     }
 
     @Test func `files go with their message`() throws {

@@ -33,6 +33,25 @@ extension ChatActions {
         try await self.messageChanges.remove(file, from: message, by: actor)
     }
 
+    /// A whole page. Names are searched in steps, so that the shard's node does other work in between.
+    package func listFiles(_ list: ListFiles, _ consistency: Consistency) async throws -> [FileRecord] {
+        guard list.name != nil, self.chat.directory.registry.activeVersion >= .fifth else {
+            return try await self.answer(list, consistency)
+        }
+        var files: [FileRecord] = []
+        var before = list.before
+        repeat {
+            try Task.checkCancellation()
+            let rest = ListFiles(
+                in: list.channel, for: list.viewer, before: before, matching: list.name,
+                limit: list.limit - UInt32(files.count))
+            let step = try await self.answer(FindFiles(rest), consistency)
+            files += step.files
+            before = step.next
+        } while before != nil && files.count < list.limit
+        return files
+    }
+
     /// Files whose names contain the words of `name`, in the viewer's channels or in the one that `filters` names.
     package func searchFiles(
         named name: String?, _ filters: SearchText, before cursor: FileID?, limit: UInt32, zone: SearchZone?,
@@ -95,7 +114,7 @@ extension ChatActions {
         var before = [cursor, latest].compactMap { $0 }.min()
         var found: [FileRecord] = []
         for _ in 0..<Self.pagesMax {
-            let page = try await self.answer(
+            let page = try await self.listFiles(
                 ListFiles(in: channel, for: viewer, before: before, matching: name, limit: Self.pageLength), consistency
             )
             for file in page {

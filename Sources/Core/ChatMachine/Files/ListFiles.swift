@@ -39,8 +39,6 @@ package struct ListFiles: ChannelQuery {
     }
 
     package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
-        .answer(
-            try machine.files(
-                in: self.channel, for: self.viewer, before: self.before, matching: self.name, self.limit))
+        .answer(try machine.files(self, examining: .max).files)
     }
 }

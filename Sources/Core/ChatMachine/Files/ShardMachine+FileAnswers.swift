@@ -23,21 +23,21 @@ extension ShardMachine {
         }
     }
 
-    func files(
-        in channel: ChannelID, for viewer: Principal, before: FileID?, matching name: String?, _ limit: UInt32
-    ) throws(Refusal) -> [FileRecord] {
-        guard self.visible(channel, to: viewer) != nil else { throw .notFound }
-        let posted = self.files.posted[channel] ?? []
-        let end = before.map { posted.place(of: $0, by: \.id).index } ?? posted.count
-        let search = name.map(FileNameSearch.init)
-        var found: [FileRecord] = []
-        for entry in posted[..<end].reversed() {
+    func files(_ list: ListFiles, examining count: Int) throws(Refusal) -> FileStep {
+        guard self.visible(list.channel, to: list.viewer) != nil else { throw .notFound }
+        let posted = self.files.posted[list.channel] ?? []
+        let end = list.before.map { posted.place(of: $0, by: \.id).index } ?? posted.count
+        let examined = posted[..<end].suffix(count)
+        let search = list.name.map(FileNameSearch.init)
+        var step = FileStep()
+        for entry in examined.reversed() {
             guard let record = self.files[entry.id] else { continue }
             if let search, search.places(in: record.name) == nil { continue }
-            found.append(record)
-            if found.count == Self.page(limit) { break }
+            step.files.append(record)
+            if step.files.count == Self.page(list.limit) { return step }
         }
-        return found
+        if examined.count < end { step.next = examined.first?.id }
+        return step
     }
 
     /// Complete files that have not been inspected yet, oldest first.

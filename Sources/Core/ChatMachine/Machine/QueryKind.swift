@@ -78,6 +78,7 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case file = 100
     case filePieces = 101
     case files = 102
+    case findFiles = 11
     // 103 is reserved.
     case keptChunks = 104
     case fileUsage = 105
@@ -164,6 +165,7 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .file: GetFile.self
         case .filePieces: GetFilePieces.self
         case .files: ListFiles.self
+        case .findFiles: FindFiles.self
         case .keptChunks: ListKeptChunks.self
         case .fileUsage: GetFileUsage.self
         case .sidebarChannels: GetSidebarChannels.self

@@ -22,7 +22,7 @@ struct FileListRoutes: Sendable {
                 let channel: ChannelID = try call.pathID()
                 let name = try Self.part(ofName: "query", call)
                 return try await self.files("files \(channel) \(name ?? "")", call) { before, limit in
-                    try await self.actions.answer(
+                    try await self.actions.listFiles(
                         ListFiles(in: channel, for: try call.actor, before: before, matching: name, limit: limit),
                         call.consistency)
                 } write: {
