@@ -13,7 +13,7 @@ from websockets.sync.client import ClientConnection, connect
 
 from sample.api import TIMEOUT_SECONDS, SampleError
 from sample.people import DEACTIVATED
-from sample.web_client import AFTER_READY, AUTH, WATCHED
+from sample.web_client import AUTH, CURSORS_MAX, WATCHED, after_ready
 from sample.workspace import Workspace
 
 RETRIED = {"outcome_unknown", "unavailable", "overloaded", "rate_limited", "not_ready", "unreachable"}
@@ -56,10 +56,10 @@ class WebClient(threading.Thread):
         if ready["type"] != "ready":
             raise SampleError(f"expected ready, got {ready}")
         known = self._position["resume"]
-        cursors = {each["id"]: known.get(each["id"], each["seq"]) for each in ready["channels"]}
+        cursors = {each["id"]: known.get(each["id"], each["seq"]) for each in ready["channels"][:CURSORS_MAX]}
         self._position = {"resume": cursors, "cluster_id": ready["cluster_id"]}
         self.tell("presence.watch", user_ids=self.watched, profiles=True)
-        for path in AFTER_READY:
+        for path in after_ready(ready):
             self.workspace.call(self.username, "GET", path)
         self.connects += 1
         self.is_live.set()

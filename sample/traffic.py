@@ -18,6 +18,8 @@ from sample.writing import Message, Writer, with_typo
 DRAFTS = "/v1/users/me/drafts"
 # The share of a channel's connected members who have it open.
 READER_SHARE = 1 / 9
+# The share of messages whose author pauses for ten seconds or turns away, which shares the draft. An estimate.
+DRAFT_SHARE = 1 / 5
 THREADS = 8
 REMEMBERED_MAX = 200_000
 
@@ -133,14 +135,14 @@ class Traffic:
                 self._next_at = at = max(self._next_at + 1 / self.rate, time.monotonic())
             if self._stopped.wait(at - time.monotonic()):
                 return
-            sent = self._send(channel, message, root)
+            sent = self._send(channel, message, root, shares_draft=random.random() < DRAFT_SHARE)
             others = [each for each in members if each != message.author]
             readers = {each for each in others if random.random() < READER_SHARE}
             for reader in readers:
                 self.clients.tell(reader, "read", channel_id=sent["channel_id"], seq=sent["seq"])
             for follower in followers - {message.author}:
                 self.clients.call(follower, "PUT", f"/v1/threads/{root}/read", {"seq": sent["seq"]})
-            self._change(message, sent, [each for each in others if each not in readers])
+            self._change(message, sent)
             self._record(channel, message, sent)
             if message.is_deleted and not root:
                 return
@@ -148,8 +150,7 @@ class Traffic:
                 root = root or sent["id"]
                 followers.add(message.author)
 
-    def _send(self, channel: Channel, message: Message, root: str | None) -> dict[str, Any]:
-        """The author turns away once while typing, which shares the draft. Sending the message deletes it."""
+    def _send(self, channel: Channel, message: Message, root: str | None, shares_draft: bool) -> dict[str, Any]:
         clients, author, channel_id = self.clients, message.author, self.workspace.channel_ids[channel.name]
         text = with_typo(message.text) if message.is_edited else message.text
         draft = f"{DRAFTS}/{channel_id}{f'?thread_id={root}' if root else ''}"
@@ -157,7 +158,8 @@ class Traffic:
         if root:
             fields["thread_id"] = root
         clients.tell(author, "typing.start", channel_id=channel_id)
-        clients.call(author, "PUT", draft, {"text": text[: len(text) // 2 + 1]})
+        if shares_draft:
+            clients.call(author, "PUT", draft, {"text": text[: len(text) // 2 + 1]})
         began = time.monotonic()
         if message.file:
             files = [clients.upload(author, channel_id, message.file)]
@@ -165,10 +167,11 @@ class Traffic:
         else:
             sent = clients.ask(author, "send", **fields)["message"]
         self.longest_wait = max(self.longest_wait, time.monotonic() - began)
-        _unless_gone(lambda: clients.call(author, "DELETE", draft))
+        if shares_draft:
+            _unless_gone(lambda: clients.call(author, "DELETE", draft))
         return dict(sent)
 
-    def _change(self, message: Message, sent: dict[str, Any], unaware: list[str]) -> None:
+    def _change(self, message: Message, sent: dict[str, Any]) -> None:
         for emoji, users in message.reactions.items():
             for user in users:
                 self.clients.ask(user, "react", message_id=sent["id"], emoji=emoji)
@@ -176,9 +179,6 @@ class Traffic:
             self.clients.ask(message.author, "edit", message_id=sent["id"], text=message.text)
         elif message.is_deleted:
             _unless_gone(lambda: self.clients.ask(message.author, "delete", message_id=sent["id"]))
-            # A client that has not read the message asks for its new counts.
-            for member in unaware:
-                self.clients.tell(member, "read", channel_id=sent["channel_id"], seq=0)
 
     def _record(self, channel: Channel, message: Message, sent: dict[str, Any]) -> None:
         with self._lock:

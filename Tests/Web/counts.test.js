@@ -55,6 +55,26 @@ Deno.test("a mention that goes before its count has come is asked for again", as
   assert.equal(client.sent("read").length, 2)
 })
 
+Deno.test("a message that this page has counted is taken back without a request", async () => {
+  const client = await withUnread(0, null)
+  await client.receive(created(message(4, toMe)), created(message(5)))
+  await client.receive(revised(6, "edited", message(5, { edited_at: timeOf(6) })), revised(7, "deleted", tombstone(4)))
+  assert.deepEqual([client.sent("read"), client.channel.unread, client.channel.mentions], [[], 2, 0])
+})
+
+Deno.test("counts from the server may lack the deleted message already, so they are asked for", async () => {
+  const client = await withUnread(0, null)
+  await client.receive(created(message(4)), { ...answer(undefined, 2, 1), type: "read.updated" })
+  await client.receive(revised(5, "deleted", tombstone(4)))
+  assert.deepEqual([client.sent("read").length, client.channel.unread], [1, 1])
+})
+
+Deno.test("a deleted reply changes no counts", async () => {
+  const client = await withUnread(0, null)
+  await client.receive(revised(4, "deleted", { ...tombstone(3), thread_id: `${general}.1` }))
+  assert.deepEqual(client.sent("read"), [])
+})
+
 Deno.test("a missed deletion is in the counts of `ready`", async () => {
   const client = await withUnread(0, plain)
   await client.reconnect([{ seq: 5, read_seq: 2, unread: 1 }])

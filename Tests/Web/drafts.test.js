@@ -45,15 +45,23 @@ Deno.test("a shared draft costs one PUT and one DELETE, whether the notice or th
   assert.deepEqual(await requestsAfter(client, 20_000), [])
 })
 
-for (const type of ["blur", "hashchange", "visibilitychange"]) {
+for (const type of ["blur", "hashchange", "pagehide", "visibilitychange"]) {
   Deno.test(`${type} shares a draft at once`, async () => {
     const client = await typing("Hello")
     document.hidden = type === "visibilitychange"
     if (document.hidden) document.dispatchEvent(new Event(type))
     else await client.dispatch(type)
-    assert.deepEqual((await client.request(put)).body, { text: "Hello" })
+    const { body, keepalive } = await client.request(put)
+    assert.deepEqual([body, keepalive], [{ text: "Hello" }, true])
   })
 }
+
+Deno.test("drafts beyond the browser's allowance for closing tabs are sent as ordinary requests", async () => {
+  const client = await open(await openClient())
+  for (const seq of [1, 2, 3, 4]) client.drafts.keep(general, `${general}.${seq}`, "ä".repeat(8_000))
+  await client.dispatch("pagehide")
+  assert.deepEqual((await client.pending(put)).map(({ keepalive }) => keepalive), [true, true, true, false])
+})
 
 Deno.test("another device's change right after one's own is fetched", async () => {
   const client = await typing("Hello")

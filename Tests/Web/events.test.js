@@ -66,11 +66,12 @@ Deno.test("an edit makes a new object, because views compare objects", async () 
   assert.equal(client.channel.pages.find(3).text, "new")
 })
 
-Deno.test("deleting an unread message asks the node for the counts", async () => {
+Deno.test("deleting an unread message that the node has counted asks it for the counts", async () => {
   const client = await withMessage()
   await client.receive(revised(4, "deleted", tombstone(3)))
   assert.deepEqual(client.sent("read"), [])
-  await client.receive(created(message(5)), revised(6, "deleted", tombstone(5)))
+  const counts = { type: "read.updated", channel_id: general, read_seq: 3, unread: 1, mentions: 0 }
+  await client.receive(created(message(5)), counts, revised(6, "deleted", tombstone(5)))
   const [{ ref, seq }] = client.sent("read")
   assert.equal(seq, 0)
   await client.receive({ type: "ok", ref, channel_id: general, read_seq: 3, unread: 0, mentions: 0 })

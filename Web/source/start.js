@@ -1,6 +1,6 @@
 // The page from its beginning: sign in, connect, show the place that the address names.
 
-import { refreshAbout, refreshAboutIfOld } from "./state/about.js"
+import { refreshAboutIfOld } from "./state/about.js"
 import { attention } from "./state/attention.js"
 import { watch } from "./state/changes.js"
 import { channels, counts } from "./state/channel.js"
@@ -78,14 +78,12 @@ entered.then(() => {
 watch(connection, document.body, () => {
   if (connection.state !== "live") return
   if (takeRestoreNews()) say(phrases.workspaceRestored, { isLong: true })
-  // Both are tried again after the next reconnect.
-  refreshAbout().catch(() => {})
-  cacheModules().catch(() => {})
+  cacheModules().catch(() => {}) // It is tried again after the next reconnect.
 })
 
-const followAbout = () => attention.isHere && connection.state === "live" && refreshAboutIfOld()
-watch(attention, document.body, followAbout)
-setInterval(followAbout, 5_000)
+const pollAbout = () => attention.isHere && connection.state === "live" && refreshAboutIfOld()
+watch(attention, document.body, pollAbout)
+setInterval(pollAbout, 5_000)
 
 watch([counts, inbox], document.body, () => {
   const calls = [...channels.values()].reduce((sum, channel) => sum + channel.calls, 0)

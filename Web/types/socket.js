@@ -19,7 +19,7 @@
  * What a client sends. A frame with a `ref` gets one `Reply`.
  *
  * @typedef {{ ref?: string | number } & (
- *   | { type: "auth", token: string, cluster_id?: string | null, resume?: Record<string, number>, summarize_members_above?: number }
+ *   | { type: "auth", token: string, cluster_id?: string | null, resume?: Record<string, number>, summarize_members_above?: number, include?: string[] }
  *   | { type: "ping" }
  *   | { type: "send", channel_id: string, text: string, client_id?: string, thread_id?: string, also_in_channel?: boolean }
  *   | { type: "fetch", channel_id: string, after: number, limit: number }
@@ -48,7 +48,7 @@
  * @typedef {{
  *   type: "ready", session_id: string, cluster_id: string, node_id: string, heartbeat_ms: number, user: User,
  *   presence: boolean, nodes: Array<{ id: string, url: string | null }>, channels: SidebarChannel[],
- *   unread_threads: string[], unavailable_channel_ids: string[],
+ *   unread_threads: string[], unavailable_channel_ids: string[], lists?: Record<string, unknown>,
  * }} Ready
  */
 
@@ -81,6 +81,7 @@
  *   | { type: "sidebar.updated", version: number }
  *   | { type: "group.updated", group: UserGroup }
  *   | { type: "group.removed", group_id: string }
+ *   | { type: "workspace.updated", workspace: { name: string, registration: string, password_login: string } }
  *   | { type: "saved.updated", message_id: string, saved: boolean }
  *   | { type: "user.updated", user: User }
  *   | { type: "emoji.added", emoji: Emoji }

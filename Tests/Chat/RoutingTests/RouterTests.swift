@@ -247,6 +247,26 @@ import Testing
         try await cluster.finish()
     }
 
+    @Test func `a draft asks for no transaction of its own, and can be read at once`() async throws {
+        let cluster = try await self.founded()
+        let member = cluster.member(InProcessCluster.id(1))!
+        let (host, router, user) = (member.host, member.router, self.alice.user)
+        let record = UserRecord(
+            id: user, username: "alice", displayName: "Alice", email: nil, role: .member, passwordHash: "",
+            createdAt: .zero)
+        _ = try await router.perform(CreateUser(record))
+        let home = Int(cluster.shardMap.shard(of: .user(user)).rawValue)
+        let pressing = { try await host.loop.submit { host.replicas[home]?.pressingIndex }.get() }
+        let before = try #require(try await pressing())
+        let channel = ChannelID(high: 9, low: 9)
+        try await router.perform(PutDraft(user, Draft(channel: channel, thread: nil, text: "half", at: .zero)))
+        #expect(try await router.answer(ListDrafts(user)).map(\.text) == ["half"])
+        try await router.perform(RemoveDraft(user, channel, thread: nil))
+        #expect(try await router.answer(ListDrafts(user)).isEmpty)
+        #expect(try await pressing() == before)
+        try await cluster.finish()
+    }
+
     @Test func `a membership reaches the user's shard through the outbox`() async throws {
         let cluster = try await self.founded()
         let member = cluster.member(InProcessCluster.id(1))!

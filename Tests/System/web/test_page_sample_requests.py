@@ -5,23 +5,27 @@ from collections import Counter
 from unittest import mock
 
 import pytest
-from roostkit.browser import Browser
 from roostkit.lived_in import lived_in
+from roostkit.load import until
 from roostkit.nodes import Cluster
+from roostkit.rest import register
+from roostkit.views import Tour
 from selenium.common.exceptions import TimeoutException
 
 from sample.traffic import DRAFTS, Traffic
-from sample.web_client import AFTER_READY, AUTH, FIRST_VIEW
+from sample.web_client import AFTER_READY, AUTH, FIRST_VIEW, LISTS
 from sample.writing import Message
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
 RECORD = """
 window.sent = []
+window.markers = []
 const { send } = WebSocket.prototype, request = fetch
 WebSocket.prototype.send = function (data) {
   const frame = JSON.parse(data)
   window.socket = this
   if (frame.type === "auth") window.auth = frame
+  if (frame.type === "read") markers.push(frame.seq)
   sent.push(frame.type)
   send.call(this, data)
 }
@@ -34,7 +38,7 @@ window.fetch = (url, options) => {
 
 
 def test_live_traffic_makes_the_requests_of_the_web_client():
-    with Cluster(1) as cluster, Browser("about:blank") as page:
+    with Cluster(1) as cluster, Tour("about:blank", {}) as page:
         workspace = lived_in(cluster.start(), people=12, channels=6, messages=100)
         channel = workspace.plan.channel("leadership")
         page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": RECORD})
@@ -52,18 +56,22 @@ def test_live_traffic_makes_the_requests_of_the_web_client():
 
         wait_for([f"GET {path}" for path in FIRST_VIEW])
 
-        # The client keeps the list of apps for a minute.
-        page.execute_script("const { now } = Date; Date.now = () => now() + 61_000; sent = []; socket.close()")
-        reconnect = ["auth", "presence.watch", *(f"GET {path}" for path in AFTER_READY)]
-        wait_for(reconnect)
-        assert set(sent()) == set(reconnect)
-        assert set(page.execute_script("return auth")) == {"type", "token", "resume", "cluster_id", *AUTH}
+        page.settle()
+        assert not {f"GET {path}" for path in AFTER_READY[1:-1]} & set(sent())
+
+        page.execute_script("sent = []; socket.close()")
+        wait_for(["auth", "presence.watch"])
+        page.settle()
+        assert set(sent()) == {"auth", "presence.watch"}
+        auth = page.execute_script("return auth")
+        assert set(auth) == {"type", "token", "resume", "cluster_id", *AUTH}
+        assert {name: auth[name] for name in AUTH} == AUTH
 
         simulated = []
         clients = mock.Mock(usernames=channel.members)
         clients.call = lambda _, method, path, body=None: simulated.append(f"{method} {path}")
         clients.ask = clients.tell = lambda _, kind, **fields: simulated.append(kind) or {"message": {}}
-        Traffic(workspace, clients, 1, [channel])._send(channel, Message("priya", "Hello", []), None)
+        Traffic(workspace, clients, 1, [channel])._send(channel, Message("priya", "Hello", []), None, True)
 
         page.execute_script("sent = []")
         page.find(".channel .composer textarea").send_keys("Hello")
@@ -71,4 +79,50 @@ def test_live_traffic_makes_the_requests_of_the_web_client():
         wait_for([f"PUT {DRAFTS}/{workspace.channel_ids[channel.name]}"])
         page.type("\n")
         wait_for(simulated)
-        assert set(sent()) - {"presence.watch", f"GET {AFTER_READY[0]}"} == set(simulated)
+        assert set(sent()) - {"presence.watch", f"GET {LISTS['notifications']}"} == set(simulated)
+
+
+def test_what_others_do_makes_a_page_send_nothing():
+    """Every member's page gets the same events, so one request here is thousands in a large channel."""
+    with Cluster(1) as cluster, Tour("about:blank", {}) as page:
+        node = cluster.start().nodes[0]
+        ada, ben = register(node, "ada"), register(node, "ben")
+        here, there, third = (ada.channel(name)["id"] for name in ("here", "there", "third"))
+        for room in (here, there, third):
+            ben.post(f"/v1/channels/{room}/join")
+        ben.say(third, "@ada, this stays unread")
+        page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": RECORD})
+        page.driver.get(f"{node.http}/#/c/{here}")
+        page.sign_in("ada")
+        page.find(".sidebar .badge.calls", "1")
+        page.settle()
+
+        page.execute_script("sent = []")
+        for room in (here, there):
+            message = ben.say(room, "a tpyo")["id"]
+            assert ben.patch(f"/v1/messages/{message}", {"text": "a typo"}).is_success
+            assert ben.put(f"/v1/messages/{message}/reactions/👍").is_success
+            reply = ben.post("/v1/messages", {"channel_id": room, "text": "a reply", "thread_id": message}).json()["id"]
+            for each in (reply, message):
+                assert ben.delete(f"/v1/messages/{each}").is_success
+        assert ada.patch("/v1/admin/settings", {"name": "Allotment"}).is_success
+        ben.say(here, "the end")
+        page.sees("the end", ".channel .message")
+        page.sees("Allotment", ".sidebar")
+        page.settle()
+        assert set(page.execute_script("return sent")) <= {"ping", "read", "presence.watch"}
+        assert 0 not in page.execute_script("return markers")
+
+
+def test_a_draft_reaches_the_server_when_its_tab_closes():
+    with Cluster(1) as cluster, Tour("about:blank", {}) as page:
+        node = cluster.start().nodes[0]
+        ada = register(node, "ada")
+        first = page.driver.current_window_handle
+        page.driver.switch_to.new_window("tab")
+        page.driver.get(f"{node.http}/#/c/{ada.channel()['id']}")
+        page.sign_in("ada")
+        page.find(".channel .composer textarea").send_keys("last words")
+        page.driver.close()
+        page.driver.switch_to.window(first)
+        until(lambda: "last words" in ada.get("/v1/users/me/drafts").text, what="the draft on the server")

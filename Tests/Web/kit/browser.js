@@ -125,7 +125,7 @@ export class Browser {
     return this.#lastTimer
   }
 
-  #fetch(url, { method, headers, body }) {
+  #fetch(url, { method, headers, body, keepalive }) {
     const { promise, resolve, reject } = Promise.withResolvers()
     const end = (how, value) => {
       this.requests.splice(this.requests.indexOf(request), 1)
@@ -136,6 +136,7 @@ export class Browser {
       route: `${method} ${url.pathname}`,
       query: Object.fromEntries(url.searchParams),
       headers,
+      keepalive,
       body: body && JSON.parse(body),
       respond: (json, status = 200) =>
         end(resolve, { status, ok: status < 300, json: () => Promise.resolve(structuredClone(json)) }),

@@ -5,14 +5,14 @@ import { Browser, settle, Storage } from "./browser.js"
 import { ada, channelOf, general, ready } from "./frames.js"
 
 /** `channels` has the fields in which each channel differs from #general. Pass an earlier `storage` to reload. */
-export async function openClient(channels = [{}], storage = new Storage()) {
+export async function openClient(channels = [{}], storage = new Storage(), lists = undefined) {
   storage.setItem("roost.session", JSON.stringify({ user_id: ada, access_token: "token", until: Date.now() + 900_000 }))
   const client = new Client(storage)
   Object.assign(client, await client.import("workspace", "channel", "outbox", "sections", "drafts", "socket"))
   client.outbox.recall(ada)
   client.sections.recall(ada)
   client.enter()
-  await client.accept(channels)
+  await client.accept(channels, lists)
   return client
 }
 
@@ -41,17 +41,17 @@ class Client extends Browser {
   }
 
   /** Lets the client connect, and returns its `auth` frame. */
-  async accept(channels) {
+  async accept(channels, lists) {
     await this.advance(0)
     assert.deepEqual(this.socket.sent, [], "the client has opened a new socket")
     await this.socket.onopen()
-    await this.receive(ready(channels.map(channelOf)))
+    await this.receive({ ...ready(channels.map(channelOf)), lists })
     return this.sent("auth")[0]
   }
 
-  async reconnect(channels) {
+  async reconnect(channels, lists) {
     await this.disconnect()
-    return await this.accept(channels)
+    return await this.accept(channels, lists)
   }
 
   /** Loads a page of #general, which needs one request. */

@@ -30,9 +30,18 @@ export async function refreshAbout() {
   learnAbout(await exchange("GET", "/auth/options"))
 }
 
-/** No event tells of a new name, so the client asks while it is in use. After a failure the known name stays. */
+let isAnnounced = false
+
+/** Takes the `workspace` of a `ready` or a `workspace.updated`. An older node sends neither, and must be asked. */
+export async function followAbout(workspace) {
+  isAnnounced = Boolean(workspace)
+  if (workspace) learnAbout(workspace)
+  else await refreshAbout()
+}
+
+/** For a node that announces no changes. After a failure the known name stays. */
 export function refreshAboutIfOld() {
-  if (Date.now() - askedAt >= lifetime) refreshAbout().catch(() => {})
+  if (!isAnnounced && Date.now() - askedAt >= lifetime) refreshAbout().catch(() => {})
 }
 
 /** Whether people of this role can sign in with a password, and so whether they can accept an invite. */

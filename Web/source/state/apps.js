@@ -22,11 +22,14 @@ class Apps {
   #askedAt = -Infinity
   #reading = null
 
-  /** No event tells of apps, so the views that offer them call this. It resolves when the list is new enough. */
-  refresh() {
-    if (connection.state === "live" && Date.now() - this.#askedAt >= listLasts) {
+  /**
+   * No event tells of apps, so the views that offer them call this. It resolves when the list is new enough.
+   * `given` is the list of a `ready`, and saves the request.
+   */
+  refresh(given) {
+    if (given || (connection.state === "live" && Date.now() - this.#askedAt >= listLasts)) {
       this.#askedAt = Date.now()
-      this.#reading = this.#read().catch(() => {}) // Older nodes have no apps. The list stays until the next call.
+      this.#reading = this.#read(given).catch(() => {}) // Older nodes have no apps. The list stays until the next call.
     }
     return this.#reading
   }
@@ -35,8 +38,8 @@ class Apps {
     return this.items.some(({ bot_id, home }) => home && bot_id === botId)
   }
 
-  async #read() {
-    const { items } = await get("/v1/apps")
+  async #read(given) {
+    const { items } = given ?? await get("/v1/apps")
     await people.know(items.map(({ bot_id }) => bot_id))
     this.items = items
     changed(this)

@@ -33,12 +33,13 @@ class Groups {
     changed(this)
   }
 
-  async read() {
+  /** `given` is the list of a `ready`, and saves the requests. */
+  async read(given) {
     const late = (this.#lateFrames = [])
     const loaded = []
     let cursor = null
     do {
-      const page = await get("/v1/groups", { limit: pageSize, ...(cursor && { cursor }) })
+      const page = given ?? await get("/v1/groups", { limit: pageSize, ...(cursor && { cursor }) })
       loaded.push(...page.items)
       cursor = page.next_cursor
     } while (cursor)

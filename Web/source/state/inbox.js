@@ -1,5 +1,5 @@
 // How many notifications are unread. Only the server knows which entries a read marker settles, so each event that may
-// change the number leads to a new count.
+// concern an unread entry leads to a new count.
 
 import { changed } from "./changes.js"
 import { channels, counts, keywordHits } from "./channel.js"
@@ -20,6 +20,7 @@ let turn = 0
 let isCounting = false
 let isCurrent = false
 let unreadRows = new Set() // their `rowKey`s
+let unreadEntries = null // All of them, or null while they are unknown or more than a page.
 let calls = new Map() // channel or thread id → the seqs of its unread mentions, keywords and direct messages
 const outdated = new Map() // channel id → the last count that may lack one of its keywords
 
@@ -43,16 +44,19 @@ export const inbox = {
   /** False while `callsIn` may lack a keyword of this channel. */
   knows: (channelId) => isCurrent && !outdated.has(channelId),
 
-  /** `isAfterGap`: events may have been missed since the last count. */
-  async count(isAfterGap = true) {
+  /** `isAfterGap`: events may have been missed since the last count. `given` is the list of a `ready`. */
+  async count(isAfterGap = true, given = null) {
     const asked = (turn += 1)
-    isCounting = true
+    isCounting = !given
+    unreadEntries = null
     if (isAfterGap) isCurrent = false
-    const { answer, rows } = await newestUnread().finally(() => {
+    const { answer, rows } = given ? withRows(given) : await newestUnread().finally(() => {
       if (asked === turn) isCounting = false
     })
     if (asked !== turn) return
     unreadRows = rows
+    // Entries of a stopped shard count as unread until a later count.
+    if (!answer.next_cursor && !answer.unavailable_channel_ids?.length) unreadEntries = [...answer.items]
     show(answer.unread, rows.size)
     const entries = answer.next_cursor
       ? (await Promise.all([unreadOf("mention"), unreadOf("direct"), unreadOf("keyword", keywordPagesMax)])).flat()
@@ -86,23 +90,46 @@ export const inbox = {
       case "notification.read":
         return this.recount()
       case "message.deleted":
+        return follow(mayHave(({ message_id, message }) => [message_id, message?.thread_id].includes(frame.message.id)))
       case "channel.left":
-        // An open Inbox must drop the text, also of entries that are read.
-        return this.unread > 0 ? this.recount() : changed(this)
+        return follow(mayHave(({ channel_id }) => channel_id === frame.channel_id))
       case "read.updated":
+        return (mayMoveBack(frame) || mayHave((entry) => mayBeReadBy(frame, entry))) && this.recount()
       case "thread.read":
         // With `unread` above 0 the marker may have moved back.
         return (this.unread > 0 || frame.unread > 0) && this.recount()
       case "message.created":
-        if (!isQuiet() || frame.message.user_id === me.id) return
+        if (!isQuiet(frame.message.created_at) || frame.message.user_id === me.id) return
         outdated.set(frame.message.channel_id, turn)
         return this.recount(quietPause)
     }
   },
 }
 
+/** Whether an unread entry passes the test, or may do so. */
+const mayHave = (test) => inbox.unread > 0 && (unreadEntries?.some(test) ?? true)
+
+/** An open Inbox must drop a text that is gone, also of entries that are read. */
+const follow = (needsCount) => (needsCount ? inbox.recount() : changed(inbox))
+
+/** The channel still has the counts from before the frame. */
+function mayMoveBack({ channel_id, read_seq, unread }) {
+  const channel = channels.get(channel_id)
+  return unread > 0 && (!channel || read_seq < channel.read_seq || unread > channel.unread)
+}
+
+const mayBeReadBy = ({ channel_id, read_seq }, entry) =>
+  entry.channel_id === channel_id && entry.message_id && seqOf(entry.message_id) <= read_seq
+
 function add(notification) {
+  // A `ready` may list an entry whose frame follows it.
+  if (!unreadEntries?.some(({ id }) => id === notification.id)) countIn(notification)
+  for (const hear of listeners) hear(notification)
+}
+
+function countIn(notification) {
   const { channel_id, message_id, message } = notification
+  if (unreadEntries?.push(notification) > pageLength) unreadEntries = null
   const mayBeRead = message_id && (message?.thread_id || seqOf(message_id) <= channels.get(channel_id)?.read_seq)
   // A count that is under way may or may not include the entry.
   if (isCounting || mayBeRead || (message_id && !message) || notification.type === "keyword") inbox.recount()
@@ -111,7 +138,6 @@ function add(notification) {
   const key = rowKey(notification)
   show(inbox.unread + 1, inbox.rows + (unreadRows.has(key) ? 0 : 1))
   unreadRows.add(key)
-  for (const hear of listeners) hear(notification)
 }
 
 /** A thread or conversation has one row. Mentions, keywords and reminders each keep their own. */
@@ -120,11 +146,12 @@ export function rowKey({ id, type, channel_id, message }) {
   return isGrouped ? message.thread_id ?? channel_id : id
 }
 
+const withRows = (answer) => ({ answer, rows: new Set(answer.items.map(rowKey)) })
+
 /** The first page of unread entries, and the rows of the first few pages. A badge shows no more than "99+". */
 async function newestUnread() {
   const query = { limit: pageLength, unread: true }
-  const answer = await get("/v1/notifications", query)
-  const rows = new Set(answer.items.map(rowKey))
+  const { answer, rows } = withRows(await get("/v1/notifications", query))
   for (let page = answer, read = 1; page.next_cursor && rows.size < 100 && read < rowPagesMax; read += 1) {
     page = await get("/v1/notifications", { ...query, cursor: page.next_cursor })
     for (const item of page.items) rows.add(rowKey(item))
@@ -176,4 +203,4 @@ function show(unread, rows) {
 }
 
 /** In quiet times the server adds entries without an event. */
-const isQuiet = () => presence.status.get(me.id) === "dnd" || Boolean(notifySettings.current?.quiet_hours)
+const isQuiet = (time) => presence.status.get(me.id) === "dnd" || notifySettings.mayBeQuietAt(time)

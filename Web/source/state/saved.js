@@ -8,9 +8,10 @@ let late = null // Changes that arrived while the list was loading.
 export const saved = {
   ids: new Set(),
 
-  async read() {
+  /** `given` is the list of a `ready`, and saves the request. */
+  async read(given) {
     const changes = (late = [])
-    const { message_ids } = await get("/v1/saved-ids")
+    const { message_ids } = given ?? await get("/v1/saved-ids")
     if (changes !== late) return
     late = null
     this.ids = new Set(message_ids)
