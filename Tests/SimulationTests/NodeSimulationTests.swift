@@ -29,6 +29,12 @@ import Testing
         #expect(report.violation == nil)
     }
 
+    @Test func `nodes fetch the pages that they have left on disk`() {
+        let report = NodeSimulation.run(.history, seed: 3) { $0.heal() }
+        #expect(report.counts.first { $0.name == "pages fetched" }?.count ?? 0 > 50)
+        #expect(report.violation == nil)
+    }
+
     @Test(arguments: [5, 6] as [UInt64])
     func `a world that is over is let go, with its processes`(seed: UInt64) {
         var remains: [(String, Remains)] = []
@@ -162,7 +168,7 @@ import Testing
 }
 
 @Suite struct NodeMutantTests {
-    @Test(arguments: ["M16", "M26", "M27", "M40"])
+    @Test(arguments: ["M16", "M26", "M27", "M40", "M41"])
     func `a planted bug is seen within a few seeds`(id: String) throws {
         let mutant = try #require(Mutant.all.first { $0.id == id })
         let verdict = MutantVerdict.of(mutant, seedsMax: 20)

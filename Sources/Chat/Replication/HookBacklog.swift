@@ -14,12 +14,14 @@ package struct HookBacklog: Sendable {
     fileprivate mutating func add(_ queue: HookQueue, of machine: ShardMachine) {
         self.retries += queue.repeats.count
         self.channels += queue.lanes.count
-        for lane in queue.lanes { self.add(machine.time(of: MessageID(channel: lane.channel, seq: lane.next))) }
+        for lane in queue.lanes {
+            self.add(machine.approximateTime(of: MessageID(channel: lane.channel, seq: lane.next)))
+        }
         // Sorted by channel and number: the first of each channel is its oldest.
         var channel: ChannelID?
         for entry in queue.repeats where entry.delivery.event.channel != channel {
             channel = entry.delivery.event.channel
-            self.add(machine.time(of: entry.delivery.event) ?? entry.delivery.at)
+            self.add(machine.approximateTime(of: entry.delivery.event) ?? entry.delivery.at)
         }
     }
 

@@ -77,6 +77,12 @@ package protocol ReplicaProjection: AnyObject, Sendable {
         _ rows: QueuedRows, after: LogIndex?, appliedIndex: LogIndex, stateHash: UInt64
     ) throws(ProjectionError)
     func answer(_ request: HistoryRequest) throws(ProjectionError) -> QueryAnswer
+    /// Pages that the machine has left on disk.
+    func pages(_ ranges: [PageRange]) throws(ProjectionError) -> [HistoryPage]
+    /// Does not block.
+    func wantsToStorePages(through horizon: Timestamp) -> Bool
+    /// A step of storing the summaries of old pages, which make `load` quick. It may be left for later at any time.
+    func storePages(through horizon: Timestamp) throws(ProjectionError)
     /// Where the first hits stand; not complete when the index is too far behind.
     func positions(of search: ShardSearch) throws(ProjectionError) -> (positions: [SearchPosition], isComplete: Bool)
     /// - Returns: up to where the state would survive a power loss.

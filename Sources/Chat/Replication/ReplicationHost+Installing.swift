@@ -108,7 +108,11 @@ extension ReplicationHost {
                         path: "the log of shard \(shard)", detail: "entry \(first) is missing")
                 }
                 var effects = ApplyEffects()
-                for entry in page { try machine.replay(entry, into: &effects) }
+                var trial = TrialRun()
+                for entry in page {
+                    try machine.fetchPages(for: entry, from: projection, &trial)
+                    try machine.replay(entry, into: &effects)
+                }
                 try projection.write(
                     QueuedRows(effects.changes), after: nil, appliedIndex: end, stateHash: machine.stateHash)
             }

@@ -165,6 +165,8 @@ extension ReplicationHost {
     }
 
     /// As `ShardMachine.outline(of:)`, from this node's replica.
+    ///
+    /// - Precondition: `hasOutlines` was true for it in this turn of the loop.
     package func outline(of message: MessageID, in shard: ShardID) -> MessageView? {
         self.serving(shard)?.machine.outline(of: message)
     }

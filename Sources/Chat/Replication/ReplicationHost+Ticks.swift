@@ -78,6 +78,7 @@ extension ReplicationHost {
             if replica.awaitsState || replica.damage != nil { self.tickRepair(of: replica) }
         }
         self.convertNextFile()
+        self.tickPaging()
         self.snapshots.endLogHolds()
         self.checkpointWhatIsDue()
         self.releaseWhatIsOld()

@@ -228,6 +228,8 @@ package struct ReplicationStatistics: Sendable {
     package var ringsBuilt: UInt64 = 0
     /// Reads passed on by another node that its word has spared a round of heartbeats.
     package var readsVouched: UInt64 = 0
+    /// Pages of old history that a command or a read needed from the disk.
+    package var pagesFetched: UInt64 = 0
     package var checkpoints: UInt64 = 0
     /// Times that a shard's log let go of entries.
     package var releases: UInt64 = 0

@@ -48,6 +48,7 @@ package struct ReplicationSettings: Sendable {
     package var scrubBytesPerSecond = 8 << 20
     /// A new cluster will begin with data version 5 or later, so its first files need no conversion.
     package var foundsWithChecksums = false
+    package var paging = PagingSettings()
     package var removal = RemovalSettings()
     package var watchdog = DiskWatchdog.Settings()
     /// Plain messages are decided in their commands' bytes (`LoggedPost`). Off on some of the simulator's nodes, whose states

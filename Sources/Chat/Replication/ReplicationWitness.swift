@@ -40,7 +40,7 @@ package struct ReplicaStanding: Hashable, Sendable {
 extension ReplicationHost {
     /// A machine that has applied nothing.
     func emptyMachine(of shard: ShardID) -> ShardMachine {
-        var machine = ShardMachine(shard: shard, map: self.shardMap)
+        var machine = ShardMachine(shard: shard, map: self.shardMap, paging: self.settings.paging.history)
         machine.followsDictionaryOrder = self.settings.faults.contains(.unorderedApply)
         return machine
     }
@@ -69,4 +69,6 @@ package struct ReplicationFaults: OptionSet, Sendable {
     package static let unorderedApply = ReplicationFaults(rawValue: 2)
     /// Leaders go on committing during a cut, and it still counts.
     package static let cutsWithoutHold = ReplicationFaults(rawValue: 4)
+    /// A page of history leaves memory before the projection has its rows.
+    package static let evictsUnwrittenPages = ReplicationFaults(rawValue: 8)
 }

@@ -13,7 +13,7 @@ import WriteAheadLog
 extension ShardReplica {
     /// How the machine stands to what the core has handed out.
     enum Standing: Equatable {
-        /// Everything committed is applied at once.
+        /// Everything committed is applied at once, or as soon as the pages that it needs are fetched.
         case current
         /// Entries up to `deferredThrough` are committed and have to be read back from the log. → current.
         case catchingUp
@@ -41,7 +41,11 @@ extension ShardReplica {
         guard let last = entries.last, last.index > self.appliedIndex else { return }
         // A snapshot that replaced a damaged file may be ahead of what the core knew to be committed.
         let entries = entries[0].index > self.appliedIndex ? entries : entries.filter { $0.index > self.appliedIndex }
-        if self.isCurrent, self.canDecide(entries) { return self.apply(entries) }
+        if self.isCurrent, self.canDecide(entries) {
+            guard !self.paging.entries.isEmpty else { return self.applyOrFetch(entries) }
+            guard self.paging.entries.count >= ReplicaPaging.entriesMax else { return self.paging.entries += entries }
+            self.standing = .catchingUp
+        }
         self.deferredThrough = max(self.deferredThrough, last.index)
     }
 
@@ -77,6 +81,7 @@ extension ShardReplica {
         self.standing = standing
         self.deferredThrough = max(self.deferredThrough, index)
         self.generation += 1
+        self.resetPaging()
         if self.scrub?.isRunning == true { self.scrub = nil }
         self.recentEvents = RecentEvents()
         self.dropRows()
@@ -130,7 +135,7 @@ extension ShardReplica {
     /// Applies from the log what was committed while the machine was elsewhere. What is not durable here yet comes
     /// with the next sync.
     func readBack() {
-        guard self.standing == .catchingUp, !self.isReadingBack else { return }
+        guard self.standing == .catchingUp, !self.isReadingBack, self.paging.entries.isEmpty else { return }
         guard self.appliedIndex < self.deferredThrough else {
             self.standing = .current
             self.host.becameCurrent(self)
@@ -147,7 +152,7 @@ extension ShardReplica {
             self.isReadingBack = false
             // None: the log could not be read; the next second asks again.
             guard !entries.isEmpty, self.canDecide(entries) else { return }
-            self.apply(entries)
+            self.applyOrFetch(entries)
             self.readBack()
             self.host.scheduleFlush()
         }

@@ -65,6 +65,7 @@ extension ShardReplica {
         guard generation == self.generation else { return self.project() }
         self.projectedIndex = index
         if index == self.scrub?.index { self.host.scrubbing.begin(self) }
+        self.evictPages()
         self.projectionReached(index)
         // What is less waits for the next turn of all shards: messages that are indexed together cost less.
         if self.projection.indexLag.rows >= Self.rowsToIndexMin { self.indexTexts() }

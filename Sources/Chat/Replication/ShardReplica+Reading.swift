@@ -36,7 +36,11 @@ extension ShardReplica {
     private func serve(_ read: PendingRead, mayBePast: Bool = false) {
         // Whoever asked may have gone while the quorum was.
         if let search = read.search, !search.ticket.isWanted { return read.complete(.unavailable) }
-        switch self.machine.answer(read.query) {
+        let found = self.readMachine({ $0.answer(read.query) }) { [unowned self] failure in
+            if let failure { read.complete(failure) } else { self.serve(read, mayBePast: mayBePast) }
+        }
+        switch found {
+        case nil: break
         case .answer(let answer):
             read.complete(.answer(answer))
         case .needsHistory(let request) where self.damage?.mayAnswer(request) == false:

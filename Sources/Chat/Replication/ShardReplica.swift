@@ -107,6 +107,7 @@ final class ShardReplica {
     let pendingProposalsMax: Int
     let batchBytesMax: Int
 
+    var paging = ReplicaPaging()
     var feeds = ShardFeeds()
     var recentEvents = RecentEvents()
     var applyEffects = ApplyEffects()
@@ -316,6 +317,7 @@ final class ShardReplica {
         for proposal in sent + accepted { proposal.complete(.lost) }
         for read in reads { read.complete(.notLeader(nil)) }
         for waiter in waiters { waiter.giveUp() }
+        self.failPageWaiters()
     }
 }
 

@@ -16,6 +16,8 @@ extension HookScheduler {
         guard !hearing.isFull, let last = events.last, let app = errand.app(of: hearing.hook) else {
             return self.end(errand)
         }
+        let again: (HookHearing) -> Void = { self.sendToApp(events, until: expiry, $0, errand) }
+        guard self.hasSubjects(of: events, errand, orLater: again) else { return }
         var expired: DurableEvent?
         for place in events.indices {
             let event = events[place]
@@ -48,6 +50,8 @@ extension HookScheduler {
         _ event: DurableEvent?, after earlier: HookDelivery, _ hearing: HookHearing, _ errand: HookErrand
     ) {
         guard let app = errand.app(of: hearing.hook) else { return self.end(errand) }
+        let again: (HookHearing) -> Void = { self.resendToApp(event, after: earlier, $0, errand) }
+        guard self.hasSubjects(of: event.map { [$0] } ?? [], errand, orLater: again) else { return }
         let finish: @Sendable (HookDelivery?, String) -> Void = { delivery, reason in
             var unsent = HookPoster.unsent(earlier.event, earlier.kind, reason, errand)
             unsent.answer = earlier.answer
@@ -73,6 +77,16 @@ extension HookScheduler {
     private func skip(through seq: UInt64, expired: DurableEvent?, _ errand: HookErrand) {
         let row = expired.map { HookPoster.unsent($0.messageID, $0.body.kind, AppSchedule.expiredBacklog, errand) }
         self.settle(row, errand) { $0.skip(through: seq) }
+    }
+
+    /// The message that an event is about may be on disk. It is fetched then, and `again` runs unless the errand ends.
+    private func hasSubjects(
+        of events: ArraySlice<DurableEvent>, _ errand: HookErrand, orLater again: @escaping (HookHearing) -> Void
+    ) -> Bool {
+        errand.router.host.hasOutlines(of: events.compactMap(\.subject), in: errand.shard) { isFetched in
+            guard isFetched, let hearing = self.hearing(errand) else { return self.end(errand) }
+            again(hearing)
+        }
     }
 
     private func wanted(

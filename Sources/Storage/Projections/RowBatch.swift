@@ -60,6 +60,7 @@ struct RowBatch {
             (lastClock.map { [$0] } ?? []) + lastChange.values.sorted(), of: rows.others, to: db)
         try Self.writeItems(lastItem.values.sorted(), of: rows.others, to: db)
         for number in removals { try self.remove(rows.others[number], from: db) }
+        try StoredPages.forget(changedBy: rows, self.channelNumbers, db)
     }
 
     /// In the order of their rows, so that a channel's events lie side by side and each page is filled at once.

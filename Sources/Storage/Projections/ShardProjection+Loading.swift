@@ -8,52 +8,34 @@ import Synchronization
 // A machine from the file, at the node's start. The log's tail is applied to it afterwards.
 
 extension ShardProjection {
+    /// A machine with `paging` gets only the summaries of old pages. Any other gets all history.
+    ///
     /// - Parameter machine: One that has applied nothing, of this shard.
     package func load(into machine: inout ShardMachine) throws(ProjectionError) {
         precondition(machine.shard == self.shard, "projection of \(self.shard), machine of \(machine.shard)")
+        precondition(machine.pageLength == StoredPages.length, "a file has pages of \(StoredPages.length) events")
         // On a copy: a file that turns out to be damaged half way leaves the caller's machine as it was.
         let empty = machine
         let numbers = self.channelNumbers.sorted { $0.value < $1.value }
-        var gaps: [HistoryGap] = []
-        machine = try self.read { db in
-            var loaded = empty
-            try Self.loadRecords(db, into: &loaded)
-            var keys: [(key: StoredKey, channel: ChannelID, seq: UInt64, at: Timestamp)] = []
-            let horizon = loaded.keysForgottenThrough
-            for (channel, number) in numbers {
-                let runs = try Row.fetchCursor(
-                    db.cachedStatement(
-                        sql: "SELECT id, count, head, length(body) FROM run WHERE id BETWEEN ? AND ? ORDER BY id"),
-                    arguments: [EventRow.id(number, 0), EventRow.id(number, .max)])
-                while let row = try runs.next() {
-                    let (id, count): (Int64, Int64) = (row[0], row[1])
-                    let first = EventRow.seq(id)
-                    let entries = try EventRun.entries(Self.bytes(row, 2), first: first, count: count)
-                    if row[3] as Int64? == 0 {
-                        HistoryGap.add(entries.map(\.mark), from: first, of: channel, to: &gaps)
-                    }
-                    try loaded.restore(.run(channel, first: first, entries.map(\.mark)))
-                    for (place, entry) in entries.enumerated() where entry.mark.at > horizon {
-                        guard let key = entry.key else { continue }
-                        keys.append((key, channel, first + UInt64(place), entry.mark.at))
-                    }
-                }
-            }
-            keys.sort { ($0.at, $0.channel, $0.seq) < ($1.at, $1.channel, $1.seq) }
-            for entry in keys { try loaded.restore(.key(entry.key, entry.channel, seq: entry.seq, at: entry.at)) }
-            guard
-                let mark = try Row.fetchOne(db, sql: "SELECT applied_index, state_hash FROM mark")
-            else { throw ProjectionError.corrupt(path: self.path, detail: "no applied-index record") }
-            let (index, hash): (Int64, Int64) = (mark[0], mark[1])
-            loaded.finishRestoring(
-                appliedIndex: LogIndex(UInt64(bitPattern: index)), stateHash: UInt64(bitPattern: hash))
-            return loaded
+        let loaded: MachineLoader = try self.read { db in
+            var loader = MachineLoader(machine: empty)
+            try loader.loadRecords(db)
+            for (channel, number) in numbers { try loader.loadHistory(of: channel, number, db) }
+            let (_, index, hash) = try Self.readMark(db, self.path)
+            try loader.finish(appliedIndex: index, stateHash: hash)
+            return loader
         }
-        self.state.withLock { [gaps] in $0.gaps = gaps }
+        machine = loaded.machine
+        self.state.withLock { state in
+            state.gaps = loaded.gaps
+            state.unstoredPages.merge(loaded.unstoredPages) { max($0, $1) }
+        }
     }
 
-    static func loadRecords(_ db: Database, into machine: inout ShardMachine) throws {
-        let rows = try Row.fetchCursor(db, sql: "SELECT kind, key, value FROM record ORDER BY kind, key")
+    /// - Parameter condition: on `kind`.
+    static func loadRecords(_ db: Database, where condition: String = "1", into machine: inout ShardMachine) throws {
+        let rows = try Row.fetchCursor(
+            db, sql: "SELECT kind, key, value FROM record WHERE \(condition) ORDER BY kind, key")
         while let row = try rows.next() {
             let raw: Int64 = row[0]
             guard let kind = UInt16(exactly: raw).flatMap(RecordKind.init(rawValue:)) else {
@@ -61,5 +43,74 @@ extension ShardProjection {
             }
             try machine.restore(.record(kind, key: Self.bytes(row, 1), value: Self.bytes(row, 2)))
         }
+    }
+}
+
+private struct MachineLoader {
+    private(set) var machine: ShardMachine
+    private(set) var gaps: [HistoryGap] = []
+    private(set) var unstoredPages: [PageID: Timestamp] = [:]
+    private var keys: [(key: StoredKey, channel: ChannelID, seq: UInt64, at: Timestamp)] = []
+
+    init(machine: ShardMachine) { self.machine = machine }
+
+    mutating func loadRecords(_ db: Database) throws {
+        guard self.machine.paging != nil else { return try ShardProjection.loadRecords(db, into: &self.machine) }
+        // Two ranges of the table, so that SQLite does not step through the records of pages.
+        for condition in ["kind < \(RecordKind.messageState.rawValue)", "kind > \(RecordKind.follow.rawValue)"] {
+            try ShardProjection.loadRecords(db, where: condition, into: &self.machine)
+        }
+        for floor in self.machine.floors {
+            try PageRows.readRecords(HistoryPage.recordKinds, of: floor.channel, 0...floor.seq, db) {
+                try self.machine.restore(.record($0, key: $1, value: $2))
+            }
+        }
+    }
+
+    mutating func loadHistory(of channel: ChannelID, _ number: Int64, _ db: Database) throws {
+        guard self.machine.paging != nil else { return try self.loadRuns(of: channel, number, db) }
+        let head: UInt64 = try PageRows.head(of: number, db)
+        let horizon: Timestamp = self.machine.keysForgottenThrough
+        var threads = OpenThreads()
+        while let range = self.machine.nextPage(of: channel, through: head) {
+            if let summary = try StoredPages.summary(of: range, number, db), summary.newest <= horizon {
+                try self.machine.restore(summary, of: channel, &threads)
+                continue
+            }
+            let rows = try PageRows(range, number, keysAfter: horizon, db)
+            let page: HistoryPage = try rows.page(db)
+            try self.machine.restore(page.summary, of: channel, &threads)
+            if page.summary.newest > self.machine.pagingHorizon || !rows.gaps.isEmpty { try self.machine.install(page) }
+            for gap in rows.gaps { HistoryGap.add(gap.marks, from: gap.first, of: channel, to: &self.gaps) }
+            for entry in rows.keys { self.keys.append((entry.key, channel, entry.seq, entry.at)) }
+            self.unstoredPages[range.id] = page.summary.newest
+        }
+    }
+
+    private mutating func loadRuns(of channel: ChannelID, _ number: Int64, _ db: Database) throws {
+        let horizon: Timestamp = self.machine.keysForgottenThrough
+        let runs = try Row.fetchCursor(
+            db.cachedStatement(
+                sql: "SELECT id, count, head, length(body) FROM run WHERE id BETWEEN ? AND ? ORDER BY id"),
+            arguments: [EventRow.id(number, 0), EventRow.id(number, .max)])
+        while let row = try runs.next() {
+            let (id, count): (Int64, Int64) = (row[0], row[1])
+            let first = EventRow.seq(id)
+            let entries = try EventRun.entries(ShardProjection.bytes(row, 2), first: first, count: count)
+            if row[3] as Int64? == 0 { HistoryGap.add(entries.map(\.mark), from: first, of: channel, to: &self.gaps) }
+            try self.machine.restore(.run(channel, first: first, entries.map(\.mark)))
+            for (place, entry) in entries.enumerated() where entry.mark.at > horizon {
+                guard let key = entry.key else { continue }
+                self.keys.append((key, channel, first + UInt64(place), entry.mark.at))
+            }
+        }
+    }
+
+    mutating func finish(appliedIndex: LogIndex, stateHash: UInt64) throws {
+        self.keys.sort { ($0.at, $0.channel, $0.seq) < ($1.at, $1.channel, $1.seq) }
+        for entry in self.keys {
+            try self.machine.restore(.key(entry.key, entry.channel, seq: entry.seq, at: entry.at))
+        }
+        self.machine.finishRestoring(appliedIndex: appliedIndex, stateHash: stateHash)
     }
 }

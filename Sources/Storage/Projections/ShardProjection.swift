@@ -37,6 +37,8 @@ package final class ShardProjection: Sendable {
         var hasChecksums: Bool
         /// Known once the machine has been loaded.
         var gaps: [HistoryGap] = []
+        /// Pages that `StoredPages` lacks, each with a time that its newest event has at least.
+        var unstoredPages: [PageID: Timestamp] = [:]
         /// Set while the file is converted.
         var backlog: ConversionBacklog?
     }
@@ -139,6 +141,7 @@ package final class ShardProjection: Sendable {
             arguments: [Int64(shard.rawValue)])
         let (owner, applied, hash) = try Self.readMark(db, path)
         guard owner == shard else { throw ProjectionError.wrongShard(path: path, found: owner.rawValue) }
+        try StoredPages.makeTables(db)
         let unseen = try SearchTodo.rows(db)
         return State(
             appliedIndex: applied, stateHash: hash, durableIndex: .zero,
@@ -195,6 +198,7 @@ package final class ShardProjection: Sendable {
                     try Self.writeMark(appliedIndex, stateHash, db)
                     return batch.hasNewChannels ? batch.channelNumbers : nil
                 }
+                self.noteUnstoredPages(of: rows)
                 self.state.withLock {
                     $0.appliedIndex = appliedIndex
                     $0.stateHash = stateHash

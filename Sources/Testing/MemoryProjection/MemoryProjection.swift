@@ -99,12 +99,17 @@ package struct MemoryProjection: Sendable {
     ) throws(RestoreError) {
         for (place, value) in self.records.sorted(by: { $0.key < $1.key }) {
             guard let kind = RecordKind(rawValue: place.kind) else { throw .unknownKind(Int64(place.kind)) }
+            if machine.paging != nil, self.isInPage(place) { continue }
             try machine.restore(.record(kind, key: place.key, value: value))
         }
         var keys: [(key: StoredKey, event: DurableEvent)] = []
         for (channel, rows) in self.events.sorted(by: { $0.key < $1.key }) {
             guard let first = rows.first else { continue }
-            try machine.restore(.run(channel, first: first.event.seq, rows.map { MessageIndex.Mark($0.event) }))
+            if machine.paging == nil {
+                try machine.restore(.run(channel, first: first.event.seq, rows.map { MessageIndex.Mark($0.event) }))
+            } else {
+                try self.restorePages(of: channel, through: first.event.seq + UInt64(rows.count - 1), into: &machine)
+            }
             for row in rows where row.event.at > machine.keysForgottenThrough {
                 if let key = row.key { keys.append((key, row.event)) }
             }

@@ -64,6 +64,10 @@ package enum NodeMutants {
             faults: .trustsAnyPong
         ) { BrokenLink.configure(&$0) },
         Case(
+            id: "M41", name: "a page of history leaves memory before its rows are written", profile: .history,
+            faults: .evictsUnwrittenPages
+        ) { _ in },
+        Case(
             id: "M28", name: "a backup notes each shard's index while writes go on", profile: .backup,
             faults: .cutsWithoutHold
         ) { swarm in

@@ -179,6 +179,18 @@ final class NodeProjection: ReplicaProjection, @unchecked Sendable {
         }
     }
 
+    func pages(_ ranges: [PageRange]) throws(ProjectionError) -> [HistoryPage] {
+        do throws(RestoreError) {
+            return try ranges.map(self.rows.page)
+        } catch {
+            throw .unrestorable(path: "shard \(self.shard.rawValue)", error)
+        }
+    }
+
+    // `load` makes the summaries from the rows.
+    func wantsToStorePages(through horizon: Timestamp) -> Bool { false }
+    func storePages(through horizon: Timestamp) {}
+
     /// There is no index in memory.
     func positions(of search: ShardSearch) throws(ProjectionError) -> (positions: [SearchPosition], isComplete: Bool) {
         ([], false)

@@ -47,6 +47,14 @@ package enum CommandsSubject: SimulationSubject {
     }
 }
 
+/// Whole nodes that change messages which they have left on disk.
+package enum HistorySubject: SimulationSubject {
+    package static let name = "history"
+    package static func run(seed: UInt64, narrate: ((String) -> Void)?) -> SimulationReport {
+        NodeSimulation.run(.history, seed: seed, narrate: narrate)
+    }
+}
+
 /// Whole nodes that recover from the loss of two.
 package enum RecoverySubject: SimulationSubject {
     package static let name = "recovery"

@@ -1,3 +1,4 @@
+import ChatMachine
 import Replication
 import Routing
 
@@ -20,6 +21,8 @@ package struct NodeFaults: OptionSet, Sendable, Hashable {
     package static let bootCounterOnly = NodeFaults(rawValue: 32)
     /// M28: a backup notes each shard's index while writes go on.
     package static let cutsWithoutHold = NodeFaults(rawValue: 64)
+    /// M41: a page of history leaves memory before its rows are written.
+    package static let evictsUnwrittenPages = NodeFaults(rawValue: 128)
     /// M40: a pong through a third node counts as proof of the direct link.
     package static let trustsAnyPong = NodeFaults(rawValue: 1 << 15)
     /// M29: a recovery also forces the groups that have a majority.
@@ -42,6 +45,8 @@ package enum NodeProfile: String, Sendable, CaseIterable {
     case recovery
     /// Every kind of command beside the clients' load.
     case commands
+    /// Reactions, replies, deletions and markers on messages that most nodes have left on disk.
+    case history
 }
 
 /// The swarm configuration of a world of whole nodes: which faults there are, how often, how small the bounds.
@@ -62,6 +67,8 @@ package struct NodeSwarm: Sendable {
     var sagaPercent = 2
     /// A client says several things at once, so that one turn gathers them.
     var flurryPercent = 0
+    /// A client does something to an earlier message.
+    var historyPercent = 0
     var readers = 4
     var slowReadersPercent = 0
     /// Each reader, every 100 ms.
@@ -102,6 +109,8 @@ package struct NodeSwarm: Sendable {
     /// Entries that a log keeps behind its checkpoint, and after how many a checkpoint is due.
     var keepEntries = 10_000
     var snapshotChunkBytes = 4_096
+    /// Pages of history are tiny, and leave memory at once.
+    var pagesHistory = false
 
     init(_ profile: NodeProfile, _ chance: inout Chance) {
         self.nodes = chance.pick([3, 3, 3, 4, 5]) ?? 3
@@ -136,8 +145,10 @@ package struct NodeSwarm: Sendable {
         // Not drawn: what a seed draws after it would be another.
         self.flurryPercent = self.clients % 2 == 0 ? 30 : 0
         self.faultyPhase = chance.milliseconds(6_000...(chance.percent(15) ? 30_000 : 12_000))
+        self.pagesHistory = profile == .history || profile == .commands || self.channels == 5
         switch profile {
         case .node: break
+        case .history: self.historyPercent = 60
         case .recovery:
             self.nodes = chance.number(5...7)
             self.faultyPhase = .seconds(6)
@@ -179,6 +190,17 @@ package struct NodeSwarm: Sendable {
         if self.faults.contains(.readsWithoutQuorum) { settings.faults.insert(.readsWithoutQuorum) }
         if self.faults.contains(.unorderedApply) { settings.faults.insert(.unorderedApply) }
         if self.faults.contains(.cutsWithoutHold) { settings.faults.insert(.cutsWithoutHold) }
+        if self.faults.contains(.evictsUnwrittenPages) { settings.faults.insert(.evictsUnwrittenPages) }
+        return settings
+    }
+
+    /// Every third node keeps all history in memory, so the oracle compares the others with it.
+    func paging(onNode number: Int) -> PagingSettings {
+        var settings = PagingSettings()
+        guard self.pagesHistory, number % 3 != 2 else { return settings }
+        settings.history?.pageLength = number % 3 == 0 ? 4 : 11
+        settings.history?.keepsLastDay = false
+        (settings.keepMilliseconds, settings.intervalMilliseconds) = (150, 0)
         return settings
     }
 

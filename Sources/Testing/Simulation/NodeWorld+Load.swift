@@ -40,6 +40,8 @@ extension NodeWorld {
             self.read(channel, actor, done)
         } else if self.chance.percent(self.swarm.membershipPercent) {
             ClientRequest(self, self.membershipChange(channel, actor)) { _ in done() }.begin()
+        } else if self.swarm.historyPercent > 0, self.chance.percent(self.swarm.historyPercent) {
+            self.actOnHistory(of: channel, actor, done)
         } else if self.swarm.flurryPercent > 0, self.chance.percent(self.swarm.flurryPercent) {
             // One connection's, as long as its node lives.
             let node = self.anyRunningNode()

@@ -34,7 +34,7 @@ final class NodeWorld: @unchecked Sendable {
     var readsOpen = 0
     var reads = 0
     var texts = 0
-    var counts = (crashes: 0, pauses: 0, cuts: 0, quieted: 0, rollbacks: 0, refusals: 0)
+    var counts = (crashes: 0, pauses: 0, cuts: 0, quieted: 0, rollbacks: 0, refusals: 0, pages: 0)
 
     var isHealed = false
     var isOver = false
@@ -94,6 +94,7 @@ final class NodeWorld: @unchecked Sendable {
                     self.nodes.reduce(self.counts.quieted) { $0 + Int($1.host?.statistics.groupsQuieted ?? 0) }
                 ),
                 ("snapshots", self.oracle.snapshotsAdopted),
+                ("pages fetched", self.pagesFetched),
                 ("crashes", self.counts.crashes), ("pauses", self.counts.pauses), ("cuts", self.counts.cuts),
                 ("machine rollbacks", self.counts.rollbacks), ("refused starts", self.counts.refusals),
                 ("backup points", self.backup?.counts.points ?? 0), ("backup bases", self.backup?.counts.bases ?? 0),
@@ -117,6 +118,10 @@ final class NodeWorld: @unchecked Sendable {
     }
 
     func anyRunningNode() -> SimulatedNode? { self.chance.pick(self.nodes.filter { $0.isRunning && $0.hasJoined }) }
+
+    private var pagesFetched: Int {
+        self.nodes.reduce(self.counts.pages) { $0 + Int($1.host?.statistics.pagesFetched ?? 0) }
+    }
 
     func wallClock(at node: SimulatedNode) -> Timestamp {
         Timestamp(

@@ -65,6 +65,7 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
         var replication = self.world.swarm.replication
         // Two ways to the same state.
         replication.appliesPostsInPlace = self.number % 2 == 0
+        replication.paging = self.world.swarm.paging(onNode: self.number)
         // Entries of many commands, of a few, and of one each.
         replication.batchBytesMax = [replication.batchBytesMax, 400, 0][self.number % 3]
         let host = ReplicationHost(
@@ -126,8 +127,16 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
         return self.history.map { MachineImage(storage: self.storage, history: $0) }
     }
 
+    /// No simulated file is ever damaged. A replica that finds one so has lost a page's rows, and a snapshot would hide it.
+    func checkPages() {
+        guard self.world.swarm.pagesHistory, let host = self.host, host.statistics.damageFound > 0 else { return }
+        self.world.oracle.fail("n\(self.number) fetched a page that is not the one that left its memory")
+    }
+
     private func end(_ host: ReplicationHost) {
         self.world.counts.quieted += Int(host.statistics.groupsQuieted)
+        self.world.counts.pages += Int(host.statistics.pagesFetched)
+        self.checkPages()
         self.world.scheduler.enter(self.loop) {
             host.abandon()
             self.router?.abandon()
@@ -190,6 +199,7 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
     func applied(_ shard: ShardID, _ entry: Entry, stateHash: UInt64, events: [DurableEvent]) {
         self.world.oracle.applied(shard, entry, stateHash: stateHash, events: events, by: self.number)
         self.world.sayApplied(self, shard, entry, events)
+        self.checkPages()
     }
 
     func adopted(_ shard: ShardID, at index: LogIndex, stateHash: UInt64) {

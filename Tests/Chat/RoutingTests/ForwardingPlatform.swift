@@ -57,6 +57,9 @@ extension ForwardingProjection {
         try self.base.write(rows, after: after, appliedIndex: appliedIndex, stateHash: stateHash)
     }
     func answer(_ request: HistoryRequest) throws(ProjectionError) -> QueryAnswer { try self.base.answer(request) }
+    func pages(_ ranges: [PageRange]) throws(ProjectionError) -> [HistoryPage] { try self.base.pages(ranges) }
+    func wantsToStorePages(through horizon: Timestamp) -> Bool { self.base.wantsToStorePages(through: horizon) }
+    func storePages(through horizon: Timestamp) throws(ProjectionError) { try self.base.storePages(through: horizon) }
     func positions(of search: ShardSearch) throws(ProjectionError) -> (positions: [SearchPosition], isComplete: Bool) {
         try self.base.positions(of: search)
     }

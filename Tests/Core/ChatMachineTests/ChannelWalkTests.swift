@@ -92,10 +92,7 @@ import Testing
             let parts = [
                 ("record", one.record == other.record), ("members", one.members == other.members),
                 ("index", one.index == other.index), ("extra", one.extra == other.extra),
-                ("states", one.content.states == other.content.states),
-                ("threads", one.content.threads == other.content.threads),
-                ("follows", one.content.follows == other.content.follows),
-                ("mentions", one.content.mentions == other.content.mentions),
+                ("content", one.content == other.content),
             ]
             return parts.filter { !$0.1 }.map { "\(id).\($0.0)" }
         }

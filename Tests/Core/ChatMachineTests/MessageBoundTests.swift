@@ -64,7 +64,7 @@ import Testing
                     let gone = living.remove(at: Int(random.next() % UInt64(living.count)))
                     rig.apply(DeleteMessage(gone.id, asModerator: false, by: actor(grace), nil))
                 }
-                let thread = rig.machine.channels[general]?.content.threads[root.seq]
+                let thread = rig.machine.channels[general]?.content.thread(of: root.seq)
                 #expect(thread?.lastReplyAt == living.last?.at, "seed \(seed)")
                 #expect(thread.map { Int($0.replyCount) } ?? 0 == living.count, "seed \(seed)")
             }

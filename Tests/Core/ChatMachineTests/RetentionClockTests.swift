@@ -109,9 +109,9 @@ import Testing
         func last(_ time: Int64) -> UInt64 { index.lastSeq(before: Timestamp(milliseconds: time * 2 * day)) }
         #expect([1, 2, 3, 4, 5, 6, 7, 1_000].map(last) == [0, 1, 2, 5, 6, 8, 9, 9])
         index.trim(through: 2)
-        #expect(index.oldestTime == Timestamp(milliseconds: 3 * 2 * day) && index.setbacks == [5, 8])
+        #expect(index.oldestTime == Timestamp(milliseconds: 3 * 2 * day) && index.setbacks.map(\.seq) == [5, 8])
         index.trim(through: 4)
-        #expect(index.oldestTime == Timestamp(milliseconds: 3 * 2 * day) && index.setbacks == [8])
+        #expect(index.oldestTime == Timestamp(milliseconds: 3 * 2 * day) && index.setbacks.map(\.seq) == [8])
         index.trim(through: 9)
         #expect(index.oldestTime == nil && index.setbacks.isEmpty)
     }

@@ -14,7 +14,8 @@ from roostkit.rest import check_problem, login, register
 pytestmark = pytest.mark.heavy
 
 STATE = ["sqlite_schema", "mark", "channel", "run", "record", "item"]
-DERIVED = ["sqlite_autoindex_channel_1", "searchable", "sqlite_autoindex_searchable_1", "search_todo", "search_data",
+DERIVED = ["page_summary", "page_marks",
+           "sqlite_autoindex_channel_1", "searchable", "sqlite_autoindex_searchable_1", "search_todo", "search_data",
            "search_idx", "search_config", "grdb_migrations", "sqlite_autoindex_grdb_migrations_1"]
 
 

@@ -6,6 +6,7 @@ import Projections
 /// What is wrong with a replica's file, and what has been tried.
 ///
 /// The machine in memory is still right, so the replica goes on applying entries until another file takes this one's place.
+/// It stops only at an entry that needs a page of history which the file cannot give.
 struct ReplicaDamage: Sendable {
     enum LocalRepair: Equatable, Sendable {
         /// Not before this time of the loop's clock.

@@ -212,6 +212,7 @@ extension ShardReplica {
         self.standing = .awaitingState(above: self.raft.baseIndex)
         self.deferredThrough = max(self.deferredThrough, self.appliedIndex)
         self.generation += 1
+        self.resetPaging()
         self.dropRows()
         self.failEverything()
         self.host.observer?.replicaDetached(self.shard)

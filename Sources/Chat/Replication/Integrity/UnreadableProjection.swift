@@ -20,6 +20,9 @@ final class UnreadableProjection: ReplicaProjection {
         _ rows: QueuedRows, after: LogIndex?, appliedIndex: LogIndex, stateHash: UInt64
     ) throws(ProjectionError) { throw self.failure }
     func answer(_ request: HistoryRequest) throws(ProjectionError) -> QueryAnswer { throw self.failure }
+    func pages(_ ranges: [PageRange]) throws(ProjectionError) -> [HistoryPage] { throw self.failure }
+    func wantsToStorePages(through horizon: Timestamp) -> Bool { false }
+    func storePages(through horizon: Timestamp) throws(ProjectionError) { throw self.failure }
     func positions(of search: ShardSearch) throws(ProjectionError) -> (positions: [SearchPosition], isComplete: Bool) {
         throw self.failure
     }

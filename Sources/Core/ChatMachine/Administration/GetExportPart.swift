@@ -93,8 +93,8 @@ package enum GetExportPart: Query {
             return .needsHistory(
                 index.request(of: id, .after(after), limit: ShardMachine.page(limit), head: index.head))
         case .reactions(let message):
-            let reactions = try entry(message.channel).content.reactions[message.seq]
-            return .answer(.reactions(reactions?.views(usersMax: .max, machine.emojiNames) ?? []))
+            let reactions = try entry(message.channel).content.reactions(to: message.seq)
+            return .answer(.reactions(reactions.views(usersMax: .max, machine.emojiNames)))
         }
     }
 }

@@ -28,7 +28,8 @@ extension ShardMachine {
             let floor: UInt64 = try reader.readVariable()
             guard reader.isAtEnd, floor > 0, floor < UInt64(UInt32.max) else { return false }
             // The runs go on from here.
-            self.channels.values[index].index = MessageIndex(floor: floor)
+            self.channels.values[index].index = MessageIndex(self.channels.values[index].index.layout, floor: floor)
+            self.channels.values[index].content.restore(floor: floor)
             self.channels.values[index].record.seq = floor
         }
         return true

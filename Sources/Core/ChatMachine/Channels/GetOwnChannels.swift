@@ -30,12 +30,7 @@ package struct GetOwnChannels: Query {
     }
 
     package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
-        let unread = machine.followedThreads(in: self.channels, by: self.viewer).lazy
-            .filter { $0.state.unread > 0 }.map(\.root)
-        return .answer(
-            (
-                self.channels.compactMap { machine.view(of: $0, for: self.viewer) },
-                Array(unread.prefix(Self.unreadThreadsMax))
-            ))
+        let unread = machine.unreadThreads(in: self.channels, by: self.viewer, limit: Self.unreadThreadsMax)
+        return .answer((self.channels.compactMap { machine.view(of: $0, for: self.viewer) }, unread))
     }
 }

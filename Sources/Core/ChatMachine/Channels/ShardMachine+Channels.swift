@@ -6,14 +6,17 @@ import ClusterModel
 struct ChannelEntry: Sendable, Equatable {
     var record: ChannelRecord
     var members = SortedList<MemberRecord>()
-    var index = MessageIndex()
+    var index: MessageIndex
     var extra: ChannelExtra
-    var content = ChannelContent()
+    var content: ChannelContent
     /// nil unless an import created the channel.
     var imported: ChannelImport?
 
-    init(record: ChannelRecord, extra: ChannelExtra? = nil) {
+    init(record: ChannelRecord, extra: ChannelExtra? = nil, pageLength: UInt64) {
+        let layout = PageLayout(channel: record.id, length: pageLength)
         self.record = record
+        self.index = MessageIndex(layout)
+        self.content = ChannelContent(layout)
         self.extra =
             extra
             ?? ChannelExtra(
@@ -41,6 +44,7 @@ struct ChannelEntry: Sendable, Equatable {
         let isSetback = self.index.isSetback(mark.at)
         let before = isSetback ? self.index.oldestTime : nil
         self.index.append(mark, isSetback: isSetback)
+        if let root = mark.root, let author = mark.author { self.replyAdded(to: root, by: author) }
         return isSetback || self.index.head == self.index.floor + 1 ? OldestTimeChange(before: before) : nil
     }
 
@@ -85,9 +89,18 @@ extension ShardMachine {
     /// The seq of the channel's last event; nil for a channel that is not here.
     package func head(of channel: ChannelID) -> UInt64? { self.channels[channel]?.record.seq }
     /// When an event happened; nil for one that is not there or was trimmed.
-    package func time(of event: MessageID) -> Timestamp? { self.channels[event.channel]?.index.time(event.seq) }
+    func time(of event: MessageID) -> Timestamp? { self.channels[event.channel]?.index.time(event.seq) }
+    /// As `time(of:)`, without a page fault: for an event on disk it is the time at which its page begins.
+    package func approximateTime(of event: MessageID) -> Timestamp? {
+        guard let entry = self.channels[event.channel] else { return nil }
+        return entry.index.time(entry.content.pageOnDisk(holding: event.seq)?.seqs.lowerBound ?? event.seq)
+    }
 
-    package func mark(of event: MessageID) -> MessageIndex.Mark? { self.channels[event.channel]?.index[event.seq] }
+    /// Nil also for an event on disk.
+    package func mark(of event: MessageID) -> MessageIndex.Mark? {
+        guard let entry = self.channels[event.channel], !entry.index.isOnDisk(event.seq) else { return nil }
+        return entry.index[event.seq]
+    }
     /// Whether a timer may erase some of the channel's messages, by their times or their authors.
     package func erasesHistory(of channel: ChannelID) -> Bool {
         guard let index = self.channels.index(forKey: channel) else { return false }
@@ -122,7 +135,7 @@ extension ShardMachine {
         let record = ChannelRecord(
             id: id, name: name, type: type, topic: topic, createdBy: actor.user, createdAt: self.clock,
             memberCount: 0, seq: 0)
-        self.channels[id] = ChannelEntry(record: record)
+        self.channels[id] = ChannelEntry(record: record, pageLength: self.pageLength)
         self.record(.put(kind: .channel, key: RecordKey.of(id), value: record.encoded), &effects)
         if let folded, let index = self.channels.index(forKey: id) {
             self.channels.values[index].extra.folded = folded

@@ -23,7 +23,7 @@ extension ShardMachine {
         let record = ChannelRecord(
             id: channel, name: "", type: people.count > 2 ? .group : .direct, topic: "", createdBy: actor.user,
             createdAt: self.clock, memberCount: 0, seq: 0)
-        self.channels[channel] = ChannelEntry(record: record)
+        self.channels[channel] = ChannelEntry(record: record, pageLength: self.pageLength)
         self.record(.put(kind: .channel, key: RecordKey.of(channel), value: record.encoded), &effects)
         for user in people { self.admit(user, .member, to: channel, by: actor.user, key: nil, &effects) }
         guard let opened = self.channels[channel] else { throw .notFound }

@@ -85,7 +85,8 @@ extension ShardMachine {
         var entry = ChannelEntry(
             record: ChannelRecord(
                 id: new.id, name: new.name, type: new.type, topic: new.topic, createdBy: request.creator,
-                createdAt: min(request.createdAt, self.clock), memberCount: 0, seq: 0))
+                createdAt: min(request.createdAt, self.clock), memberCount: 0, seq: 0),
+            pageLength: self.pageLength)
         entry.extra.folded = new.folded
         entry.imported = ChannelImport()
         self.channels[new.id] = entry
@@ -255,10 +256,10 @@ extension ShardMachine {
         after start: UInt64, in index: ChannelPlace, _ effects: inout ApplyEffects
     ) {
         let head = self.channels.values[index].record.seq
-        let roots = self.channels.values[index].content.threads.keys.filter { $0 > start }.sorted()
-        for root in roots.suffix(Self.importedFollowsMax) {
+        let roots = self.channels.values[index].content.lastRoots(after: start, limit: Self.importedFollowsMax)
+        for root in roots {
             let author = self.channels.values[index].index[root]?.author
-            let repliers = self.channels.values[index].content.threads[root]?.participants ?? []
+            let repliers = self.channels.values[index].content.thread(of: root)?.participants ?? []
             for user in repliers + (author.map { [$0] } ?? []) {
                 self.follow(user, root, readThrough: head, in: index, &effects)
             }

@@ -108,7 +108,8 @@ extension ShardMachine {
     private mutating func keepRead(
         thread root: UInt64, through seq: UInt64, in index: ChannelPlace, _ effects: inout ApplyEffects
     ) {
-        guard let follows = self.channels.values[index].content.follows[root] else { return }
+        let follows = self.channels.values[index].content.follows(of: root)
+        guard !follows.isEmpty else { return }
         let last = self.channels.values[index].index.lastLiveReply(to: root) ?? 0
         for follow in follows where follow.readSeq >= last {
             self.put(
@@ -202,7 +203,7 @@ extension ShardMachine {
                 self.record(.put(kind: .reaction, key: key, value: value.bytes), &effects)
             }
         }
-        if !reactions.isEmpty { self.channels.values[found.index].content.reactions[found.id.seq] = reactions }
+        self.channels.values[found.index].content.set(reactions, of: found.id.seq)
         return dropped
     }
 }

@@ -123,7 +123,7 @@ extension ShardMachine {
             // The runs and the members tell these; the record's are those of when it was written.
             channel.seq = 0
             channel.memberCount = 0
-            self.channels[channel.id] = ChannelEntry(record: channel)
+            self.channels[channel.id] = ChannelEntry(record: channel, pageLength: self.pageLength)
         case .abortedChannel:
             guard let channel: ChannelID = RecordKey.id(key) else { return false }
             self.abortedChannels.insert(channel)
@@ -202,10 +202,8 @@ extension ShardMachine {
         case .pushClaim: return try self.restorePushClaim(key, value)
         case .channelExtra: return try self.restoreChannelExtra(.channelExtra, key, value)
         case .floor: return try self.restoreChannelExtra(.floor, key, value)
-        case .messageState: return try self.restoreMessageState(.messageState, key, value)
-        case .reaction: return try self.restoreMessageState(.reaction, key, value)
-        case .thread: return try self.restoreMessageState(.thread, key, value)
-        case .follow: return try self.restoreMessageState(.follow, key, value)
+        case .messageState, .reaction, .thread, .follow:
+            return try self.restoreMessageState(.ofMessage(kind), key, value)
         case .mention: return try self.restoreMessageState(.mention, key, value)
         case .watch: return try self.restoreWatch(key, value)
         case .redaction: return try self.restoreMessageState(.redaction, key, value)

@@ -46,6 +46,10 @@ package struct ShardMachine: Sendable, Equatable {
     // Channels.
     var channels: [ChannelID: ChannelEntry] = [:]
     var abortedChannels: Set<ChannelID> = []
+    /// Nil keeps all history in memory.
+    package let paging: HistoryPaging?
+    /// While there are any, commands and queries must run in `PageFaults.collect`.
+    package internal(set) var pagesOnDisk = 0
     var messageKeys = MessageKeys()
     var creationKeys = CreationKeys()
     /// Only channels in which a member has keywords or the level `all`.
@@ -94,9 +98,10 @@ package struct ShardMachine: Sendable, Equatable {
     /// A bug to plant (M26), so that the simulator can show that it would see it: the order of a dictionary counts.
     package var followsDictionaryOrder = false
 
-    package init(shard: ShardID, map: ShardMap = ShardMap()) {
+    package init(shard: ShardID, map: ShardMap = ShardMap(), paging: HistoryPaging? = nil) {
         self.shard = shard
         self.map = map
+        self.paging = paging
     }
 
     /// Decides one committed command. `effects` is added to, not cleared.

@@ -38,10 +38,8 @@ struct IndexWord: Sendable {
     }
 }
 
-/// Up to 256 neighbouring events of a `MessageIndex`; the first has a seq of 256 · n + 1.
+/// The events of one page in a `MessageIndex`.
 struct IndexBlock: Sendable {
-    static let length: UInt64 = 256
-
     private let start: Timestamp
     var words: [IndexWord]
     /// Live messages above the index's floor, and the replies among them.
@@ -51,15 +49,51 @@ struct IndexBlock: Sendable {
     private(set) var hasMessages = false
     /// Whole times, once one of them did not fit into its word.
     private var times: [Timestamp] = []
+    private(set) var newest: Timestamp
+    var replies = ReplyTable()
+    /// Set while the page is on disk. The block has no words, times or replies then.
+    private(set) var outline: BlockOutline?
+    /// The same, without a copy of the outline.
+    private(set) var isOnDisk = false
 
     /// - Parameter padding: places below the floor, of which nothing is known.
     init(startingAt start: Timestamp, padding: Int) {
         self.start = start
+        self.newest = start
         self.words = Array(repeating: IndexWord(), count: padding)
     }
 
-    mutating func append(_ word: IndexWord, at time: Timestamp) {
+    init(_ outline: BlockOutline) {
+        self.init(startingAt: outline.events.times.upperBound, padding: 0)
+        (self.outline, self.isOnDisk, self.hasMessages) = (outline, true, !outline.authors.isEmpty)
+        self.live = UInt16(outline.events.messages(from: 0))
+        self.liveReplies = UInt16(outline.events.replies(from: 0))
+    }
+
+    /// - Precondition: the root is not after the block.
+    func mayHaveReplies(to root: UInt32) -> Bool {
+        self.outline?.mayHaveReplies(to: root) ?? !self.replies.replies(to: root).isEmpty
+    }
+
+    /// - Parameter author: the number of the mark's author.
+    mutating func append(_ mark: MessageIndex.Mark, at seq: UInt64, author: UInt32?) {
+        var word = IndexWord()
+        if let author {
+            word = IndexWord(author: author)
+            word.set(.deleted, mark.isDeleted)
+            word.set(.mentions, mark.mentions)
+            word.set(.broadcast, mark.isBroadcast)
+            if let root = mark.root(at: seq) {
+                word.set(mark.isAlsoInChannel ? .replyInChannel : .reply, true)
+                self.replies.add(UInt32(truncatingIfNeeded: seq), to: UInt32(truncatingIfNeeded: root))
+            }
+        }
+        self.append(word, at: mark.at)
+    }
+
+    private mutating func append(_ word: IndexWord, at time: Timestamp) {
         var word = word
+        self.newest = max(self.newest, time)
         let (past, overflows) = time.milliseconds.subtractingReportingOverflow(self.start.milliseconds)
         if self.times.isEmpty, !overflows, let short = UInt32(exactly: past) {
             word.milliseconds = short
@@ -144,10 +178,6 @@ struct ReplyTable: Sendable {
     }
 
     func replies(to root: UInt32) -> [UInt32] { self.byRoot[root] ?? [] }
-
-    func last(to root: UInt32, where isWanted: (UInt32) -> Bool) -> UInt32? {
-        self.byRoot[root]?.last(where: isWanted)
-    }
 
     /// Forgets the replies through `seq`; later ones of a root that went stay.
     mutating func trim(through seq: UInt32) {

@@ -18,8 +18,9 @@ extension MessageIndex {
 
     /// When the last message was written that is there and no reply.
     var lastMainTime: Timestamp? {
-        self.last(before: .max, in: { $0.live > $0.liveReplies }, where: { $0.isLive && !$0.has(.reply) })
-            .flatMap(self.time)
+        guard let block = self.blocks.last(where: { $0.live > $0.liveReplies }) else { return nil }
+        if let outline = block.outline { return outline.events.lastMainAt }
+        return block.words.lastIndex { $0.isLive && !$0.has(.reply) }.map(block.time)
     }
 
     /// How to read a page of all messages. One pass over the rows is cheapest, unless most of them are other events.
@@ -52,8 +53,7 @@ extension MessageIndex {
         var page = Page()
         var reached = max(min(seq, self.head + 1), self.floor + 1)
         while page.seqs.count < limit {
-            let found = self.last(
-                before: reached, in: { $0.hasMessages }, where: { $0.isMessage && (withReplies || !$0.has(.reply)) })
+            let found = self.lastMessage(before: reached) { withReplies || !$0.has(.reply) }
             page.passed += reached - (found ?? self.floor) - 1
             guard let found else { break }
             page.seqs.append(found)

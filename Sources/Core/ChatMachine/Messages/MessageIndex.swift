@@ -4,8 +4,10 @@ import ClusterModel
 /// What the machine knows of every event of a channel above its floor, in 8 bytes each. The texts are on disk only.
 ///
 /// A word has the author's number (27 bits, 0: no message), five flags and the milliseconds since the first event
-/// of its block of 256; a block that spans more than 49 days keeps whole times beside. A block counts its live
+/// of its block; a block that spans more than 49 days keeps whole times beside. A block counts its live
 /// messages, so that what is unread is counted by blocks. Replies cost 12 bytes more, a broadcast 4.
+///
+/// A block is a page of the history, and may be on disk. Whatever needs its words then records a fault (`PageFaults`).
 ///
 /// Two indices are equal by their marks: authors' numbers and the blocks' first times may differ between one that
 /// ran on and one that was restored.
@@ -47,29 +49,41 @@ package struct MessageIndex: Sendable {
                 isBroadcast: content.broadcast == .channel, mentions: !content.mentions.isEmpty,
                 isAlsoInChannel: content.isAlsoInChannel)
         }
+
+        /// Roots come before their replies; anything else is from no log of ours and is no thread.
+        func root(at seq: UInt64) -> UInt64? { self.root.flatMap { $0 > 0 && $0 < seq ? $0 : nil } }
+        func isOnlyInThread(at seq: UInt64) -> Bool { self.root(at: seq) != nil && !self.isAlsoInChannel }
     }
 
+    struct Broadcast: Sendable {
+        let seq: UInt32
+        let author: UInt32
+    }
+
+    let layout: PageLayout
     /// Nothing is known of events at or below it; they have been trimmed.
     package private(set) var floor: UInt64
     /// The last event; equal to the floor when there is none above it.
-    package private(set) var head: UInt64
+    package internal(set) var head: UInt64
 
     /// Of neighbouring numbers; the first is that of the first event above the floor.
-    private var blocks: [IndexBlock] = []
+    var blocks: [IndexBlock] = []
+    /// The numbers of those that are in memory, in no order.
+    var loadedBlocks: [UInt64] = []
     /// The number of the first block: seq 1 is in block 0.
-    private var firstBlock: UInt64
-    private var authors = AuthorTable()
-    /// Of messages with the flag, deleted ones too, ascending.
-    private var broadcastSeqs: [UInt32] = []
-    private var threads = ReplyTable()
-    /// Events whose time is more than a day before that of the one before, which a leader had dated ahead; ascending.
-    private(set) var setbacks: [UInt64] = []
+    private(set) var firstBlock: UInt64
+    var authors = AuthorTable()
+    /// Messages with the flag, deleted ones too, ascending.
+    var broadcasts: [Broadcast] = []
+    /// Ascending.
+    var setbacks: [Setback] = []
 
     /// A channel whose next event is the one above `floor`.
-    package init(floor: UInt64 = 0) {
+    init(_ layout: PageLayout = PageLayout(), floor: UInt64 = 0) {
+        self.layout = layout
         self.floor = floor
         self.head = floor
-        self.firstBlock = floor / IndexBlock.length
+        self.firstBlock = floor / layout.length
     }
 
     /// True before the first mark.
@@ -82,15 +96,15 @@ extension MessageIndex {
     mutating func prefetchBlocks() {
         guard !self.isEmpty else { return }
         // Which block is the last follows from the numbers too.
-        let last = Int((self.head - 1) / IndexBlock.length - self.firstBlock)
+        let last = Int((self.head - 1) / self.layout.length - self.firstBlock)
         withUnsafePointer(to: &self.blocks) { Prefetch.array($0, at: last) }
         self.authors.prefetch()
     }
 
     mutating func prefetchWords() {
-        // Where the last word of 256 is follows from the number, without a look at the array.
+        // Where the last word is follows from the number, without a look at the array.
         guard !self.blocks.isEmpty else { return }
-        self.blocks[self.blocks.count - 1].prefetch(Int(self.head % IndexBlock.length))
+        self.blocks[self.blocks.count - 1].prefetch(Int(self.head % self.layout.length))
     }
 
     /// The mark of the next seq.
@@ -98,28 +112,20 @@ extension MessageIndex {
 
     mutating func append(_ mark: Mark, isSetback: Bool) {
         let seq = self.head + 1
-        if isSetback { self.setbacks.append(seq) }
+        if isSetback { self.setbacks.append(Setback(seq: seq, at: mark.at)) }
         self.head = seq
-        let place = Int((seq - 1) % IndexBlock.length)
+        let place = Int((seq - 1) % self.layout.length)
         if self.blocks.isEmpty || place == 0 {
             self.blocks.append(IndexBlock(startingAt: mark.at, padding: self.blocks.isEmpty ? place : 0))
+            self.loadedBlocks.append(self.layout.number(of: seq))
         }
-        var word = IndexWord()
-        if let author = mark.author {
-            word = IndexWord(author: self.authors.number(of: author, posting: seq))
-            word.set(.deleted, mark.isDeleted)
-            word.set(.mentions, mark.mentions)
-            if mark.isBroadcast {
-                word.set(.broadcast, true)
-                self.broadcastSeqs.append(UInt32(truncatingIfNeeded: seq))
-            }
-            // Roots come before their replies; anything else is from no log of ours and is no thread.
-            if let root = mark.root, root > 0, root < seq {
-                word.set(mark.isAlsoInChannel ? .replyInChannel : .reply, true)
-                self.threads.add(UInt32(truncatingIfNeeded: seq), to: UInt32(truncatingIfNeeded: root))
-            }
+        guard self.require(self.blocks.count - 1) else { return }
+        var number: UInt32?
+        if let author = mark.author { number = self.authors.number(of: author, posting: seq) }
+        if let number, mark.isBroadcast {
+            self.broadcasts.append(Broadcast(seq: UInt32(truncatingIfNeeded: seq), author: number))
         }
-        self.blocks[self.blocks.count - 1].append(word, at: mark.at)
+        self.blocks[self.blocks.count - 1].append(mark, at: seq, author: number)
     }
 
     /// nil at or below the floor and above the head.
@@ -129,13 +135,19 @@ extension MessageIndex {
         return Mark(
             author: author, at: at,
             root: word.has(.reply) || word.has(.replyInChannel)
-                ? self.threads.root(of: UInt32(truncatingIfNeeded: seq)).map(UInt64.init) : nil,
+                ? self.blocks[self.position(seq).block].replies.root(of: UInt32(truncatingIfNeeded: seq)).map(
+                    UInt64.init) : nil,
             isDeleted: word.has(.deleted), isBroadcast: word.has(.broadcast), mentions: word.has(.mentions),
             isAlsoInChannel: word.has(.replyInChannel))
     }
 
     /// True for a message, deleted or not.
-    package func isMessage(_ seq: UInt64) -> Bool { self.word(seq)?.isMessage == true }
+    package func isMessage(_ seq: UInt64) -> Bool { self.isLive(seq) || self.word(seq)?.isMessage == true }
+
+    /// Needs no page.
+    private func isLive(_ seq: UInt64) -> Bool {
+        self.isOnDisk(seq) ? self.outline(holding: seq)?.isLive(seq) == true : self.word(seq)?.isLive == true
+    }
 
     /// A message is a tombstone from now on; nothing for what is none.
     package mutating func setDeleted(_ seq: UInt64) {
@@ -159,58 +171,69 @@ extension MessageIndex {
         let (block, place) = self.position(seq)
         self.blocks[block].words[place].set(.broadcast, on)
         let short = UInt32(truncatingIfNeeded: seq)
-        let (index, isPresent) = self.broadcastSeqs.place(of: short, by: \.self)
-        if on, !isPresent { self.broadcastSeqs.insert(short, at: index) }
-        if !on, isPresent { self.broadcastSeqs.remove(at: index) }
+        let (index, isPresent) = self.broadcasts.place(of: short, by: \.seq)
+        if on, !isPresent { self.broadcasts.insert(Broadcast(seq: short, author: word.author), at: index) }
+        if !on, isPresent { self.broadcasts.remove(at: index) }
     }
 
-    /// Forgets the events through `seq`, at most all.
+    /// Forgets the events through `seq`, at most all. Needs their pages, since a page on disk must not change.
     package mutating func trim(through seq: UInt64) {
-        guard seq > self.floor else { return }
+        guard seq > self.floor, !self.isEmpty else { return }
         self.floor = min(seq, self.head)
-        let kept = self.floor / IndexBlock.length
+        for block in 0...self.position(self.floor).block { _ = self.require(block) }
+        let kept = self.floor / self.layout.length
         if kept > self.firstBlock {
             self.blocks.removeFirst(min(Int(kept - self.firstBlock), self.blocks.count))
+            self.loadedBlocks.removeAll { $0 < kept }
             self.firstBlock = kept
         }
-        if let first = self.blocks.first {
-            let from = Int(self.floor % IndexBlock.length)
+        let short = UInt32(truncatingIfNeeded: self.floor)
+        if let first = self.blocks.first, !first.isOnDisk {
+            let from = Int(self.floor % self.layout.length)
             self.blocks[0].live = UInt16(first.words.dropFirst(from).count { $0.isLive })
             self.blocks[0].liveReplies = UInt16(first.words.dropFirst(from).count { $0.isLiveReply })
+            self.blocks[0].replies.trim(through: short)
         }
-        let short = UInt32(truncatingIfNeeded: self.floor)
-        self.broadcastSeqs.removeFirst(self.broadcastSeqs.place(of: short + 1, by: \.self).index)
-        self.threads.trim(through: short)
+        self.broadcasts.removeFirst(self.broadcasts.place(of: short + 1, by: \.seq).index)
         // The first event has none before it, as in an index that is built from what is left.
-        if !self.setbacks.isEmpty { self.setbacks.removeAll { $0 <= self.floor + 1 } }
+        if !self.setbacks.isEmpty { self.setbacks.removeAll { $0.seq <= self.floor + 1 } }
     }
 }
 
 extension MessageIndex {
-    /// Live messages after `seq`, of all authors. O(256 + Δ / 256).
+    /// Live messages after `seq`, of all authors. Reads one block and the counts of the later ones, and needs no page.
     package func messages(after seq: UInt64) -> UInt32 {
         let seq = max(seq, self.floor)
         guard seq < self.head else { return 0 }
         let (block, place) = self.position(seq + 1)
-        var count = UInt32(self.blocks[block].words[place...].count { $0.isLive })
-        for later in self.blocks[(block + 1)...] { count += UInt32(later.live) }
+        var count =
+            self.outline(holding: seq + 1)?.messages(from: seq + 1)
+            ?? UInt32(self.blocks[block].words[place...].count { $0.isLive })
+        for later in block + 1..<self.blocks.count { count += UInt32(self.blocks[later].live) }
         return count
     }
 
-    /// Live replies after `seq`, of all authors. O(256 + Δ / 256).
+    /// Live replies after `seq`, of all authors, at the same cost.
     package func replies(after seq: UInt64) -> UInt32 {
         let seq = max(seq, self.floor)
         guard seq < self.head else { return 0 }
         let (block, place) = self.position(seq + 1)
-        var count = UInt32(self.blocks[block].words[place...].count { $0.isLiveReply })
-        for later in self.blocks[(block + 1)...] { count += UInt32(later.liveReplies) }
+        var count =
+            self.outline(holding: seq + 1)?.replies(from: seq + 1)
+            ?? UInt32(self.blocks[block].words[place...].count { $0.isLiveReply })
+        for later in block + 1..<self.blocks.count { count += UInt32(self.blocks[later].liveReplies) }
         return count
     }
 
-    /// True for a reply that is only in its thread.
-    package func isReply(_ seq: UInt64) -> Bool { self.word(seq)?.has(.reply) == true }
+    /// True for a reply that is only in its thread. Needs no page for a live message.
+    package func isReply(_ seq: UInt64) -> Bool {
+        if self.isOnDisk(seq), let outline = self.outline(holding: seq), outline.isLive(seq) {
+            return outline.isLiveReply(seq)
+        }
+        return self.word(seq)?.has(.reply) == true
+    }
 
-    /// One author's live messages after `seq` that are no replies. O(Δ) through the author's last one, some 1,000 events a µs.
+    /// One author's live messages after `seq` that are no replies. Needs at most the page of `seq`.
     package func ownMessages(of author: UserID, after seq: UInt64) -> UInt32 {
         let seq = max(seq, self.floor)
         guard let last = self.lastMessage(by: author), last > seq, let number = self.authors.number(of: author) else {
@@ -220,6 +243,11 @@ extension MessageIndex {
         let (end, stop) = self.position(last)
         var count = 0
         for block in first...end where self.blocks[block].live > 0 {
+            if let outline = self.blocks[block].outline {
+                guard let own = outline.messages(by: number, from: seq + 1) else { continue }
+                if seq < outline.events.seqs.lowerBound { count += Int(own.mainCount) } else { _ = self.require(block) }
+                continue
+            }
             let words = self.blocks[block].words
             let range = (block == first ? start : 0)...(block == end ? stop : words.count - 1)
             count += words[range].count { $0.author == number && $0.isLive && !$0.has(.reply) }
@@ -235,7 +263,13 @@ extension MessageIndex {
         var next = end
         while next > max(seq, self.floor) + 1 {
             next -= 1
-            if let word = self.word(next), word.isMessage, word.author == number { return next }
+            let (block, place) = self.position(next)
+            if self.blocks[block].isOnDisk, self.blocks[block].outline?.messages(by: number, from: seq + 1) == nil {
+                next -= UInt64(place)
+                continue
+            }
+            guard let word = self.word(next) else { return nil }
+            if word.isMessage, word.author == number { return next }
         }
         return nil
     }
@@ -245,15 +279,29 @@ extension MessageIndex {
     package func ownEnd(of author: UserID, after seq: UInt64, firstThread: UInt64) -> UInt64 {
         guard let last = self.lastMessage(by: author), last > seq else { return seq }
         let number = self.authors.number(of: author)
-        var (reached, next) = (seq, max(seq, self.floor))
-        while next < last, let found = self.firstMessage(after: next, where: { _ in true }), let word = self.word(found)
-        {
-            next = found
-            if word.author == number {
-                reached = next
-            } else if word.isLive, !word.has(.reply) || next < firstThread {
-                break
+        var (reached, next) = (seq, max(seq, self.floor) + 1)
+        while next <= last {
+            let (block, place) = self.position(next)
+            if let outline = self.blocks[block].outline {
+                let own = outline.messages(by: number, from: next)
+                if let own, next >= outline.events.lastAuthorFrom {
+                    reached = own.last
+                } else if own != nil || next < firstThread {
+                    _ = self.require(block)
+                    return reached
+                } else if outline.events.messages(from: next) > outline.events.replies(from: next) {
+                    return reached
+                }
+            } else {
+                for (found, word) in zip(next...last, self.blocks[block].words[place...]) where word.isMessage {
+                    if word.author == number {
+                        reached = found
+                    } else if word.isLive, !word.has(.reply) || found < firstThread {
+                        return reached
+                    }
+                }
             }
+            next += self.layout.length - UInt64(place)
         }
         return reached
     }
@@ -262,11 +310,8 @@ extension MessageIndex {
     package func broadcasts(after seq: UInt64, notBy author: UserID) -> [UInt64] {
         guard seq < self.head else { return [] }
         let number = self.authors.number(of: author)
-        let start = self.broadcastSeqs.place(of: UInt32(truncatingIfNeeded: seq) + 1, by: \.self).index
-        return self.broadcastSeqs[start...].compactMap { short in
-            guard let word = self.word(UInt64(short)), word.isLive, word.author != number else { return nil }
-            return UInt64(short)
-        }
+        let start = self.broadcasts.place(of: UInt32(truncatingIfNeeded: seq) + 1, by: \.seq).index
+        return self.broadcasts[start...].filter { $0.author != number }.map { UInt64($0.seq) }.filter(self.isLive)
     }
 
     /// The last message that somebody wrote above the floor, deleted or not.
@@ -274,8 +319,8 @@ extension MessageIndex {
         self.authors.lastSeq(of: author).flatMap { $0 > self.floor ? $0 : nil }
     }
 
-    /// Whether a live message may be here by this author and in this time, both excluded. O(Δ / 256): a few words of each
-    /// block are looked at, and some messages are suspected that are not there.
+    /// Whether a live message may be here by this author and in this time, both excluded. Only the counts of
+    /// blocks are looked at, and some messages are suspected that are not there.
     package func mayHaveMessage(by author: UserID?, after: Timestamp?, before: Timestamp?) -> Bool {
         guard !self.isEmpty else { return false }
         if let author, self.lastMessage(by: author) == nil { return false }
@@ -299,6 +344,13 @@ extension MessageIndex {
         var next = max(seq, self.floor)
         var left = examining
         while next < stop, found.count < limit, left > 0 {
+            let (block, place) = self.position(next + 1)
+            if self.blocks[block].isOnDisk {
+                if self.blocks[block].outline?.messages(by: number, from: next + 1) != nil { _ = self.require(block) }
+                let step = min(self.layout.length - UInt64(place), left, stop - next)
+                (next, left) = (next + step, left - step)
+                continue
+            }
             next += 1
             left -= 1
             if let word = self.word(next), word.isLive, word.author == number { found.append(next) }
@@ -306,62 +358,33 @@ extension MessageIndex {
         return (found, next < stop ? next : end)
     }
 
-    /// The newest reply of a thread that is no tombstone. Walks over the tombstones behind it.
-    package func lastLiveReply(to root: UInt64) -> UInt64? {
-        guard root <= UInt64(UInt32.max) else { return nil }
-        return self.threads.last(to: UInt32(root)) { self.word(UInt64($0))?.isLive == true }.map(UInt64.init)
-    }
-
-    /// Whether somebody has a reply in a thread. Looks from the newest, so that erasing a thread from its beginning costs
-    /// little for each.
-    package func hasReply(to root: UInt64, by author: UserID) -> Bool {
-        guard root <= UInt64(UInt32.max), let number = self.authors.number(of: author) else { return false }
-        return self.threads.last(to: UInt32(root)) { seq in
-            self.word(UInt64(seq)).map { $0.isLive && $0.author == number } ?? false
-        } != nil
-    }
-
-    /// Who has a reply in a thread, but for `known`: the first by their replies.
-    package func replier(to root: UInt64, besides known: [UserID]) -> UserID? {
-        for seq in self.replies(to: root) {
-            guard let word = self.word(seq), word.isLive, let author = self.authors[word.author] else { continue }
-            if !known.contains(author) { return author }
-        }
-        return nil
-    }
-
-    /// The replies of a thread above the floor, deleted ones too, ascending. Its root may have been trimmed.
-    package func replies(to root: UInt64) -> [UInt64] {
-        guard root <= UInt64(UInt32.max) else { return [] }
-        return self.threads.replies(to: UInt32(root)).map(UInt64.init)
-    }
-
     /// The first wanted message after `seq`. A block without messages takes one step.
     func firstMessage(after seq: UInt64, where isWanted: (IndexWord) -> Bool) -> UInt64? {
         var passed = max(seq, self.floor)
         while passed < self.head {
             let (block, place) = self.position(passed + 1)
-            if self.blocks[block].hasMessages,
-                let found = self.blocks[block].words[place...].firstIndex(where: { $0.isMessage && isWanted($0) })
-            {
-                return passed + 1 + UInt64(found - place)
+            if self.blocks[block].hasMessages {
+                guard self.require(block) else { return nil }
+                if let found = self.blocks[block].words[place...].firstIndex(where: { $0.isMessage && isWanted($0) }) {
+                    return passed + 1 + UInt64(found - place)
+                }
             }
-            passed += IndexBlock.length - UInt64(place)
+            passed += self.layout.length - UInt64(place)
         }
         return nil
     }
 
-    /// The last wanted event before `seq`. A block for which `mayHaveOne` is false takes one step.
-    func last(
-        before seq: UInt64, in mayHaveOne: (IndexBlock) -> Bool, where isWanted: (IndexWord) -> Bool
-    ) -> UInt64? {
+    /// The last wanted message before `seq`. A block without messages takes one step.
+    func lastMessage(before seq: UInt64, where isWanted: (IndexWord) -> Bool) -> UInt64? {
         var next = min(max(seq, 1) - 1, self.head)
         while next > self.floor {
             let (block, place) = self.position(next)
-            if mayHaveOne(self.blocks[block]), let found = self.blocks[block].words[...place].lastIndex(where: isWanted)
-            {
-                let seq = next - UInt64(place - found)
-                return seq > self.floor ? seq : nil
+            if self.blocks[block].hasMessages {
+                guard self.require(block) else { return nil }
+                if let found = self.blocks[block].words[...place].lastIndex(where: { $0.isMessage && isWanted($0) }) {
+                    let seq = next - UInt64(place - found)
+                    return seq > self.floor ? seq : nil
+                }
             }
             next -= UInt64(place + 1)
         }
@@ -369,20 +392,29 @@ extension MessageIndex {
     }
 
     /// Where `seq` stands; it is above the floor and at most the head.
-    private func position(_ seq: UInt64) -> (block: Int, place: Int) {
-        (Int((seq - 1) / IndexBlock.length - self.firstBlock), Int((seq - 1) % IndexBlock.length))
+    func position(_ seq: UInt64) -> (block: Int, place: Int) {
+        let (number, place) = (seq - 1).quotientAndRemainder(dividingBy: self.layout.length)
+        return (Int(number - self.firstBlock), Int(place))
     }
 
-    private func word(_ seq: UInt64) -> IndexWord? {
+    /// Nil unless its page is on disk; `seq` is above the floor and at most the head.
+    private func outline(holding seq: UInt64) -> PageOutline? { self.blocks[self.position(seq).block].outline?.events }
+
+    func word(_ seq: UInt64) -> IndexWord? {
         guard seq > self.floor, seq <= self.head else { return nil }
         let (block, place) = self.position(seq)
-        return self.blocks[block].words[place]
+        return self.require(block) ? self.blocks[block].words[place] : nil
     }
 
+    /// Needs no page for the first and the last event of one.
     func time(_ seq: UInt64) -> Timestamp? {
         guard seq > self.floor, seq <= self.head else { return nil }
         let (block, place) = self.position(seq)
-        return self.blocks[block].time(place)
+        if self.blocks[block].isOnDisk, let outline = self.outline(holding: seq) {
+            if seq == outline.seqs.lowerBound { return outline.firstAt }
+            if seq == outline.seqs.upperBound { return outline.lastAt }
+        }
+        return self.require(block) ? self.blocks[block].time(place) : nil
     }
 }
 

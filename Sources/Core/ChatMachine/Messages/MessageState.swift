@@ -1,95 +1,6 @@
 import ChatModel
 import ClusterModel
 
-/// What became of a channel's messages after they were posted: sparse, for those that somebody touched.
-///
-/// Every part stands in records of its own; the texts are on disk only.
-struct ChannelContent: Sendable, Equatable {
-    /// By the message's seq.
-    private(set) var states: [UInt64: MessageStateRecord] = [:]
-    /// Pinned messages, and the last event that pinned each: what follows from the states.
-    private var pinSeqs: [UInt64: UInt64] = [:]
-    var reactions: [UInt64: MessageReactions] = [:]
-    /// By the root's seq.
-    var threads: [UInt64: ThreadSummary] = [:]
-    /// By the root's seq, sorted by user.
-    private(set) var follows: [UInt64: [ThreadFollow]] = [:]
-    /// The roots of `follows`, ascending, by user: what follows from them.
-    private var followed: [UserID: [UInt64]] = [:]
-    /// Unread messages that name a member, ascending; nobody stands here with none.
-    var mentions: [UserID: [UInt64]] = [:]
-    /// Authors who are being erased, and how far that has come.
-    var redactions: [UserID: RedactionProgress] = [:]
-
-    mutating func set(_ state: MessageStateRecord, of seq: UInt64) {
-        self.states[seq] = state
-        self.pinSeqs[seq] = state.pinnedAt == nil ? nil : state.pins.last ?? 0
-    }
-
-    var pinCount: Int { self.pinSeqs.count }
-
-    /// Pinned messages, the last pinned first.
-    var pins: [UInt64] {
-        self.pinSeqs.sorted { ($0.value, $0.key) > ($1.value, $1.key) }.map(\.key)
-    }
-
-    func follow(_ user: UserID, of root: UInt64) -> ThreadFollow? {
-        guard let follows = self.follows[root] else { return nil }
-        let (place, isPresent) = follows.place(of: user, by: \.user)
-        return isPresent ? follows[place] : nil
-    }
-
-    mutating func set(_ follow: ThreadFollow, of root: UInt64) {
-        var follows = self.follows.removeValue(forKey: root) ?? []
-        let (place, isPresent) = follows.place(of: follow.user, by: \.user)
-        if isPresent { follows[place] = follow } else { follows.insert(follow, at: place) }
-        self.follows[root] = follows
-        guard !isPresent else { return }
-        var roots = self.followed.removeValue(forKey: follow.user) ?? []
-        roots.insert(root, at: roots.place(of: root, by: \.self).index)
-        self.followed[follow.user] = roots
-    }
-
-    mutating func removeFollow(of user: UserID, of root: UInt64) {
-        guard var follows = self.follows.removeValue(forKey: root) else { return }
-        let (place, isPresent) = follows.place(of: user, by: \.user)
-        if isPresent { follows.remove(at: place) }
-        if !follows.isEmpty { self.follows[root] = follows }
-        guard isPresent, var roots = self.followed.removeValue(forKey: user) else { return }
-        roots.remove(at: roots.place(of: root, by: \.self).index)
-        if !roots.isEmpty { self.followed[user] = roots }
-    }
-
-    /// How many people have a place in the thread, following it or not any more.
-    func followers(of root: UInt64) -> Int { self.follows[root]?.count ?? 0 }
-    /// The threads in which `user` has a place, ascending.
-    func roots(followedBy user: UserID) -> [UInt64] { self.followed[user] ?? [] }
-
-    /// The thread that `user` loses now that there is one too many: whose last reply is the oldest, but for `root`.
-    /// `postedAt` gives the time of a root without replies.
-    func quietest(of user: UserID, but root: UInt64, postedAt: (UInt64) -> Timestamp?) -> UInt64? {
-        guard let roots = self.followed[user], roots.count > ShardMachine.followedMax else { return nil }
-        let times = roots.filter { $0 != root }.map { (self.threads[$0]?.lastReplyAt ?? postedAt($0) ?? .zero, $0) }
-        return times.min { $0 < $1 }?.1
-    }
-
-    /// Forgets what is known of messages through `seq`; their mentions are records that somebody has to delete.
-    mutating func trim(through seq: UInt64) {
-        guard !self.states.isEmpty || !self.reactions.isEmpty || !self.threads.isEmpty || !self.follows.isEmpty
-        else { return }
-        self.states = self.states.filter { $0.key > seq }
-        self.pinSeqs = self.pinSeqs.filter { $0.key > seq }
-        self.reactions = self.reactions.filter { $0.key > seq }
-        self.threads = self.threads.filter { $0.key > seq }
-        self.follows = self.follows.filter { $0.key > seq }
-        for user in Array(self.followed.keys) {
-            guard let roots = self.followed[user], let first = roots.first, first <= seq else { continue }
-            let left = Array(roots.drop { $0 <= seq })
-            self.followed[user] = left.isEmpty ? nil : left
-        }
-    }
-}
-
 /// Whether a member hears of a thread's replies, and how far it has read them.
 struct ThreadFollow: Sendable, Hashable {
     let user: UserID
@@ -233,28 +144,36 @@ enum MessageRecordKey {
     }
 }
 
+extension ChannelEntry {
+    /// Pages and their summaries bring all of this with them. Runs and records that were restored one by one do not.
+    fileprivate mutating func finishRestoring() {
+        guard !self.content.hasPagesOnDisk else { return }
+        for (seq, state) in self.content.loadedStates {
+            if state.deletedAt != nil {
+                self.index.setDeleted(seq)
+                self.index.forgetAddressees(seq)
+            }
+            if let isBroadcast = state.isBroadcast { self.index.setBroadcast(seq, isBroadcast) }
+        }
+        for (root, follows) in self.content.loadedFollows {
+            for follow in follows { self.updateUnread(follow, of: root) }
+        }
+    }
+}
+
 extension ShardMachine {
     /// What follows from all records and runs of messages together, once they have been restored. Twice is as once.
     mutating func finishMessageState() {
         for channel in self.channels.keys.sorted() {
             guard let index = self.channels.index(forKey: channel) else { continue }
-            let states = self.channels.values[index].content.states
-            for (seq, state) in states.sorted(by: { $0.key < $1.key }) {
-                if state.deletedAt != nil {
-                    self.channels.values[index].index.setDeleted(seq)
-                    self.channels.values[index].index.forgetAddressees(seq)
-                }
-                if let isBroadcast = state.isBroadcast {
-                    self.channels.values[index].index.setBroadcast(seq, isBroadcast)
-                }
-            }
+            self.channels.values[index].finishRestoring()
             for (user, _) in self.channels.values[index].content.redactions.sorted(by: { $0.key < $1.key }) {
                 self.timers.insert(.redaction, RecordKey.of(channel, user), due: .zero)
             }
         }
     }
 
-    enum MessageRecord { case messageState, reaction, thread, follow, mention, redaction }
+    enum MessageRecord { case ofMessage(RecordKind), mention, redaction }
 
     /// - Returns: false for a key that does not fit its kind, or whose channel is not there.
     mutating func restoreMessageState(
@@ -264,30 +183,7 @@ extension ShardMachine {
             return false
         }
         switch kind {
-        case .messageState:
-            guard key.count == 24, let seq = MessageRecordKey.seq(key, at: 16) else { return false }
-            self.channels.values[index].content.set(try MessageStateRecord(encoded: value), of: seq)
-        case .reaction:
-            guard let seq = MessageRecordKey.seq(key, at: 16), let user: UserID = RecordKey.id(key, at: 24),
-                let emoji = String(validating: key.dropFirst(40), as: UTF8.self)
-            else { return false }
-            var reader = ByteReader(value)
-            let entry = MessageReactions.Entry(seq: try reader.readVariable(), user: user)
-            let since = try reader.readVariable()
-            guard reader.isAtEnd else { return false }
-            self.channels.values[index].content.reactions[seq, default: MessageReactions()].insert(
-                emoji, entry, since: since)
-        case .thread:
-            guard key.count == 24, let root = MessageRecordKey.seq(key, at: 16) else { return false }
-            self.channels.values[index].content.threads[root] = try ThreadSummary(root: root, recordValue: value)
-        case .follow:
-            guard key.count == 40, let root = MessageRecordKey.seq(key, at: 16),
-                let user: UserID = RecordKey.id(key, at: 24)
-            else { return false }
-            var reader = ByteReader(value)
-            let follow = ThreadFollow(user: user, isFollowing: try reader.read(), readSeq: try reader.readVariable())
-            guard reader.isAtEnd else { return false }
-            self.channels.values[index].content.set(follow, of: root)
+        case .ofMessage(let kind): return try self.channels.values[index].content.restore(kind, key, value)
         case .mention:
             guard key.count == 40, value.isEmpty, let user: UserID = RecordKey.id(key, at: 16),
                 let seq = MessageRecordKey.seq(key, at: 32)

@@ -58,8 +58,9 @@ extension ShardMachine {
         self.put(state, of: seq, in: index, &effects)
         self.channels.values[index].index.setDeleted(seq)
         self.channels.values[index].index.forgetAddressees(seq)
-        let reactions = self.channels.values[index].content.reactions.removeValue(forKey: seq)
-        for group in reactions?.groups ?? [] {
+        let reactions = self.channels.values[index].content.reactions(to: seq)
+        self.channels.values[index].content.set(MessageReactions(), of: seq)
+        for group in reactions.groups {
             for entry in group.entries {
                 let key = MessageRecordKey.of(channel, seq, entry.user, emoji: group.emoji)
                 self.record(.delete(kind: .reaction, key: key), &effects)
@@ -70,6 +71,7 @@ extension ShardMachine {
         self.removeFiles(in: channel, of: seq...seq, &effects)
         var view = self.tombstone(found)
         if let root = found.mark.root {
+            self.channels.values[index].replyDeleted(from: root)
             view.content.root = self.discountReply(
                 to: root, by: found.author, writtenAt: found.mark.at, in: index, &effects)
         }

@@ -106,7 +106,7 @@ extension ShardMachine {
         let told = Set(self.people(before, but: found.author, in: index))
         let new = self.people(after, but: found.author, in: index).filter { !told.contains($0) }
         let root = found.mark.root ?? message.seq
-        let hasReplies = self.channels.values[index].content.threads[root] != nil
+        let hasReplies = self.channels.values[index].content.thread(of: root) != nil
         let read = found.mark.root != nil ? message.seq - 1 : hasReplies ? seq : 0
         self.followMentions(in: content, among: after.users, of: root, readThrough: read, in: index, &effects)
         self.notify(new, .mention, of: message, by: found.author, &effects)
@@ -127,7 +127,7 @@ extension ShardMachine {
     /// all.
     func editsAnswer(_ message: MessageID, _ viewer: Principal) throws(Refusal) -> QueryOutcome<[MessageEdit]> {
         guard let found = self.find(message, for: viewer) else { throw .notFound }
-        let state = self.channels.values[found.index].content.states[message.seq]
+        let state = self.channels.values[found.index].content.state(of: message.seq)
         guard !found.mark.isDeleted, state?.edits.isEmpty == false else { return .answer([]) }
         return .needsHistory(.edits(message, head: self.channels.values[found.index].record.seq))
     }

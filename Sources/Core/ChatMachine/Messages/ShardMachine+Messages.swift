@@ -68,7 +68,7 @@ extension ShardMachine {
 
     /// Its state, to be changed and put back by `put`.
     func state(of seq: UInt64, in index: ChannelPlace) -> MessageStateRecord {
-        self.channels.values[index].content.states[seq] ?? MessageStateRecord()
+        self.channels.values[index].content.state(of: seq) ?? MessageStateRecord()
     }
 
     mutating func put(
@@ -83,15 +83,15 @@ extension ShardMachine {
     func view(_ found: FoundMessage, _ content: MessageContent, editedAt: Timestamp?) -> MessageView {
         let contents = self.channels.values[found.index].content
         let seq = found.id.seq
-        let state = contents.states[seq]
+        let state = contents.state(of: seq)
         var content = content
         content.thread = found.mark.root.map { MessageID(channel: found.id.channel, seq: $0) }
         content.root = nil
         var view = MessageView(
             id: found.id, author: found.author, createdAt: found.mark.at, content: content, editedAt: editedAt,
             deletedAt: state?.deletedAt, version: state?.edits.last ?? 0, pinnedAt: state?.pinnedAt,
-            reactions: contents.reactions[seq]?.views(usersMax: MessageOverlay.usersShown, self.emojiNames) ?? [],
-            thread: contents.threads[seq])
+            reactions: contents.reactions(to: seq).views(usersMax: MessageOverlay.usersShown, self.emojiNames),
+            thread: contents.thread(of: seq))
         guard view.deletedAt != nil else { return view }
         view.content = MessageContent(
             text: "", clientID: nil, thread: content.thread, isAlsoInChannel: found.mark.isAlsoInChannel)

@@ -17,7 +17,7 @@ extension ShardMachine {
         if let stored, let earlier = self.messageKeys[stored] {
             guard earlier.fingerprint == stored.fingerprint else { throw .idempotencyKeyReused }
             var content = self.allowed(content, by: actor, in: index)
-            content.root = content.thread.flatMap { self.channels.values[index].content.threads[$0.seq] }
+            content.root = content.thread.flatMap { self.channels.values[index].content.thread(of: $0.seq) }
             if !content.files.isEmpty { content.files = self.posted(content.files) }
             return DurableEvent(
                 channel: channel, seq: earlier.seq, at: earlier.at, actor: actor.user, body: .messageCreated(content))

@@ -17,7 +17,7 @@ extension ShardMachine {
         guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
         guard self.channels.values[found.index].member(actor.user) != nil else { throw .forbidden }
         let emoji = self.resolve(emoji: emoji)
-        let reactions = self.channels.values[found.index].content.reactions[message.seq] ?? MessageReactions()
+        var reactions = self.channels.values[found.index].content.reactions(to: message.seq)
         let spellings = self.spellings(of: emoji, in: reactions)
         guard !spellings.contains(where: { reactions.contains($0, by: actor.user) }) else {
             return self.reactions(message)
@@ -31,8 +31,8 @@ extension ShardMachine {
             key: key.stored,
             &effects)
         let since = reactions.since(emoji) ?? event.seq
-        self.channels.values[found.index].content.reactions[message.seq, default: MessageReactions()].insert(
-            emoji, MessageReactions.Entry(seq: event.seq, user: actor.user), since: since)
+        reactions.insert(emoji, MessageReactions.Entry(seq: event.seq, user: actor.user), since: since)
+        self.channels.values[found.index].content.set(reactions, of: message.seq)
         var value = ByteWriter()
         value.writeVariable(event.seq)
         value.writeVariable(since)
@@ -49,7 +49,7 @@ extension ShardMachine {
         guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
         guard self.channels.values[found.index].member(actor.user) != nil else { throw .forbidden }
         let emoji = self.resolve(emoji: emoji)
-        let reactions = self.channels.values[found.index].content.reactions[message.seq] ?? MessageReactions()
+        let reactions = self.channels.values[found.index].content.reactions(to: message.seq)
         let own = self.spellings(of: emoji, in: reactions).filter { reactions.contains($0, by: actor.user) }
         guard !own.isEmpty else { return self.reactions(message) }
         if let refusal = self.refusal(ofWritingTo: found.index, by: actor) { throw refusal }
@@ -59,7 +59,7 @@ extension ShardMachine {
             &effects)
         var left = reactions
         for spelling in own { left.remove(spelling, by: actor.user) }
-        self.channels.values[found.index].content.reactions[message.seq] = left.isEmpty ? nil : left
+        self.channels.values[found.index].content.set(left, of: message.seq)
         for spelling in own {
             self.record(.delete(kind: .reaction, key: self.reactionKey(message, actor.user, spelling)), &effects)
         }
@@ -84,7 +84,7 @@ extension ShardMachine {
 
     /// All of them, with all users.
     private func reactions(_ message: MessageID) -> [ReactionGroup] {
-        self.channels[message.channel]?.content.reactions[message.seq]?.views(usersMax: .max, self.emojiNames) ?? []
+        self.channels[message.channel]?.content.reactions(to: message.seq).views(usersMax: .max, self.emojiNames) ?? []
     }
 
     func reactionsAnswer(_ message: MessageID, _ viewer: Principal) throws(Refusal) -> QueryOutcome<[ReactionGroup]> {

@@ -76,7 +76,8 @@ extension ShardMachine {
         let horizon = self.retentionClock.advanced(byMilliseconds: -Int64(days) * Self.dayMilliseconds)
         // The last event too: where none is left, the floor is the head.
         let through = min(marks.lastSeq(before: horizon), marks.floor + Self.trimmedADecisionMax)
-        if through > marks.floor {
+        let floor = marks.floor
+        if through > floor {
             if let last = marks[through] { self.forgetKeys(through: min(last.at, horizon), &effects) }
             self.forgetKeysAhead(of: marks, through: through, in: channel)
             var writer = ByteWriter()
@@ -88,7 +89,7 @@ extension ShardMachine {
             self.record(.trim(channel, through: through), &effects)
         }
         self.moveRetention(in: index, from: nil)
-        return through > marks.floor ? through - marks.floor : 0
+        return through > floor ? through - floor : 0
     }
 }
 

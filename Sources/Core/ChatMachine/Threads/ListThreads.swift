@@ -44,14 +44,9 @@ package struct ListThreads: Query {
     }
 
     package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<Answer> {
-        let followed = machine.followedThreads(in: self.channels, by: self.viewer)
-        let wanted = followed.filter { thread in
-            (!self.isUnreadOnly || thread.state.unread > 0) && (self.before.map { thread.place < $0 } ?? true)
-        }
-        return .answer(
-            (
-                Array(wanted.sorted { $0.place > $1.place }.prefix(ShardMachine.page(self.limit))),
-                UInt32(clamping: followed.count { $0.state.unread > 0 })
-            ))
+        .answer(
+            machine.followedThreads(
+                in: self.channels, by: self.viewer, isUnreadOnly: self.isUnreadOnly, before: self.before,
+                limit: ShardMachine.page(self.limit)))
     }
 }

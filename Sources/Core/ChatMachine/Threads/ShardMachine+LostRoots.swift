@@ -8,7 +8,8 @@ extension ShardMachine {
     func lostRoot(_ message: MessageID) -> FoundMessage? {
         guard self.rules >= .second, let index = self.channels.index(forKey: message.channel) else { return nil }
         let marks = self.channels.values[index].index
-        guard message.seq <= marks.floor, let first = marks.replies(to: message.seq).first, let reply = marks[first]
+        guard message.seq <= marks.floor, let first = marks.replies(to: message.seq, limit: 1).first,
+            let reply = marks[first]
         else { return nil }
         let mark = MessageIndex.Mark(author: .nobody, at: reply.at, root: nil, isDeleted: true)
         return FoundMessage(id: message, index: index, mark: mark, author: .nobody)
@@ -19,14 +20,14 @@ extension ShardMachine {
         MessageView(
             id: root.id, author: root.author, createdAt: root.mark.at,
             content: MessageContent(plain: "", clientID: nil, thread: nil), deletedAt: root.mark.at,
-            thread: self.channels.values[root.index].content.threads[root.id.seq]
+            thread: self.channels.values[root.index].content.thread(of: root.id.seq)
                 ?? self.lostSummary(of: root.id.seq, in: root.index))
     }
 
     /// Who follows it: the records went with the root, so whoever has a reply there and has not left the thread since.
     func lostFollows(of root: UInt64, in index: ChannelPlace) -> [ThreadFollow]? {
         guard let thread = self.lostSummary(of: root, in: index) else { return nil }
-        var follows = self.channels.values[index].content.follows[root] ?? []
+        var follows = self.channels.values[index].content.follows(of: root)
         for user in thread.participants {
             let (place, isPresent) = follows.place(of: user, by: \.user)
             if !isPresent { follows.insert(ThreadFollow(user: user, isFollowing: true, readSeq: 0), at: place) }

@@ -36,7 +36,7 @@ extension ShardMachine {
         _ effects: inout ApplyEffects
     ) -> ThreadSummary? {
         // A root that was trimmed shows nothing any more.
-        guard var thread = self.channels.values[index].content.threads[root] else { return nil }
+        guard var thread = self.channels.values[index].content.thread(of: root) else { return nil }
         thread.replyCount -= thread.replyCount > 0 ? 1 : 0
         if thread.replyCount == 0 {
             thread.lastReplyAt = nil
@@ -64,12 +64,12 @@ extension ShardMachine {
     }
 
     private func summary(of root: UInt64, in index: ChannelPlace) -> ThreadSummary {
-        self.channels.values[index].content.threads[root] ?? self.lostSummary(of: root, in: index)
+        self.channels.values[index].content.thread(of: root) ?? self.lostSummary(of: root, in: index)
             ?? ThreadSummary(root: root, replyCount: 0, lastReplyAt: nil, participants: [])
     }
 
     private mutating func put(_ thread: ThreadSummary, in index: ChannelPlace, _ effects: inout ApplyEffects) {
-        self.channels.values[index].content.threads[thread.root] = thread
+        self.channels.values[index].content.set(thread)
         let key = MessageRecordKey.of(self.channels.values[index].record.id, thread.root)
         self.record(.put(kind: .thread, key: key, value: thread.recordValue), &effects)
     }
@@ -103,7 +103,7 @@ extension ShardMachine {
 
     /// True if only a mention made this follow, and nobody has replied yet. All other follows start at or after the root.
     func awaitsFirstReply(_ follow: ThreadFollow, of root: UInt64, in index: ChannelPlace) -> Bool {
-        self.rules >= .fourth && follow.readSeq < root && self.channels.values[index].content.threads[root] == nil
+        self.rules >= .fourth && follow.readSeq < root && self.channels.values[index].content.thread(of: root) == nil
     }
 
     mutating func follow(
@@ -120,14 +120,13 @@ extension ShardMachine {
         _ follow: ThreadFollow, of root: UInt64, in index: ChannelPlace, _ effects: inout ApplyEffects
     ) {
         self.channels.values[index].content.set(follow, of: root)
+        self.channels.values[index].updateUnread(follow, of: root)
         let channel = self.channels.values[index].record.id
         self.record(
             .put(kind: .follow, key: MessageRecordKey.of(channel, root, follow.user), value: follow.recordValue),
             &effects)
         // From version 4 a message without replies is as old as itself, or each mention would push out the one before.
-        let quiet = self.channels.values[index].content.quietest(of: follow.user, but: root) {
-            self.rules >= .fourth ? self.channels.values[index].index[$0]?.at : nil
-        }
+        let quiet = self.channels.values[index].quietest(of: follow.user, but: root, datesRoots: self.rules >= .fourth)
         guard let quiet else { return }
         self.channels.values[index].content.removeFollow(of: follow.user, of: quiet)
         self.record(.delete(kind: .follow, key: MessageRecordKey.of(channel, quiet, follow.user)), &effects)
@@ -135,7 +134,7 @@ extension ShardMachine {
 
     /// Members who want to hear of replies, sorted.
     func followers(of root: UInt64, in index: ChannelPlace) -> [UserID] {
-        (self.lostFollows(of: root, in: index) ?? self.channels.values[index].content.follows[root] ?? [])
+        (self.lostFollows(of: root, in: index) ?? self.channels.values[index].content.follows(of: root))
             .filter { $0.isFollowing && self.channels.values[index].member($0.user) != nil }.map(\.user)
     }
 
@@ -223,7 +222,7 @@ extension ShardMachine {
         var state = ThreadState(isFollowing: follow.isFollowing, readSeq: follow.readSeq, unread: 0)
         var others: UInt32 = 0
         // An own reply is read, and in the first version all that came before it.
-        for seq in marks.replies(to: root.id.seq) where seq > follow.readSeq {
+        for seq in marks.replies(to: root.id.seq, after: follow.readSeq) {
             guard let mark = marks[seq] else { continue }
             if mark.author == user {
                 if seq < firstThread { others = 0 }
@@ -243,8 +242,9 @@ extension ShardMachine {
         >
     {
         guard let root = self.root(of: message, for: viewer) else { throw .notFound }
-        let replies = self.channels.values[root.index].index.replies(to: root.id.seq).drop { $0 <= after }
-        return self.threadPage(root, replies.prefix(Self.page(limit)), viewer)
+        let replies = self.channels.values[root.index].index.replies(
+            to: root.id.seq, after: after, limit: Self.page(limit))
+        return self.threadPage(root, replies, viewer)
     }
 
     func threadAnswer(_ message: MessageID, _ viewer: Principal, before: UInt64, _ limit: UInt32) throws(Refusal)
@@ -253,24 +253,31 @@ extension ShardMachine {
         >
     {
         guard let root = self.root(of: message, for: viewer) else { throw .notFound }
-        let replies = self.channels.values[root.index].index.replies(to: root.id.seq).prefix { $0 < before }
-        return self.threadPage(root, replies.suffix(Self.page(limit)), viewer)
+        let replies = self.channels.values[root.index].index.replies(
+            to: root.id.seq, before: before, limit: Self.page(limit))
+        return self.threadPage(root, replies, viewer)
     }
 
-    private func threadPage(_ root: FoundMessage, _ replies: ArraySlice<UInt64>, _ viewer: Principal) -> QueryOutcome<
+    private func threadPage(_ root: FoundMessage, _ replies: [UInt64], _ viewer: Principal) -> QueryOutcome<
         GetThread.Answer
     > {
         guard root.id.seq > self.channels.values[root.index].index.floor else {
             return .needsHistory(
                 .lostThread(
-                    self.lostView(root), replies: Array(replies),
+                    self.lostView(root), replies: replies,
                     state: self.threadState(of: root, for: viewer.user),
                     head: self.channels.values[root.index].record.seq))
         }
         return .needsHistory(
             .thread(
-                root.id, replies: Array(replies),
+                root.id, replies: replies,
                 state: self.threadState(of: root, for: viewer.user),
                 head: self.channels.values[root.index].record.seq))
+    }
+}
+
+extension ChannelEntry {
+    fileprivate func quietest(of user: UserID, but root: UInt64, datesRoots: Bool) -> UInt64? {
+        self.content.quietest(of: user, but: root, postedAt: datesRoots ? { self.index.time($0) } : nil)
     }
 }

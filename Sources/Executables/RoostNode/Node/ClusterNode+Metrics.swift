@@ -124,6 +124,9 @@ extension ClusterNode {
         onLoop("roost_projections_rebuilt_total", "Damaged projections that were deleted and rebuilt.") {
             Double($0.statistics.projectionsRebuilt)
         }
+        onLoop("roost_history_pages_fetched_total", "Pages of old history that a command or a read loaded from disk.") {
+            Double($0.statistics.pagesFetched)
+        }
         onLoop("roost_shard_damage_total", "Times that a shard's file on this node was found damaged.") {
             Double($0.statistics.damageFound)
         }

@@ -102,10 +102,29 @@ struct Salvage {
         _ seqs: Range<UInt64>, _ channel: ChannelID, _ number: Int64, at time: Timestamp
     ) throws {
         guard !seqs.isEmpty else { return }
+        let stored: [UInt64: MessageIndex.Mark] = try self.storedMarks(seqs, channel, number)
         let marks: [MessageIndex.Mark] = seqs.map {
-            self.live?.mark(of: MessageID(channel: channel, seq: $0)) ?? HistoryGap.unknownEvent(at: time)
+            self.live?.mark(of: MessageID(channel: channel, seq: $0)) ?? stored[$0] ?? HistoryGap.unknownEvent(at: time)
         }
         try self.addGap(marks, from: seqs.lowerBound, channel, number)
+    }
+
+    /// The file has the marks of old events twice, so damage to their runs need not lose them.
+    private func storedMarks(
+        _ seqs: Range<UInt64>, _ channel: ChannelID, _ number: Int64
+    ) throws -> [UInt64: MessageIndex.Mark] {
+        var found: [UInt64: MessageIndex.Mark] = [:]
+        for id in Set(seqs.map { PageID(holding: MessageID(channel: channel, seq: $0), length: StoredPages.length) }) {
+            do {
+                guard let stored = try StoredPages.marks(of: id, number, self.copy.source) else { continue }
+                for (seq, mark) in zip(stored.first..., stored.marks) { found[seq] = mark }
+            } catch let error as DatabaseError where error.isDamage {
+                continue
+            } catch is WireError {
+                continue
+            }
+        }
+        return found
     }
 
     private mutating func addGap(

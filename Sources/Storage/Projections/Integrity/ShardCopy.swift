@@ -36,6 +36,7 @@ struct ShardCopy {
                 }
                 let writer = try DatabaseQueue(path: copyPath, configuration: configuration)
                 try Schema.migrator.migrate(writer)
+                try writer.write(StoredPages.makeTables)
                 let value: Value = try writer.write { try fill(ShardCopy(source: source, target: $0)) }
                 try writer.close()
                 return value

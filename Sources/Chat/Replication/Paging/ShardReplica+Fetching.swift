@@ -1,0 +1,178 @@
+// Entries and reads that need pages of old history wait here until a reader thread has fetched them.
+
+import ChatMachine
+import ChatModel
+import ClusterModel
+import DequeModule
+import Logging
+import Projections
+import Raft
+
+/// A replica's part in paging. It belongs to one machine and its file, and is replaced with them.
+struct ReplicaPaging {
+    struct Waiter {
+        let pages: [PageRange]
+        /// Gets nil when the pages are in memory, or else what to tell the asker.
+        let resume: (ReadOutcome?) -> Void
+    }
+
+    /// More are left in the log, and read back from there.
+    static let entriesMax: Int = 10_000
+
+    var trial = TrialRun()
+    /// Committed, and next to be applied. The first one needs `missing`.
+    var entries: [Entry] = []
+    var missing: [PageRange] = []
+    var waiters: Deque<Waiter> = []
+    /// One fetch at a time, so that a page cannot be installed, changed and evicted while another fetch reads it.
+    var isFetching: Bool = false
+    /// Times are milliseconds of the loop's clock.
+    var fetchedAt: [PageID: UInt64] = [:]
+    var evictionNotBefore: UInt64 = 0
+    var storingNotBefore: UInt64 = 0
+    var isStoring: Bool = false
+}
+
+extension ShardReplica {
+    private static var pagesFetchedAtOnce: Int { 16 }
+
+    /// Applies the entries up to the first that needs a page from the disk. The rest follow when it is there.
+    ///
+    /// - Precondition: no entries wait.
+    func applyOrFetch(_ entries: [Entry]) {
+        let (ready, missing) = self.paging.trial.run(entries, on: self.machine, postsInPlace: self.appliesPostsInPlace)
+        guard ready < entries.count else { return self.apply(entries) }
+        (self.paging.entries, self.paging.missing) = (Array(entries[ready...]), missing)
+        if ready > 0 { self.apply(Array(entries[..<ready])) }
+        self.fetchPages()
+    }
+
+    /// Runs `read` on the machine.
+    ///
+    /// - Returns: nil if it needs pages from the disk. `resume` then runs once, as a `Waiter`'s does.
+    func readMachine<Value>(
+        _ read: (ShardMachine) -> Value, orFetch resume: @escaping (ReadOutcome?) -> Void
+    ) -> Value? {
+        guard self.machine.pagesOnDisk > 0 else { return read(self.machine) }
+        let (value, missing): (Value, [PageRange]) = PageFaults.collect { read(self.machine) }
+        guard !missing.isEmpty else { return value }
+        if self.isSwitchingState || self.awaitsState || self.isLeaving || self.host.isStopped {
+            resume(.unavailable)
+        } else {
+            self.paging.waiters.append(ReplicaPaging.Waiter(pages: missing, resume: resume))
+            self.fetchPages()
+        }
+        return nil
+    }
+
+    /// Entries come first, and then the reads in their order. Also once a second, after a failure.
+    func fetchPages() {
+        guard !self.paging.isFetching, !self.isLeaving, !self.host.isStopped else { return }
+        let isForEntry: Bool = !self.paging.entries.isEmpty
+        let needed: [PageRange] = isForEntry ? self.paging.missing : self.paging.waiters.first?.pages ?? []
+        let wanted: [PageRange] = Array(needed.filter(self.machine.isOnDisk).prefix(Self.pagesFetchedAtOnce))
+        guard !needed.isEmpty else { return }
+        self.paging.isFetching = true
+        let (projection, generation, transactions) = (self.projection, self.generation, self.host.transactions)
+        self.host.run(on: self.host.readerPool) { () throws(ProjectionError) in
+            try transactions.time { Result { () throws(ProjectionError) in try projection.pages(wanted) } }.get()
+        } _: { [weak self] result in
+            guard let self, self.generation == generation else { return }
+            self.paging.isFetching = false
+            do throws(ProjectionError) {
+                try self.install(result.get())
+            } catch {
+                return self.failedToFetch(error, isForEntry: isForEntry)
+            }
+            self.resumeAfterFetch()
+        }
+    }
+
+    private func install(_ pages: [HistoryPage]) throws(ProjectionError) {
+        self.paging.trial.reset()
+        for page in pages {
+            try self.machine.install(fetched: page)
+            self.paging.fetchedAt[page.range.id] = self.host.milliseconds
+        }
+        self.host.statistics.pagesFetched += UInt64(pages.count)
+    }
+
+    private func resumeAfterFetch() {
+        if !self.paging.entries.isEmpty, !self.paging.missing.contains(where: self.machine.isOnDisk) {
+            guard self.canDecide(self.paging.entries) else { return }
+            let entries: [Entry] = self.paging.entries
+            (self.paging.entries, self.paging.missing) = ([], [])
+            self.applyOrFetch(entries)
+            self.readBack()
+        }
+        while let waiter = self.paging.waiters.first, !waiter.pages.contains(where: self.machine.isOnDisk) {
+            self.paging.waiters.removeFirst()
+            waiter.resume(nil)
+        }
+        self.evictPages()
+        self.fetchPages()
+    }
+
+    private func failedToFetch(_ error: ProjectionError, isForEntry: Bool) {
+        if error.isDamage {
+            self.host.noteFailure(error, of: self, self.generation)
+        } else {
+            self.host.logger.error(
+                "Cannot read a shard's SQLite database", metadata: ["shard": "\(self.shard)", "error": "\(error)"])
+        }
+        guard isForEntry else {
+            self.paging.waiters.popFirst()?.resume(error.isDamage ? self.outcomeOfDamage : .unavailable)
+            return self.fetchPages()
+        }
+        self.failPageWaiters()
+        // The entry cannot be skipped, so only another file helps. A salvage that has begun may be that file.
+        guard error.isDamage, self.damage?.localRepair != .running else { return }
+        self.damage?.localRepair = .due(0)
+        self.awaitState()
+    }
+
+    func failPageWaiters() {
+        let waiters: Deque<ReplicaPaging.Waiter> = self.paging.waiters
+        self.paging.waiters = []
+        for waiter in waiters { waiter.resume(.unavailable) }
+    }
+
+    /// The machine is given up. Entries that waited for it are read back from the log for its successor.
+    func resetPaging() {
+        self.deferredThrough = max(self.deferredThrough, self.paging.entries.last?.index ?? .zero)
+        let waiters: Deque<ReplicaPaging.Waiter> = self.paging.waiters
+        self.paging = ReplicaPaging()
+        for waiter in waiters { waiter.resume(.unavailable) }
+    }
+}
+
+extension ShardMachine {
+    fileprivate mutating func install(fetched page: HistoryPage) throws(ProjectionError) {
+        do throws(RestoreError) {
+            try self.install(page)
+        } catch {
+            throw .corrupt(
+                path: "shard \(self.shard)",
+                detail: "events \(page.range.seqs) of channel \(page.range.id.channel) differ from their summary")
+        }
+    }
+
+    /// Loads the pages that an entry needs, so that it can be applied next. Blocks.
+    mutating func fetchPages(for entry: Entry, from projection: any ReplicaProjection, _ trial: inout TrialRun) throws {
+        // Each round installs a page, so this ends.
+        while case let missing = trial.run([entry], on: self, postsInPlace: false).missing, !missing.isEmpty {
+            for page in try projection.pages(missing) { try self.install(fetched: page) }
+        }
+    }
+}
+
+extension ReplicationHost {
+    /// Whether `outline(of:in:)` can answer for these messages now. If not, `resume` runs once: with true when it is worth
+    /// asking again.
+    package func hasOutlines(
+        of messages: [MessageID], in shard: ShardID, orFetch resume: @escaping (Bool) -> Void
+    ) -> Bool {
+        guard let replica = self.replicas[Int(shard.rawValue)], replica.machine.pagesOnDisk > 0 else { return true }
+        return replica.readMachine({ messages.map($0.outline) }, orFetch: { resume($0 == nil) }) != nil
+    }
+}

@@ -1,0 +1,106 @@
+import ChatModel
+import ClusterModel
+
+// A block of the index is one page. While it is on disk, a `BlockOutline` takes the place of its words.
+
+/// What a `MessageIndex` keeps of a page on disk.
+struct BlockOutline: Equatable, Sendable {
+    struct Author: Equatable, Sendable {
+        let number: UInt32
+        /// Of their last message, from the page's first event.
+        let lastOffset: UInt16
+        let mainCount: UInt16
+    }
+
+    let events: PageOutline
+    /// By number.
+    let authors: [Author]
+    /// The roots before the page that have replies in it, ascending.
+    let earlierRoots: [UInt32]
+
+    init(_ summary: PageSummary, numbering number: (PageSummary.Author) -> UInt32) {
+        self.events = summary.outline
+        self.authors = summary.authors.map { author in
+            Author(
+                number: number(author), lastOffset: UInt16(author.lastSeq - summary.seqs.lowerBound),
+                mainCount: author.mainCount)
+        }.sorted { $0.number < $1.number }
+        self.earlierRoots = summary.earlierThreads.map { UInt32($0.root) }
+    }
+
+    /// An author's messages in the page; nil if the last one is before `seq`.
+    func messages(by number: UInt32?, from seq: UInt64 = 0) -> (last: UInt64, mainCount: UInt16)? {
+        guard let number, case (let place, true) = self.authors.place(of: number, by: \.number) else { return nil }
+        let last: UInt64 = self.events.seqs.lowerBound + UInt64(self.authors[place].lastOffset)
+        return last >= seq ? (last, self.authors[place].mainCount) : nil
+    }
+
+    /// - Precondition: the root is not after the page.
+    func mayHaveReplies(to root: UInt32) -> Bool {
+        UInt64(root) >= self.events.seqs.lowerBound || self.earlierRoots.place(of: root, by: \.self).isPresent
+    }
+}
+
+extension MessageIndex {
+    /// Whether a block is in memory. Records a fault if it is not.
+    func require(_ block: Int) -> Bool {
+        guard self.blocks[block].isOnDisk, let seqs = self.blocks[block].outline?.events.seqs else { return true }
+        self.layout.fault(seqs)
+        return false
+    }
+
+    /// False for an event that the channel does not have.
+    func isOnDisk(_ seq: UInt64) -> Bool {
+        seq > self.floor && seq <= self.head && self.blocks[self.position(seq).block].isOnDisk
+    }
+
+    /// The pages in memory that have no event after `horizon`.
+    func loadedPages(through horizon: Timestamp) -> [PageRange] {
+        self.loadedBlocks.compactMap { number in
+            guard self.blocks[Int(number - self.firstBlock)].newest <= horizon else { return nil }
+            let first = MessageID(channel: self.layout.channel, seq: number * self.layout.length + 1)
+            let id = PageID(holding: first, length: self.layout.length)
+            return PageRange(id, length: self.layout.length, floor: self.floor, head: self.head)
+        }
+    }
+
+    /// Adds the page after the head, and leaves it on disk.
+    mutating func append(_ summary: PageSummary) {
+        if self.isSetback(summary.outline.firstAt) {
+            self.setbacks.append(Setback(seq: summary.seqs.lowerBound, at: summary.outline.firstAt))
+        }
+        self.setbacks += summary.setbacks
+        let outline = BlockOutline(summary) { self.authors.number(of: $0.user, posting: $0.lastSeq) }
+        self.blocks.append(IndexBlock(outline))
+        self.broadcasts += summary.broadcasts.map {
+            Broadcast(seq: UInt32($0.seq), author: self.authors.number(of: $0.author) ?? 0)
+        }
+        self.head = summary.seqs.upperBound
+    }
+
+    /// - Parameter summary: of a page that is in memory.
+    mutating func evict(_ summary: PageSummary) {
+        self.blocks[self.position(summary.seqs.lowerBound).block] = IndexBlock(self.outline(summary))
+        let number: UInt64 = self.layout.number(of: summary.seqs.lowerBound)
+        self.loadedBlocks.removeAll { $0 == number }
+    }
+
+    /// - Returns: false, with nothing changed, unless the page is on disk and agrees with its outline.
+    mutating func install(_ page: HistoryPage) -> Bool {
+        let first: UInt64 = page.range.seqs.lowerBound
+        guard self.isOnDisk(first) else { return false }
+        let (place, padding): (Int, Int) = self.position(first)
+        guard self.blocks[place].outline == self.outline(page.summary) else { return false }
+        var block = IndexBlock(startingAt: page.summary.outline.firstAt, padding: padding)
+        for (seq, mark) in zip(page.range.seqs, page.marks) {
+            block.append(mark, at: seq, author: mark.author.flatMap { self.authors.number(of: $0) })
+        }
+        self.blocks[place] = block
+        self.loadedBlocks.append(self.layout.number(of: first))
+        return true
+    }
+
+    private func outline(_ summary: PageSummary) -> BlockOutline {
+        BlockOutline(summary) { self.authors.number(of: $0.user) ?? 0 }
+    }
+}
