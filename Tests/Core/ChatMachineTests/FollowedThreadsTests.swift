@@ -44,7 +44,8 @@ import Testing
         #expect(try Self.list(rig, of: grace, isUnreadOnly: true).threads.map(\.root) == [tea])
         #expect(try Self.list(rig, of: linus).threads.isEmpty)
         #expect(try Self.begun(rig, by: grace) == [tea])
-        #expect(try rig.restored().followedThreads(in: [general], by: actor(grace)).count == 2)
+        rig.machine = try rig.restored()
+        #expect(try Self.list(rig, of: grace).threads == found.threads)
     }
 
     enum End: CaseIterable {
