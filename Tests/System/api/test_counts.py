@@ -108,7 +108,8 @@ def test_a_change_of_a_message_costs_at_most_twice_the_entries_of_that_message(p
 
             async def least(first, second):
                 # The node also writes by itself now and then.
-                return [min(each) for each in zip(*[await costs(sockets, first, second) for _ in range(3)], strict=True)]
+                tries = [await costs(sockets, first, second) for _ in range(3)]
+                return [min(each) for each in zip(*tries, strict=True)]
 
             plain, typo, deletion = await least("a tpyo", "a typo")
             assert max(typo, deletion) <= 2 * plain < len(members)

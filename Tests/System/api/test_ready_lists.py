@@ -4,6 +4,7 @@ import json
 
 import pytest
 from roostkit.load import until
+from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 from roostkit.sockets import closed_code, connect, frame, run, signed_in
 
@@ -34,8 +35,8 @@ def test_each_list_is_that_of_its_route_on_every_node(cluster, admin):
         ben.post(f"/v1/channels/{room}/join")
         messages.append(ben.say(room, f"@{ada.name}, look"))
     left = ben.channel(kind="private")["id"]
-    ben.post(f"/v1/channels/{left}/members", {"user_id": ada.id})
     for answer in (
+        ben.put(f"/v1/channels/{left}/members/{ada.id}"),
         ada.put(f"/v1/channels/{rooms[0]}/read", {"seq": messages[0]["seq"]}),
         ada.put(f"/v1/saved/{messages[1]['id']}"),
         ada.put(f"/v1/users/me/drafts/{rooms[2]}", {"text": "half a thought"}),
@@ -85,18 +86,19 @@ def test_an_invalid_include_closes_the_socket(admin, include):
     run(check())
 
 
-def test_a_new_name_reaches_only_the_sockets_that_included_the_workspace(admin):
-    async def check():
+def test_a_new_name_reaches_only_the_sockets_that_included_the_workspace():
+    async def check(admin):
         async with connect(admin.node) as asked, connect(admin.node) as plain:
             before = (await signed_in(asked, admin.token, include=["workspace"]))["lists"]["workspace"]
             await signed_in(plain, admin.token)
-            assert admin.patch("/v1/admin/settings", {"name": "Allotment"}).is_success
+            assert admin.put("/v1/admin/settings", {"name": "Allotment"}).is_success
             assert (await frame(asked, "workspace.updated"))["workspace"] == {**before, "name": "Allotment"}
-            assert admin.patch("/v1/admin/settings", {"name": before["name"]}).is_success
             # A group is announced in the same way, so its frame is the later one.
             handle = unique("team")
             assert admin.post("/v1/groups", {"handle": handle}).is_success
             while (received := await frame(plain)).get("group", {}).get("handle") != handle:
                 assert received["type"] != "workspace.updated"
 
-    run(check())
+    # A name cannot be taken back, so not on the shared cluster.
+    with Cluster(1) as cluster:
+        run(check(register(cluster.start().nodes[0], "admin")))

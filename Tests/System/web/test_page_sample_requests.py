@@ -105,7 +105,7 @@ def test_what_others_do_makes_a_page_send_nothing():
             reply = ben.post("/v1/messages", {"channel_id": room, "text": "a reply", "thread_id": message}).json()["id"]
             for each in (reply, message):
                 assert ben.delete(f"/v1/messages/{each}").is_success
-        assert ada.patch("/v1/admin/settings", {"name": "Allotment"}).is_success
+        assert ada.put("/v1/admin/settings", {"name": "Allotment"}).is_success
         ben.say(here, "the end")
         page.sees("the end", ".channel .message")
         page.sees("Allotment", ".sidebar")

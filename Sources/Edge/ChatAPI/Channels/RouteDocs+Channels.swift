@@ -91,7 +91,8 @@ extension RouteDoc {
         details: .init(subject: "user", forbidden: "Guests cannot start direct conversations."))
 
     static let readChannel = RouteDoc(
-        "readChannel", .channels, "Advance your read marker in a channel. It never moves back.", [.channel],
+        "readChannel", .channels,
+        "Advance your read marker in a channel. It never moves back, so `seq` 0 only reads the counts.", [.channel],
         body: .json([.init("seq", .seq)]), answers: [.ok(.ref(.readState), "Your updated read state.")],
         refusals: [.forbidden],
         details: .init(subject: "channel", forbidden: "You must be a member of the channel to mark it as read."))
