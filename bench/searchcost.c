@@ -1,266 +1,201 @@
-// searchcost - CPU of the index of texts alone, without a node. Builds in a second, so that two versions can run in turns:
-// searchcost.py does that.
+// searchcost - what the search index costs without a node, beside the FTS5 table of earlier releases.
 //
-//     searchcost FILE.sqlite QUERIES < TEXTS
+//     S="Sources/Core/CSearchWords Sources/Storage/CSearchTokenizer"
+//     cc -O2 -o /tmp/searchcost bench/searchcost.c $(find $S -name "*.c") $(printf -- "-I%s/include " $S) -lsqlite3 -lm
+//     /tmp/searchcost FILE MESSAGES
 //
-// Makes the file and asks it as ShardProjection does. TEXTS has one text a line. QUERIES has a group, `words` or `phrase`, and
-// what is looked for, with tabs between. Prints microseconds, by group the mean of all queries: to find the newest 20, and to
-// show them.
+// FILE is overwritten. The texts are random: 32 words on average, from 100,000 with Zipf's frequencies. Neither index
+// has its table of messages here, and FTS5 has no filters.
+
+#include <search_postings.h>
 #include <search_tokenizer.h>
+
+#include <math.h>
 #include <sqlite3.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-// Up to commit 412a253 the tokenizer has no name in the header; rows are ids, in steps of half as many texts.
-#ifdef SEARCH_TOKENIZER
-#define TABLE "text, stems, content='', tokenize='" SEARCH_TOKENIZER "', columnsize=0);" \
-    "INSERT INTO search (search, rank) VALUES ('usermerge', 2)"
-#define ROW "-search.rowid"
-#define WANTED "search_forms(?5) AND search.rowid <= -?1 AND search.rowid > -?2"
-#define ORDER "search.rowid"
-#define PIECE "search_piece(search, ?7, s.text)"
-#define ANY_FORM "\2"
-enum { step = 2048, cache = 512 };
-#else
-#define TABLE "text, content='searchable', content_rowid='id', tokenize='cjk61_v1')"
-#define ROW "search.rowid"
-#define WANTED "?5 AND search.rowid >= ?1 AND search.rowid < ?2"
-#define ORDER "search.rowid DESC"
-#define PIECE "CASE WHEN search_places(search) <= 64 THEN snippet(search, 0, char(1), char(2), '…', 32)" \
-    " ELSE highlight(search, 0, char(1), char(2)) END"
-#define ANY_FORM ""
-enum { step = 1024, cache = 256 };
-#endif
-
-enum { rounds = 5, hits = 20, queries_max = 1000 };
-
-#define SELECT(columns, among) \
-    "SELECT s.id, s.place, " columns " FROM search CROSS JOIN searchable AS s ON s.id = " ROW " WHERE search MATCH " WANTED \
-    " AND " among " AND s.id >= ?1 AND s.id < ?2 AND (?3 IS NULL OR s.author = ?3) AND (s.has & ?4) = ?4 ORDER BY " ORDER
+enum { step_max = 2048, vocabulary = 100000, quiet_messages = 50, page = 20, repeats = 100 };
 
 static sqlite3 *db;
-
-static double microseconds(void) {
-    struct timespec t;
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &t);
-    return t.tv_sec * 1e6 + t.tv_nsec / 1e3;
-}
+static int is_fts, total;
+static search_sweep *sweep;
 
 static void check(int code) {
     if (code == SQLITE_OK) return;
-    fprintf(stderr, "%s\n", sqlite3_errmsg(db));
+    fprintf(stderr, "error %d: %s\n", code, sqlite3_errmsg(db));
     exit(1);
 }
 
 static void run(const char *sql) { check(sqlite3_exec(db, sql, NULL, NULL, NULL)); }
 
 static sqlite3_stmt *prepared(const char *sql) {
-    sqlite3_stmt *statement = NULL;
+    sqlite3_stmt *statement;
     check(sqlite3_prepare_v2(db, sql, -1, &statement, NULL));
     return statement;
 }
 
-static void connect(const char *path, void *vocabulary) {
-    check(sqlite3_open(path, &db));
-#ifdef SEARCH_TOKENIZER
-    check(search_tokenizer_register(db, vocabulary));
-#else
-    (void)vocabulary;
-    check(search_tokenizer_register(db));
-#endif
+static double microseconds(void) {
+    struct timespec now;
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
+    return (double)now.tv_sec * 1e6 + (double)now.tv_nsec / 1e3;
 }
 
-// As Schema.swift makes the tables, and SearchRow.swift writes them.
-static void fill(void) {
-    run("PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -2048;"
-        "PRAGMA wal_autocheckpoint = 2000; PRAGMA secure_delete = ON;"
-        "CREATE TABLE searchable (id INTEGER PRIMARY KEY, place INTEGER NOT NULL UNIQUE, author BLOB NOT NULL,"
-        " has INTEGER NOT NULL, text TEXT NOT NULL);"
-        "CREATE VIRTUAL TABLE search USING fts5(" TABLE);
-    sqlite3_stmt *add = prepared("INSERT INTO searchable VALUES (?, ?, ?, ?, ?) ON CONFLICT (id) DO NOTHING");
-#ifdef SEARCH_TOKENIZER
-    sqlite3_stmt *learn = prepared("INSERT INTO search (rowid, text, stems) VALUES (?, ?, char(1))");
-#else
-    sqlite3_stmt *learn = prepared("INSERT INTO search (rowid, text) VALUES (?, ?)");
-#endif
-    static char texts[step][4096];
-    static int bytes[step];
-    static long long ids[step];
-    double indexing = 0;
-    int count = 0;
-    for (int rows = step; rows == step;) {
-        for (rows = 0; rows < step && fgets(texts[rows], sizeof texts[rows], stdin) != NULL; rows++)
-            bytes[rows] = (int)strcspn(texts[rows], "\n");
-        double began = microseconds();
-        run("BEGIN");
-        for (int row = 0; row < rows; row++, count++) {
-            // Twenty messages a second.
-            ids[row] = (1700000000000LL + 50 * count) << 20 | (count & 0xFFFFF);
-#ifdef SEARCH_TOKENIZER
-            check(search_rows_add(add, &ids[row], count, "sixteen bytes...", 0, texts[row], bytes[row]));
-        }
-        for (int row = rows - 1; row >= 0; row--)
-            check(search_rows_learn(learn, ids[row], texts[row], bytes[row]));
-#else
-            check(search_rows_add(add, learn, &ids[row], count, "sixteen bytes...", 0, texts[row], bytes[row]));
-        }
-#endif
-        run("COMMIT");
-        indexing += microseconds() - began;
-    }
-    if (count == 0) exit(2);
-    printf("index a message\t%.3f\n", indexing / count);
-    sqlite3_finalize(add);
-    sqlite3_finalize(learn);
+/// Since the last call.
+static double kilobytes_written(void) {
+    int pages, unused;
+    sqlite3_db_status(db, SQLITE_DBSTATUS_CACHE_WRITE, &pages, &unused, 1);
+    return pages * 4.096;
 }
 
-// All segments into one, in steps as SegmentDemand.swift makes them.
-static void merge(void) {
-    sqlite3_stmt *statement = prepared("INSERT INTO search (search, rank) VALUES ('merge', ?)");
-    double began = microseconds();
-    for (int pages = -64, before = -1; sqlite3_total_changes(db) - before > 1; pages = 64) {
-        before = sqlite3_total_changes(db);
-        check(sqlite3_bind_int(statement, 1, pages));
-        sqlite3_step(statement);
-        check(sqlite3_reset(statement));
+static uint64_t mixed(uint64_t value) {
+    value = (value ^ value >> 30) * 0xBF58476D1CE4E5B9;
+    value = (value ^ value >> 27) * 0x94D049BB133111EB;
+    return value ^ value >> 31;
+}
+
+/// Frequent words are short.
+static int write_word(int rank, char *out) {
+    int bytes = 2 + (int)log10(rank + 1) * 3 / 2;
+    for (int at = 0; at < bytes; at++) out[at] = (char)('a' + mixed((uint64_t)rank * 16 + (uint64_t)at + 1) % 26);
+    out[bytes] = 0;
+    return bytes;
+}
+
+static int write_text(int message, char *out) {
+    int bytes = 0, words = 1 + (int)(mixed((uint64_t)message + 1) % 63);
+    for (int word = 0; word < words; word++) {
+        double random = (double)(mixed((uint64_t)message << 8 | (uint64_t)word) >> 11) / (double)(1ULL << 53);
+        bytes += write_word((int)pow(vocabulary, random) - 1, out + bytes);
+        out[bytes++] = ' ';
     }
-    printf("merge all segments\t%.0f\n", microseconds() - began);
+    return bytes;
+}
+
+/// Channel 0 has the same number of messages at any size.
+static search_filter channel_of(int message) {
+    return (search_filter){'c', 0, message % (total / quiet_messages) == 0 ? 0 : 1 + mixed((uint64_t)message) % 50};
+}
+
+static long long second_of(int message) { return 1750000000LL + 20LL * message; }
+
+static void write_fts(int first, int count, int is_removal) {
+    char text[1024];
+    sqlite3_stmt *statement = prepared(
+        is_removal ? "INSERT INTO search (search, rowid, text, stems) VALUES ('delete', ?, ?, char(1))"
+                   : "INSERT INTO search (rowid, text, stems) VALUES (?, ?, char(1))");
+    for (int message = first + count - 1; message >= first; message--)
+        check(search_rows_learn(statement, second_of(message) * 1000 << 20, text, write_text(message, text)));
     sqlite3_finalize(statement);
+    // Only a merge of everything erases words.
+    if (is_removal) run("INSERT INTO search (search) VALUES ('optimize')");
 }
 
-typedef struct {
-    char group[32], match[256], roles[16];
-    double find, show;
-    int found;
-} Query;
-
-static Query queries[queries_max];
-static int query_count;
-
-static void read_queries(const char *path) {
-    FILE *file = fopen(path, "r");
-    char line[200], kind[16], text[160];
-    while (file != NULL && query_count < queries_max && fgets(line, sizeof line, file) != NULL) {
-        Query *query = &queries[query_count];
-        if (sscanf(line, "%31[^\t]\t%15[^\t]\t%159[^\n]", query->group, kind, text) != 3) continue;
-        int is_phrase = strcmp(kind, "phrase") == 0, used = 0, words = 0;
-        for (char *word = strtok(text, is_phrase ? "" : " "); word != NULL; word = strtok(NULL, " "), words++)
-            used += snprintf(
-                query->match + used, sizeof query->match - used, "%s\"%s%s\"", words > 0 ? " AND " : "",
-                is_phrase ? "" : ANY_FORM, word);
-        memset(query->roles, 'w', (size_t)words);
-        query_count++;
+static void write_postings(int first, int count, int is_removal) {
+    char text[1024];
+    search_batch *batch = search_batch_make();
+    if (batch == NULL) check(SQLITE_NOMEM);
+    for (int message = first; message < first + count; message++) {
+        search_batch_text(batch, text, write_text(message, text));
+        search_batch_filter(batch, (search_filter){'*', 0, 0});
+        search_batch_filter(batch, channel_of(message));
+        search_batch_filter(batch, (search_filter){'a', 1, mixed((uint64_t)message + 7) % 200});
+        search_batch_end(batch, second_of(message) << SEARCH_SECOND_SHIFT);
     }
-    if (file == NULL || query_count == 0) exit(2);
-    fclose(file);
+    check(is_removal ? search_batch_remove(batch, db) : search_batch_insert(batch, db, sweep));
+    search_batch_free(batch);
 }
 
-typedef struct {
-    long long first, end;
-    char list[hits * 24];
-} Ids;
-
-static void bind(sqlite3_stmt *statement, const Query *query, long long first, long long end) {
-    check(sqlite3_bind_int64(statement, 1, first));
-    check(sqlite3_bind_int64(statement, 2, end));
-    check(sqlite3_bind_int64(statement, 4, 0));
-    check(sqlite3_bind_text(statement, 5, query->match, -1, SQLITE_TRANSIENT));
-}
-
-// Each step of a search is a transaction.
-
-static double find(sqlite3_stmt *statement, Query *query, Ids *ids) {
-    double began = microseconds();
-    run("BEGIN DEFERRED TRANSACTION");
-    bind(statement, query, 0, 1LL << 62);
-    long long found[hits];
-    for (query->found = 0; query->found < hits && sqlite3_step(statement) == SQLITE_ROW; query->found++)
-        found[query->found] = sqlite3_column_int64(statement, 0);
-    check(sqlite3_reset(statement));
-    run("COMMIT");
-    double took = microseconds() - began;
-    int used = 0;
-    for (int hit = 0; hit < query->found; hit++)
-        used += sprintf(ids->list + used, "%c%lld", used == 0 ? '[' : ',', found[hit]);
-    strcpy(ids->list + used, "]");
-    if (query->found > 0) ids->first = found[query->found - 1], ids->end = found[0] + 1;
-    return took;
-}
-
-static double show(sqlite3_stmt *statement, const Query *query, const Ids *ids) {
-    double began = microseconds();
-    run("BEGIN DEFERRED TRANSACTION");
-    bind(statement, query, ids->first, ids->end);
-    check(sqlite3_bind_text(statement, 6, ids->list, -1, SQLITE_TRANSIENT));
-    if (sqlite3_bind_parameter_count(statement) > 6)
-        check(sqlite3_bind_text(statement, 7, query->roles, -1, SQLITE_STATIC));
-    int found = 0;
-    for (; sqlite3_step(statement) == SQLITE_ROW; found++) {
-        const char *text = (const char *)sqlite3_column_text(statement, 2);
-        const char *piece = (const char *)sqlite3_column_text(statement, 3);
-        // What was found is marked.
-        if (text == NULL || piece == NULL || strchr(piece, 1) == NULL) exit(3);
+static void write_messages(const char *name, int first, int count, int step, int is_removal) {
+    char text[1024];
+    double start = microseconds();
+    for (int message = first; message < first + count; message++) write_text(message, text);
+    // Making the texts is not counted.
+    start = 2 * microseconds() - start;
+    for (int at = 0; at < count; at += step) {
+        run("BEGIN");
+        (is_fts ? write_fts : write_postings)(first + at, count - at < step ? count - at : step, is_removal);
+        run("COMMIT");
     }
-    check(sqlite3_reset(statement));
-    run("COMMIT");
-    if (found != query->found) exit(3);
-    return microseconds() - began;
+    printf("  %-36s%10.1f us%10.1f kB written\n", name, (microseconds() - start) / count, kilobytes_written() / count);
 }
 
-static void ask_all(const char *when) {
-    // The plus keeps SQLite from looking each of them up by itself.
-    sqlite3_stmt *newest = prepared(SELECT("0", "?6 IS NULL"));
-    sqlite3_stmt *pieces = prepared(SELECT("s.text, " PIECE, "+" ROW " IN (SELECT value FROM json_each(?6))"));
-    Query *end = queries + query_count;
-    for (Query *query = queries; query < end; query++) query->find = query->show = 1e9;
-    for (int round = 0; round < rounds; round++) {
-        for (Query *query = queries; query < end; query++) {
-            Ids ids;
-            double found = find(newest, query, &ids), shown = query->found == 0 ? 0 : show(pieces, query, &ids);
-            if (found < query->find) query->find = found;
-            if (shown < query->show) query->show = shown;
+static void search(const char *name, enum search_words_kind kind, const char *text, int is_filtered) {
+    if (is_fts && is_filtered) return;
+    sqlite3_stmt *at = prepared(is_fts ? "SELECT rowid FROM search WHERE search MATCH search_forms(?)" : search_sql_key_at);
+    sqlite3_stmt *after = is_fts ? NULL : prepared(search_sql_key_after), *block = is_fts ? NULL : prepared(search_sql_block);
+    char match[128];
+    snprintf(match, sizeof match, "\"%s%s\"%s", kind == search_word ? "\2" : "", text, kind == search_prefix ? " *" : "");
+    int hits = 0;
+    double start = microseconds();
+    for (int round = 0; round < repeats; round++) {
+        run("BEGIN");
+        if (is_fts) {
+            check(sqlite3_bind_text(at, 1, match, -1, SQLITE_STATIC));
+            for (hits = 0; hits < page && sqlite3_step(at) == SQLITE_ROW;) hits++;
+            check(sqlite3_reset(at));
+        } else {
+            search_query *query = search_query_make(at, after, block);
+            if (query == NULL) check(SQLITE_NOMEM);
+            search_query_words(query, kind, text, (int)strlen(text), 0);
+            if (is_filtered) search_query_filters(query, &(search_filter){'c', 0, 0}, 1, 0);
+            long long id = INT64_MAX;
+            for (hits = 0; hits < page; hits++, id--) {
+                check(search_query_seek(query, id, &id));
+                if (id < 0) break;
+            }
+            search_query_free(query);
         }
+        run("COMMIT");
     }
-    for (Query *first = queries, *next = queries; first < end; first = next) {
-        double find = 0, show = 0, found = 0;
-        for (; next < end && strcmp(next->group, first->group) == 0; next++)
-            find += next->find, show += next->show, found += next->found;
-        double count = (double)(next - first);
-        printf("find %s%s\t%.3f\nshow %s%s\t%.3f\n", first->group, when, find / count, first->group, when, show / count);
-        printf("hits of %s%s\t%.3f\n", first->group, when, found / count);
-    }
-    sqlite3_finalize(newest);
-    sqlite3_finalize(pieces);
+    printf("  %-36s%10.1f us%10d hits\n", name, (microseconds() - start) / repeats, hits);
+    sqlite3_finalize(at);
+    sqlite3_finalize(after);
+    sqlite3_finalize(block);
+}
+
+static void measure(const char *path) {
+    remove(path);
+    check(sqlite3_open(path, &db));
+    check(search_tokenizer_register(db));
+    run("PRAGMA secure_delete = ON; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;"
+        "PRAGMA synchronous = OFF; PRAGMA cache_size = -2048; PRAGMA wal_autocheckpoint = 2000");
+    if (is_fts) run("CREATE VIRTUAL TABLE search USING fts5(text, stems, content='', tokenize='" SEARCH_TOKENIZER "', columnsize=0)");
+    else check(search_postings_create(db));
+    puts(is_fts ? "FTS5" : "Postings");
+    write_messages("a message, in steps of 2,048", 0, total - 3200, step_max, 0);
+    write_messages("a message, in steps of 20", total - 3200, 3000, 20, 0);
+    write_messages("a message alone", total - 200, 200, 1, 0);
+    sqlite3_stmt *size = prepared("SELECT (page_count - freelist_count) * 4096.0 FROM pragma_page_count, pragma_freelist_count");
+    if (sqlite3_step(size) == SQLITE_ROW) printf("  %-36s%10.0f bytes\n", "a message takes", sqlite3_column_double(size, 0) / total);
+    sqlite3_finalize(size);
+    char text[64];
+    write_word(0, text);
+    search("the most frequent word", search_word, text, 0);
+    search("the same in a quiet channel", search_word, text, 1);
+    int bytes = write_word(3, text);
+    text[bytes] = ' ';
+    write_word(5, text + bytes + 1);
+    search("a phrase", search_phrase, text, 0);
+    write_word(50000, text);
+    search("a rare word", search_word, text, 0);
+    text[2] = 0;
+    search("a prefix of two letters", search_prefix, text, 0);
+    write_messages("erasing one message", total / 3, 1, 1, 1);
+    write_messages("erasing a message, in steps of 256", 0, 256, 256, 1);
+    check(sqlite3_close(db));
+    remove(path);
 }
 
 int main(int count, char **arguments) {
-    if (count != 3) return fprintf(stderr, "usage: searchcost FILE.sqlite QUERIES < TEXTS\n"), 2;
-    read_queries(arguments[2]);
-    remove(arguments[1]);
-    void *vocabulary = NULL;
-    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
-#ifdef SEARCH_TOKENIZER
-    vocabulary = search_vocabulary_make();
-    if (vocabulary == NULL) exit(1);
-    search_vocabulary_note_whole(vocabulary);
-#endif
-    connect(arguments[1], vocabulary);
-    fill();
-    sqlite3 *writer = db;
-    // Searches have a connection of their own.
-    connect(arguments[1], vocabulary);
-    char pragma[64];
-    snprintf(pragma, sizeof pragma, "PRAGMA query_only = 1; PRAGMA cache_size = -%d", cache);
-    run(pragma);
-    sqlite3 *reader = db;
-    ask_all(", unmerged");
-    db = writer;
-    merge();
-    db = reader;
-    ask_all("");
-    sqlite3_close_v2(reader);
-    sqlite3_close_v2(writer);
+    total = count == 3 ? atoi(arguments[2]) : 0;
+    if (total < 5000) return fprintf(stderr, "usage: searchcost FILE MESSAGES, with at least 5000 messages\n"), 2;
+    check(search_memory_uncounted());
+    if ((sweep = search_sweep_make()) == NULL) return 1;
+    for (is_fts = 0; is_fts < 2; is_fts++) measure(arguments[1]);
+    search_sweep_free(sweep);
     return 0;
 }

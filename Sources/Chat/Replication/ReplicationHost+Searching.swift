@@ -58,6 +58,7 @@ extension ReplicationHost {
         for case let replica? in self.replicas where !replica.isLeaving {
             let lag = replica.projection.indexLag
             all.rows += lag.rows
+            all.rowsToMigrate += lag.rowsToMigrate
             if let since = lag.since { all.since = min(all.since ?? since, since) }
         }
         return all
@@ -68,6 +69,7 @@ extension ReplicationHost {
         self.indexLag.since.map { (ContinuousClock.now - $0) / .seconds(1) } ?? 0
     }
     package var indexLagRows: Int { self.indexLag.rows }
+    package var indexRowsToMigrate: Int { self.indexLag.rowsToMigrate }
 
     /// The index of some shard here waits for a calmer moment.
     package var isIndexDeferred: Bool {

@@ -1,11 +1,9 @@
 #include "search_fit.h"
 
-#include "search_places.h"
-
 #include <search_words.h>
 #include <stddef.h>
 
-// How well a text fits, from nothing but itself and what is looked for: `search_fit(search, roles, text)`.
+// How well a text fits, from nothing but itself and what is looked for.
 //
 //     of each wanted word    times / (times + 0.3 + words / 32); an eighth of it where the text has other forms only
 //     fit                    their mean; with several words 4/5 of it, and 1/5 the share of neighbours that stand side by side
@@ -26,12 +24,8 @@ static long long share(long long times, int length) {
     return times * 320 * one / (times * 320 + 96 + 10 * length);
 }
 
-static void fit(
-    const Fts5ExtensionApi *api, Fts5Context *row, sqlite3_context *result, int count, sqlite3_value **values
-) {
-    const char *roles = count > 0 ? (const char *)sqlite3_value_text(values[0]) : NULL;
-    const char *text = count > 1 ? (const char *)sqlite3_value_text(values[1]) : NULL;
-    int bytes = text == NULL ? 0 : sqlite3_value_bytes(values[1]);
+long long search_fit(const search_places *places, const char *roles, int length) {
+    if (length > length_max) length = length_max;
     Wanted words[words_max];
     int wanted = 0;
     for (const char *role = roles; role != NULL && *role != 0; role++) {
@@ -39,14 +33,8 @@ static void fit(
         if (*role == 'w') words[wanted++] = (Wanted){.last = -1, .end = -1};
         else if (*role == 'e') words[wanted - 1].has_exact = 1;
     }
-    search_places places;
-    int code = search_places_find(api, row, roles, text, bytes, &places);
-    if (code != SQLITE_OK) {
-        sqlite3_result_error_code(result, code);
-        return;
-    }
-    for (int number = 0; number < places.count; number++) {
-        const search_place *place = &places.all[number];
+    for (int number = 0; number < places->count; number++) {
+        const search_place *place = &places->all[number];
         if (place->wanted >= words_max) continue;
         Wanted *word = &words[place->wanted];
         if (place->is_exact) {
@@ -60,9 +48,6 @@ static void fit(
         word->end = place->word + place->words;
         if (place->wanted > 0 && words[place->wanted - 1].end == place->word) word->is_neighbour = 1;
     }
-    search_places_free(&places);
-    // Counted anew: kept beside each row, the counts would cost the index more than all searches.
-    int length = text == NULL ? 0 : search_words_count(text, bytes, length_max);
     long long sum = 0, pairs = 0;
     for (int number = 0; number < wanted; number++) {
         const Wanted *word = &words[number];
@@ -71,7 +56,24 @@ static void fit(
         pairs += word->is_neighbour;
     }
     long long mean = wanted == 0 ? 0 : sum / wanted;
-    sqlite3_result_int64(result, wanted < 2 ? mean : (4 * mean + pairs * one / (wanted - 1)) / 5);
+    return wanted < 2 ? mean : (4 * mean + pairs * one / (wanted - 1)) / 5;
+}
+
+static void fit(
+    const Fts5ExtensionApi *api, Fts5Context *row, sqlite3_context *result, int count, sqlite3_value **values
+) {
+    const char *roles = count > 0 ? (const char *)sqlite3_value_text(values[0]) : NULL;
+    const char *text = count > 1 ? (const char *)sqlite3_value_text(values[1]) : NULL;
+    int bytes = text == NULL ? 0 : sqlite3_value_bytes(values[1]);
+    search_places places;
+    int code = search_places_find(api, row, roles, text, bytes, &places);
+    if (code != SQLITE_OK) {
+        sqlite3_result_error_code(result, code);
+        return;
+    }
+    int length = text == NULL ? 0 : search_words_count(text, bytes, length_max);
+    sqlite3_result_int64(result, search_fit(&places, roles, length));
+    search_places_free(&places);
 }
 
 int search_fit_register(fts5_api *api, search_asked *asked) {

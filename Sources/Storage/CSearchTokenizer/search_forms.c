@@ -1,62 +1,37 @@
 #include "search_forms.h"
 
-#include "search_vocabulary.h"
-
 #include <search_words.h>
 #include <sqlite3.h>
 #include <string.h>
 
-enum { terms_max = 32, terms_bytes = 2048, stem_max = 64 };
-
-typedef struct {
-    const char *text;
-    int bytes;
-    /// The index may have it.
-    int is_known;
-    /// Words that have it as their stem are wanted too.
-    int is_stem;
-} Term;
-
-typedef struct {
-    const search_vocabulary *vocabulary;
-    int count, words, used;
-    Term all[terms_max];
-    char texts[terms_bytes];
-} Terms;
-
-static int add_term(void *context, int flags, const char *token, int bytes, int start, int end) {
+static int add_form(void *context, int flags, const char *token, int bytes, int start, int end) {
     (void)start, (void)end;
-    Terms *terms = context;
-    terms->words += !(flags & search_words_beside);
-    int is_known = search_vocabulary_may_have(terms->vocabulary, token, bytes), is_stem = token[0] == SEARCH_STEM;
-    // Where the index has none of them the first one is asked for.
-    if (!is_known && terms->count > 0) return 0;
+    search_forms *forms = context;
+    forms->words += !(flags & search_words_beside);
+    int is_stem = token[0] == SEARCH_STEM;
     token += is_stem;
     bytes -= is_stem;
-    for (Term *term = terms->all; term < terms->all + terms->count; term++) {
-        if (term->bytes != bytes || memcmp(term->text, token, (size_t)bytes) != 0) continue;
-        term->is_known = 1;
-        term->is_stem |= is_stem;
+    for (search_form *form = forms->all; form < forms->all + forms->count; form++) {
+        if (form->bytes != bytes || memcmp(form->text, token, (size_t)bytes) != 0) continue;
+        form->is_stem |= is_stem;
         return 0;
     }
-    if (terms->count == terms_max || bytes > terms_bytes - terms->used) return 0;
-    char *text = memcpy(terms->texts + terms->used, token, (size_t)bytes);
-    terms->used += bytes;
-    terms->all[terms->count++] = (Term){text, bytes, is_known, is_stem};
+    if (forms->count == search_forms_max || bytes > search_forms_bytes - forms->used) return 0;
+    char *text = memcpy(forms->texts + forms->used, token, (size_t)bytes);
+    forms->used += bytes;
+    forms->all[forms->count++] = (search_form){text, bytes, is_stem};
     return 0;
 }
 
-/// Whether some word of the index has this one as its stem.
-static int may_be_stem(const search_vocabulary *vocabulary, const Term *term) {
-    char stem[stem_max];
-    if (term->bytes >= stem_max) return 0;
-    stem[0] = SEARCH_STEM;
-    memcpy(stem + 1, term->text, (size_t)term->bytes);
-    return search_vocabulary_may_have(vocabulary, stem, term->bytes + 1);
+int search_forms_find(const char *word, int bytes, search_forms *forms) {
+    forms->count = forms->words = forms->used = 0;
+    search_words_cut(word, bytes, search_words_forms, forms, add_form);
+    return forms->words == 1;
 }
 
+// MARK: FTS5
+
 typedef struct {
-    const search_vocabulary *vocabulary;
     char *text;
     int bytes, room, is_out_of_memory;
     /// Most expressions need no more.
@@ -85,18 +60,14 @@ static const char in_texts[] = "text:";
 
 /// - Returns: how many phrases were written.
 static int write_forms(Writer *writer, const char *word, int bytes) {
-    Terms terms;
-    terms.vocabulary = writer->vocabulary;
-    terms.count = terms.words = terms.used = 0;
-    search_words_cut(word, bytes, search_words_forms, &terms, add_term);
-    if (terms.words != 1) return 0;
-    const Term *first = terms.all, *end = terms.all + terms.count;
-    if (!first->is_known && terms.count > 1) first++;
-    int count = (int)(end - first);
+    search_forms forms;
+    if (!search_forms_find(word, bytes, &forms)) return 0;
+    const search_form *first = forms.all, *end = forms.all + forms.count;
+    int count = forms.count;
     if (count > 1) write(writer, "(", 1);
-    for (const Term *term = first; term < end; term++) {
+    for (const search_form *term = first; term < end; term++) {
         if (term > first) write(writer, " OR ", 4);
-        if (!term->is_stem && may_be_stem(writer->vocabulary, term)) write(writer, in_texts, in_texts_bytes);
+        if (!term->is_stem) write(writer, in_texts, in_texts_bytes);
         static const char begin[] = {'"', SEARCH_TOKEN};
         write(writer, begin, sizeof begin);
         write(writer, term->text, term->bytes);
@@ -147,7 +118,6 @@ static void forms(sqlite3_context *result, int count, sqlite3_value **values) {
     search_asked *asked = sqlite3_user_data(result);
     asked->count = 0;
     Writer writer;
-    writer.vocabulary = asked->vocabulary;
     writer.text = writer.few;
     writer.room = sizeof writer.few;
     writer.bytes = writer.is_out_of_memory = 0;

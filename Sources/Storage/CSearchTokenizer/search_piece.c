@@ -1,7 +1,5 @@
 #include "search_piece.h"
 
-#include "search_places.h"
-
 #include <limits.h>
 #include <search_words.h>
 #include <stddef.h>
@@ -134,6 +132,25 @@ static int best_start(const search_places *places, const char *text, int bytes, 
     return best;
 }
 
+int search_piece(const search_places *places, const char *text, int bytes, char **shown) {
+    Piece piece = {.places = places, .to = INT_MAX, .text = text};
+    // To choose the best piece each place is held against each other one. Where there are many the first is as good: what
+    // shows it cuts the text there.
+    int words = places->count > places_max ? 0 : search_words_count(text, bytes, INT_MAX);
+    if (words > words_shown) {
+        piece.from = best_start(places, text, bytes, words);
+        if (piece.from + words_shown < words) piece.to = piece.from + words_shown - 1;
+    }
+    piece.out = sqlite3_str_new(NULL);
+    if (piece.from > 0) sqlite3_str_appendall(piece.out, "…");
+    do next_place(&piece);
+    while (piece.first < piece.from);
+    if (search_words_cut(text, bytes, search_words_exact, &piece, show_word) == 0) write_to(&piece, bytes, "");
+    int code = sqlite3_str_errcode(piece.out);
+    *shown = sqlite3_str_finish(piece.out);
+    return code;
+}
+
 static void show(
     const Fts5ExtensionApi *api, Fts5Context *row, sqlite3_context *result, int count, sqlite3_value **values
 ) {
@@ -142,27 +159,10 @@ static void show(
     if (text == NULL) return;
     int bytes = sqlite3_value_bytes(values[1]);
     search_places places;
+    char *shown = NULL;
     int code = search_places_find(api, row, roles, text, bytes, &places);
-    if (code != SQLITE_OK) {
-        sqlite3_result_error_code(result, code);
-        return;
-    }
-    Piece piece = {.places = &places, .to = INT_MAX, .text = text};
-    // To choose the best piece each place is held against each other one. Where there are many the first is as good: what
-    // shows it cuts the text there.
-    int words = places.count > places_max ? 0 : search_words_count(text, bytes, INT_MAX);
-    if (words > words_shown) {
-        piece.from = best_start(&places, text, bytes, words);
-        if (piece.from + words_shown < words) piece.to = piece.from + words_shown - 1;
-    }
-    piece.out = sqlite3_str_new(NULL);
-    if (piece.from > 0) sqlite3_str_appendall(piece.out, "…");
-    do next_place(&piece);
-    while (piece.first < piece.from);
-    if (search_words_cut(text, bytes, search_words_exact, &piece, show_word) == 0) write_to(&piece, bytes, "");
+    if (code == SQLITE_OK) code = search_piece(&places, text, bytes, &shown);
     search_places_free(&places);
-    code = sqlite3_str_errcode(piece.out);
-    char *shown = sqlite3_str_finish(piece.out);
     if (code != SQLITE_OK) sqlite3_free(shown), sqlite3_result_error_code(result, code);
     else sqlite3_result_text(result, shown == NULL ? "" : shown, -1, shown == NULL ? SQLITE_STATIC : sqlite3_free);
 }

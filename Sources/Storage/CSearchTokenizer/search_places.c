@@ -27,6 +27,10 @@ static int compare(const void *left, const void *right) {
     return a->word != b->word ? a->word - b->word : a->wanted - b->wanted;
 }
 
+void search_places_sort(search_places *places) {
+    if (places->count > 1) qsort(places->all, (size_t)places->count, sizeof *places->all, compare);
+}
+
 int search_places_find(
     const Fts5ExtensionApi *api, Fts5Context *row, const char *roles, const char *text, int bytes, search_places *places
 ) {
@@ -64,7 +68,7 @@ int search_places_find(
     if (stems < 0) return SQLITE_OK;
     Stems found = {places->all + stems, places->all + places->count, -1, 0};
     search_words_cut(text, bytes, search_words_document, &found, find_stem);
-    if (places->count > 1) qsort(places->all, (size_t)places->count, sizeof *places->all, compare);
+    search_places_sort(places);
     return SQLITE_OK;
 }
 

@@ -24,6 +24,10 @@ typedef struct {
     search_place few[search_places_few];
 } search_places;
 
+void search_places_sort(search_places *places);
+
+/// Finds the places in a row of FTS5.
+///
 /// - Parameters:
 ///   - roles: a letter for each phrase of the expression that is wanted: `w` begins a wanted word, `e` is the one before in
 ///     its exact form. The expression is what `search_forms` was asked for last.

@@ -3,7 +3,6 @@
 #include "search_fit.h"
 #include "search_forms.h"
 #include "search_piece.h"
-#include "search_vocabulary.h"
 
 #include <search_words.h>
 #include <sqlite3.h>
@@ -15,7 +14,6 @@
 
 /// Of one table of one connection.
 typedef struct {
-    search_vocabulary *vocabulary;
     /// Those of the text that was cut last, for the next column: each behind its length.
     char *stems;
     int used, room;
@@ -45,7 +43,6 @@ static int keep_stem(Tokenizer *tokenizer, const char *stem, int bytes) {
 
 static int write_token(void *context, int flags, const char *token, int bytes, int start, int end) {
     const Taker *taker = context;
-    search_vocabulary_add(taker->tokenizer->vocabulary, token, bytes);
     if (token[0] == SEARCH_STEM) return keep_stem(taker->tokenizer, token + 1, bytes - 1);
     return taker->token(taker->context, flags, token, bytes, start, end);
 }
@@ -84,15 +81,15 @@ static void destroy(Fts5Tokenizer *any) {
 }
 
 static int create(void *context, const char **arguments, int count, Fts5Tokenizer **out) {
-    (void)arguments, (void)count;
+    (void)context, (void)arguments, (void)count;
     Tokenizer *tokenizer = sqlite3_malloc(sizeof *tokenizer);
     if (tokenizer == NULL) return SQLITE_NOMEM;
-    *tokenizer = (Tokenizer){.vocabulary = context};
+    *tokenizer = (Tokenizer){0};
     *out = (Fts5Tokenizer *)tokenizer;
     return SQLITE_OK;
 }
 
-int search_tokenizer_register(void *connection, search_vocabulary *vocabulary) {
+int search_tokenizer_register(void *connection) {
     sqlite3_stmt *statement = NULL;
     fts5_api *api = NULL;
     int code = sqlite3_prepare_v2(connection, "SELECT fts5(?1)", -1, &statement, NULL);
@@ -107,11 +104,11 @@ int search_tokenizer_register(void *connection, search_vocabulary *vocabulary) {
     // Older files name one of the others. SQLite opens a table before it drops it.
     static const char *const names[] = {SEARCH_TOKENIZER, "words_v3", "words_v2", "cjk61_v1"};
     for (size_t name = 0; name < sizeof names / sizeof names[0] && code == SQLITE_OK; name++)
-        code = api->xCreateTokenizer(api, names[name], vocabulary, &tokenizer, NULL);
+        code = api->xCreateTokenizer(api, names[name], NULL, &tokenizer, NULL);
     if (code != SQLITE_OK) return code;
     search_asked *asked = sqlite3_malloc(sizeof *asked);
     if (asked == NULL) return SQLITE_NOMEM;
-    *asked = (search_asked){.vocabulary = vocabulary};
+    *asked = (search_asked){0};
     // Frees it where it fails.
     code = search_forms_register(connection, asked);
     if (code == SQLITE_OK) code = search_piece_register(api, asked);

@@ -48,6 +48,7 @@ extension RowBatch {
         case .clear(let kind, let prefix):
             try db.cachedStatement(sql: "DELETE FROM item WHERE kind = ? AND key >= ? AND key < ?")
                 .execute(arguments: [Int64(kind.rawValue), Data(prefix), Data(ItemKey.end(of: prefix))])
+            if kind == .fileText { try SearchTodo.note(.logHoldsErased, db) }
         case .put, .delete, .event, .keep, .drop: break
         }
     }

@@ -25,6 +25,7 @@ struct RowBatch {
 
     /// - Throws: `RowBatchError.repeatedEvent` when two changes are the same event; whatever SQLite throws.
     mutating func write(_ rows: QueuedRows, to db: Database) throws {
+        try self.saveFormerTexts(rows.others, db)
         // A record may change often in one batch (the clock does with every entry): its last value is enough.
         var lastChange: [Place: Int] = [:]
         var lastItem: [ItemPlace: Int] = [:]
@@ -114,20 +115,20 @@ struct RowBatch {
     private mutating func noteTouched(_ changes: [RowChange], _ db: Database) throws {
         for change in changes {
             switch change {
-            case .put(.messageState, let key, _), .delete(.messageState, let key), .put(.reaction, let key, _),
-                .delete(.reaction, let key), .keep(.messageText, let key, _), .drop(.messageText, let key):
+            case .put(.reaction, let key, _), .delete(.reaction, let key):
                 guard let message = ItemKey.message(key), let number = self.channelNumbers[message.channel] else {
                     continue
                 }
                 try self.noteSearchable(EventRow.id(number, message.seq), count: 1, db)
-            case .erase(let channel, let seqs):
-                guard let number = self.channelNumbers[channel], let seq = seqs.first else { continue }
-                try self.noteSearchable(EventRow.id(number, seq), count: 1, db)
             case .trim(let channel, let through):
                 guard let number = self.channelNumbers[channel] else { continue }
                 try SearchTodo.noteTrimmed(number, through: through, db)
                 self.wantsIndexing = true
-            case .put, .delete, .keep, .drop, .clear, .eraseFile, .event: break
+            case .put, .delete, .keep, .drop, .clear, .erase, .eraseFile, .event:
+                guard let (channel, seqs) = change.changedTexts, let number = self.channelNumbers[channel] else {
+                    continue
+                }
+                try self.noteSearchable(EventRow.id(number, seqs.lowerBound), count: 1, db)
             }
         }
     }

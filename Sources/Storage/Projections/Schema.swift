@@ -1,4 +1,3 @@
-import CSearchTokenizer
 import ChatMachine
 import ChatModel
 import ClusterModel
@@ -61,47 +60,10 @@ enum Schema {
             // Where messages stand whose rows in the index may not be true any more: channel number << 32 | seq of the
             // first, and how many. What stands below zero says `SearchTodo`.
             try db.execute(sql: "CREATE TABLE search_todo (place INTEGER PRIMARY KEY, count INTEGER NOT NULL)")
-            // id grows with time, see `SearchRow`; has: 1 link, 2 file, 4 pin, 8 reaction. The text is the index's own
-            // copy: it has to be told what it forgets.
-            try db.execute(
-                sql: """
-                    CREATE TABLE searchable (
-                        id INTEGER PRIMARY KEY,
-                        place INTEGER NOT NULL UNIQUE,
-                        author BLOB NOT NULL,
-                        has INTEGER NOT NULL,
-                        text TEXT NOT NULL
-                    )
-                    """)
-            try Self.makeIndex(db)
+            try SearchLayout.create(db)
             try db.execute(sql: "PRAGMA user_version = 3")
         }
         return migrator
-    }
-
-    /// Without texts, which `searchable` has, and without the number of words of each, which would be a tenth of the work of
-    /// indexing it. Its rows are the negative ids of `searchable`: searches want the newest first, and FTS5 reads the
-    /// beginning of a list sooner than its end. The second column has the stems of words that are no stems themselves.
-    private static let indexForm = "text, stems, content='', tokenize='\(SEARCH_TOKENIZER)', columnsize=0"
-
-    /// Two segments of one size become one when searches pay for it, see `SegmentDemand`. While texts are written SQLite waits
-    /// for four: more would save little there, and leave searches more segments to look into.
-    private static func makeIndex(_ db: Database) throws {
-        try db.execute(
-            sql: """
-                CREATE VIRTUAL TABLE search USING fts5(\(Self.indexForm));
-                INSERT INTO search (search, rank) VALUES ('usermerge', 2)
-                """)
-    }
-
-    /// Gives a file whose index has an older form an empty one, to be filled like one that an operator has made anew. The
-    /// file keeps its version: all else in it is as it was.
-    static func renewIndex(_ db: Database) throws {
-        let made = try String.fetchOne(db, sql: "SELECT sql FROM sqlite_schema WHERE name = 'search'")
-        guard made?.contains(Self.indexForm) != true else { return }
-        try db.execute(sql: "DROP TABLE IF EXISTS search; DELETE FROM searchable")
-        try Self.makeIndex(db)
-        try SearchTodo.noteEverything(db)
     }
 }
 

@@ -37,40 +37,7 @@ extension ShardProjection {
     /// Nearly always there is nothing left to do: steps follow every write.
     private func indexWhatWasErased() throws(ProjectionError) {
         guard self.isIndexBehind, try self.maintain({ db in try SearchTodo.has(.logHoldsErased, db) }) else { return }
-        for _ in 0..<Self.tidyStepsMax where try self.indexStep().isBehind == false { return }
-    }
-
-    /// Words of deleted messages stand in the index's older segments until those are merged into one: SQLite's FTS5,
-    /// section 6.6.
-    ///
-    /// - Parameters:
-    ///   - pages: written by each step, about.
-    ///   - between: called between steps, for tests.
-    /// - Returns: how many steps it took. Beside writes that never end there is always something to merge: what took many more
-    ///   steps than the file has pages goes on the next time.
-    @discardableResult
-    func forgetErasedWords(pages: Int, between: () throws -> Void = {}) throws -> Int {
-        var steps = 0
-        // On the writer: a shard that nobody reads needs no reader for this. Without a change nothing is written.
-        let (found, stepsMax) = try self.maintain { db in
-            let pagesOfAll = try Int.fetchOne(db, sql: "PRAGMA page_count") ?? 0
-            return (try SearchTodo.count(of: .indexHoldsErased, db), 16 + 2 * pagesOfAll / max(pages, 1))
-        }
-        guard let noted = found else { return 0 }
-        var hasWork = true
-        while hasWork {
-            guard steps < stepsMax else { return steps }
-            hasWork = try self.mergeSegments(pages: pages, isFirst: steps == 0)
-            steps += 1
-            try between()
-        }
-        try self.change { db in
-            try SearchTodo.note(.logHoldsErased, db)
-            // What was erased meanwhile may stand in segments that were not there at the first step: the next time.
-            guard try SearchTodo.count(of: .indexHoldsErased, db) == noted else { return }
-            try SearchTodo.remove(.indexHoldsErased, db)
-        }
-        return steps
+        for _ in 0..<Self.tidyStepsMax where try !self.indexStep() { return }
     }
 
     /// What was trimmed or erased leaves free pages. A few are kept for what comes next.

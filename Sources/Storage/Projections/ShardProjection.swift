@@ -21,8 +21,7 @@ package final class ShardProjection: Sendable {
     private let readerSlot = Mutex<DatabaseQueue?>(nil)
     private let searcherSlot = Mutex<DatabaseQueue?>(nil)
     let state: Mutex<State>
-    let segmentDemand = Mutex(SegmentDemand())
-    let vocabulary: SearchVocabulary
+    let postingsSweep = PostingsSweep()
 
     struct State {
         var isClosed = false
@@ -34,6 +33,9 @@ package final class ShardProjection: Sendable {
         /// The index may lag behind what has been written, or hold what has been trimmed.
         var wantsIndexing: Bool
         var indexLag = IndexLag()
+        /// See `SearchMigration.rowsLeft`.
+        var rowsToMigrate: Int
+        var wasIndexInconsistent = false
         var hasChecksums: Bool
         /// Known once the machine has been loaded.
         var gaps: [HistoryGap] = []
@@ -46,11 +48,8 @@ package final class ShardProjection: Sendable {
     /// How long a connection waits for another one's lock.
     static let busyMilliseconds = 5_000
 
-    private init(
-        shard: ShardID, path: String, writer: DatabaseQueue, _ vocabulary: SearchVocabulary, state: sending State
-    ) {
+    private init(shard: ShardID, path: String, writer: DatabaseQueue, state: sending State) {
         self.shard = shard
-        self.vocabulary = vocabulary
         self.path = path
         self.writer = Mutex(writer)
         self.state = Mutex(state)
@@ -63,12 +62,11 @@ package final class ShardProjection: Sendable {
         path: String, shard: ShardID, checksums: Bool = false
     ) throws(ProjectionError) -> ShardProjection {
         do {
-            let vocabulary = SearchVocabulary()
             let isNew = try !FileWork.exists(path) || FileWork.length(path) == 0
             if !isNew { try Self.dropStaleWAL(of: path) }
             let writer = try DatabaseQueue(
                 path: path,
-                configuration: Self.configuration(isReader: false, checksums: checksums && isNew, vocabulary))
+                configuration: Self.configuration(isReader: false, checksums: checksums && isNew))
             let version = try writer.read { try Int.fetchOne($0, sql: "PRAGMA user_version") ?? 0 }
             guard version <= Schema.version else { throw ProjectionError.unknownSchema(path: path, version: version) }
             // The first release made a file in three steps: one that was cut short holds nothing that the log has not.
@@ -76,12 +74,8 @@ package final class ShardProjection: Sendable {
                 throw ProjectionError.corrupt(path: path, detail: "tables are missing")
             }
             if version == 0 { try Schema.migrator.migrate(writer) }
-            let state = try writer.write { db in
-                try Schema.renewIndex(db)
-                if try SearchIndex.isEmpty(db) { vocabulary.noteWhole() }
-                return try Self.readState(db, shard, path)
-            }
-            return ShardProjection(shard: shard, path: path, writer: writer, vocabulary, state: state)
+            let state = try writer.write { try Self.readState($0, shard, path) }
+            return ShardProjection(shard: shard, path: path, writer: writer, state: state)
         } catch {
             throw ProjectionError(error, path: path)
         }
@@ -101,10 +95,7 @@ package final class ShardProjection: Sendable {
         guard verdict == "ok" else { throw ProjectionError.corrupt(path: path, detail: "SQLite's WAL is damaged") }
     }
 
-    /// - Parameter vocabulary: of the file's index, where several connections search and write it.
-    static func configuration(
-        isReader: Bool, checksums: Bool = false, _ vocabulary: SearchVocabulary = SearchVocabulary()
-    ) -> Configuration {
+    static func configuration(isReader: Bool, checksums: Bool = false) -> Configuration {
         _ = Self.sqliteSetup
         var configuration = Configuration()
         configuration.readonly = isReader
@@ -113,8 +104,8 @@ package final class ShardProjection: Sendable {
         configuration.prepareDatabase { db in
             if checksums { try db.enableChecksums() }
             // A power loss may cost the last transactions, never the file: the log has them.
-            // A step of the index writes some hundred pages: with less room it writes some of them twice. A search looks up
-            // some forms of each word in some segments, two pages each.
+            // A step of the index writes some hundred pages: with less room it writes some of them twice. A search reads a few
+            // pages for each word and level.
             try db.execute(sql: "PRAGMA synchronous = NORMAL; PRAGMA cache_size = -\(isReader ? 512 : 2_048)")
             if !isReader {
                 // 8 MiB: a page that changes often goes to the file once.
@@ -123,7 +114,7 @@ package final class ShardProjection: Sendable {
                 // A file that has tables already has made its choice: see `open`.
                 try db.execute(sql: "PRAGMA secure_delete = ON; PRAGMA auto_vacuum = INCREMENTAL")
             }
-            try SearchIndex.register(on: db, vocabulary)
+            try SearchIndex.register(on: db)
         }
         return configuration
     }
@@ -142,11 +133,13 @@ package final class ShardProjection: Sendable {
         let (owner, applied, hash) = try Self.readMark(db, path)
         guard owner == shard else { throw ProjectionError.wrongShard(path: path, found: owner.rawValue) }
         try StoredPages.makeTables(db)
+        try SearchLayout.upgrade(db)
         let unseen = try SearchTodo.rows(db)
         return State(
             appliedIndex: applied, stateHash: hash, durableIndex: .zero,
             channelNumbers: try Self.readChannelNumbers(db), wantsIndexing: try SearchTodo.next(db) != nil,
-            indexLag: IndexLag(rows: unseen, since: unseen > 0 ? .now : nil), hasChecksums: db.hasChecksums)
+            indexLag: IndexLag(rows: unseen, since: unseen > 0 ? .now : nil),
+            rowsToMigrate: try SearchMigration.rowsLeft(db), hasChecksums: db.hasChecksums)
     }
 
     static func readChannelNumbers(_ db: Database) throws -> [ChannelID: Int64] {
@@ -286,11 +279,12 @@ package final class ShardProjection: Sendable {
                         try FileWork.rename(other, to: self.path)
                     }
                     writer = try DatabaseQueue(
-                        path: self.path, configuration: Self.configuration(isReader: false, self.vocabulary))
+                        path: self.path, configuration: Self.configuration(isReader: false))
                     let found = try writer.write { try Self.readState($0, self.shard, self.path) }
                     self.state.withLock { state in
                         (state.hasChecksums, state.channelNumbers) = (found.hasChecksums, found.channelNumbers)
                         (state.wantsIndexing, state.indexLag) = (found.wantsIndexing, found.indexLag)
+                        state.rowsToMigrate = found.rowsToMigrate
                     }
                     try renamed.get()
                 }
@@ -311,11 +305,19 @@ package final class ShardProjection: Sendable {
     var channelNumbers: [ChannelID: Int64] { self.state.withLock { $0.channelNumbers } }
 
     /// Whether there is something for `index` to do.
-    package var wantsIndexing: Bool { self.isIndexBehind || self.searchesWantWork }
+    package var wantsIndexing: Bool {
+        self.state.withLock { $0.wantsIndexing || $0.rowsToMigrate > 0 || $0.wasIndexInconsistent }
+    }
     /// Whether the index lacks something, or has what has been trimmed.
     var isIndexBehind: Bool { self.state.withLock { $0.wantsIndexing } }
     /// How far the index is behind what has been written.
-    package var indexLag: IndexLag { self.state.withLock { $0.indexLag } }
+    package var indexLag: IndexLag {
+        self.state.withLock { state in
+            var lag = state.indexLag
+            lag.rowsToMigrate = state.rowsToMigrate
+            return lag
+        }
+    }
 
     // Only on the writer, which says who came last.
 
@@ -333,7 +335,6 @@ package final class ShardProjection: Sendable {
     ///   - isBehind: whether messages are left.
     ///   - isMore: whether anything is.
     func noteIndexed(rows: Int, isBehind: Bool, isMore: Bool) {
-        self.segmentDemand.withLock { $0.noteChange() }
         self.state.withLock { state in
             state.wantsIndexing = isMore
             // What is noted twice is looked at once: the count is put right when nothing is left.
@@ -371,7 +372,7 @@ package final class ShardProjection: Sendable {
                 let reader =
                     try queue
                     ?? DatabaseQueue(
-                        path: self.path, configuration: Self.configuration(isReader: true, self.vocabulary))
+                        path: self.path, configuration: Self.configuration(isReader: true))
                 queue = reader
                 return Unlocked(value: try reader.read(body))
             }.value

@@ -150,7 +150,8 @@ import Testing
         #expect(try projection.read { try Int.fetchOne($0, sql: "SELECT last_seq FROM channel") } == count + 1)
         _ = try self.digest(projection)
         while try projection.index() {}
-        #expect(try projection.termsThatDiffer() == 0)
+        #expect(try projection.count(of: "search_entry") == count)
+        #expect(try projection.isIndexExact())
     }
 
     @Test func `neither a snapshot nor a base copies damage`() throws {

@@ -2,7 +2,6 @@ import ChatMachine
 import ChatModel
 import ClusterModel
 import Foundation
-import GRDB
 import Placement
 
 @testable import Projections
@@ -18,8 +17,10 @@ final class Folder {
     var file: String { self.path + "/0001.sqlite" }
 
     /// A shard with one channel whose messages are these texts, from seq 2 on.
-    func shard(_ texts: [String], _ file: String? = nil) throws -> Shard {
-        var shard = try Shard(file ?? self.file)
+    ///
+    /// - Parameter checksums: without them the file has the search index of earlier releases.
+    func shard(_ texts: [String], _ file: String? = nil, checksums: Bool = true) throws -> Shard {
+        var shard = try Shard(file ?? self.file, checksums: checksums)
         shard.apply(
             CreateNamedChannel(
                 NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1)))
@@ -44,8 +45,8 @@ struct Shard {
     var index = LogIndex.zero
     var pending: [RowChange] = []
 
-    init(_ file: String) throws {
-        self.projection = try ShardProjection.open(path: file, shard: ShardID(1))
+    init(_ file: String, checksums: Bool = false) throws {
+        self.projection = try ShardProjection.open(path: file, shard: ShardID(1), checksums: checksums)
         self.machine = ShardMachine(shard: ShardID(1), map: ShardMap(shardCount: 1))
         try self.projection.load(into: &self.machine)
         self.index = self.projection.appliedIndex
@@ -92,29 +93,4 @@ struct Shard {
 extension ShardProjection {
     /// Does to the file what only a fault would.
     func damage(_ sql: String) throws { try self.execute(sql) }
-}
-
-extension ShardProjection {
-    /// How many places of words an index made at once of the same texts has otherwise. Leaves its tables in the file.
-    func termsThatDiffer() throws -> Int? {
-        try self.change { db in
-            try db.execute(sql: "INSERT INTO search (search) VALUES ('integrity-check')")
-            let made = try String.fetchOne(db, sql: "SELECT sql FROM sqlite_schema WHERE name = 'search'") ?? ""
-            try db.execute(
-                sql: """
-                    \(made.replacingOccurrences(of: "TABLE search ", with: "TABLE whole "));
-                    INSERT INTO whole (rowid, text, stems) SELECT -id, text, char(1) FROM searchable ORDER BY id DESC;
-                    CREATE VIRTUAL TABLE grown_terms USING fts5vocab(search, instance);
-                    CREATE VIRTUAL TABLE whole_terms USING fts5vocab(whole, instance);
-                    """)
-            return try Int.fetchOne(
-                db,
-                sql: """
-                    WITH grown AS (SELECT term, doc, col, "offset" FROM grown_terms),
-                        whole AS (SELECT term, doc, col, "offset" FROM whole_terms)
-                    SELECT (SELECT count(*) FROM (SELECT * FROM grown EXCEPT SELECT * FROM whole))
-                        + (SELECT count(*) FROM (SELECT * FROM whole EXCEPT SELECT * FROM grown))
-                    """)
-        }
-    }
 }

@@ -177,13 +177,13 @@ import Testing
             // Some have no word at all.
             #expect(hits.contains(UInt64(place + 2)) || hits.isEmpty, "\(text.debugDescription)")
         }
-        #expect(try shard.projection.termsThatDiffer() == 0)
+        #expect(try shard.projection.isIndexExact())
     }
 
     @Test(arguments: ["cjk61_v1", "words_v2", "words_v3"])
     func `an index of an older form is made anew when its file is opened`(tokenizer: String) throws {
         let texts = ["Łódź 🎉", "deployed", "C++"]
-        let shard = try self.folder.shard(texts)
+        let shard = try self.folder.shard(texts, checksums: false)
         while try shard.projection.index() {}
         try shard.projection.execute(
             """

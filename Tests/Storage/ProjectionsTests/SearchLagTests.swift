@@ -68,8 +68,7 @@ import Testing
         #expect(shard.projection.wantsIndexing, "the index forgets what was trimmed by and by")
         #expect(self.seqs(try shard.projection.answer(self.search("ash")))?.count == 101)
         while try shard.projection.index() {}
-        let left = try shard.projection.read { db in try Int.fetchOne(db, sql: "SELECT count(*) FROM searchable") }
-        #expect(left == 102)
+        #expect(try shard.projection.count(of: "search_entry") == 102)
     }
 
     @Test func `a search beside a step of the index misses nothing`() throws {
@@ -140,7 +139,7 @@ import Testing
         }
         await #expect(processExitsWith: .signal(SIGKILL)) {
             Failpoints.install { _, _ in kill(getpid(), SIGKILL) }
-            var shard = try Shard(SearchLagTests.crashFile(getppid()))
+            var shard = try Shard(SearchLagTests.crashFile(getppid()), checksums: true)
             shard.apply(
                 CreateNamedChannel(
                     NewChannel(id: general, name: "general", folded: "general", type: .public, topic: ""), by: actor(1))
@@ -157,18 +156,16 @@ import Testing
         let shard = try Shard(file)
         #expect(shard.projection.wantsIndexing && shard.projection.indexLag.rows > 0)
         #expect(self.seqs(try shard.projection.answer(self.search("cedar")))?.count == 200)
-        let indexed = try shard.projection.read { db in
-            try Int.fetchOne(db, sql: "SELECT count(*) FROM search WHERE search MATCH 'maple OR cedar'")
-        }
-        #expect(indexed == SearchIndex.stepMax + 84)
+        #expect(try shard.projection.count(of: "search_entry") == SearchIndex.stepMax + 84)
         #expect(shard.projection.indexLag == IndexLag() && !shard.projection.wantsIndexing)
     }
 
     // MARK: Erased
 
-    @Test(arguments: [true, false])
-    func `words of a deleted message are in no file after a checkpoint`(isIndexedBefore: Bool) throws {
-        var shard = try self.folder.shard(["one before", "the qxqsecretzvz was here", "one behind"])
+    @Test(arguments: [true, false], [true, false])
+    func `words of a deleted message are in no file after a checkpoint`(isIndexedBefore: Bool, checksums: Bool) throws {
+        var shard = try self.folder.shard(
+            ["one before", "the qxqsecretzvz was here", "one behind"], checksums: checksums)
         let message = MessageID(channel: general, seq: 3)
         for (version, text) in [(5, "edited qxqotherzvz"), (6, "edited qxqthirdzvz")] as [(UInt64, String)] {
             let snapshot = MessageSnapshot(
@@ -206,9 +203,9 @@ import Testing
         #expect(try self.logSize() == 0)
     }
 
-    @Test func `words are forgotten in small steps, and those of a message that goes meanwhile the next time`() throws {
+    @Test func `FTS5 forgets words in small steps, and those of a message that goes meanwhile the next time`() throws {
         var shard = try self.folder.shard(
-            (0..<6_000).map { "word\($0) word\($0 * 7 % 5_000) and more" } + ["qxqfirstzvz"])
+            (0..<6_000).map { "word\($0) word\($0 * 7 % 5_000) and more" } + ["qxqfirstzvz"], checksums: false)
         while try shard.projection.index() {}
         shard.post("qxqsecondzvz")
         try shard.write()
@@ -240,12 +237,5 @@ import Testing
 
     private func logSize() throws -> Int { try Data(contentsOf: URL(fileURLWithPath: self.folder.file + "-wal")).count }
 
-    /// Whether these bytes stand anywhere in the projection's files.
-    private func holds(_ word: String) throws -> Bool {
-        try ["", "-wal"].contains { suffix in
-            let path = self.folder.file + suffix
-            guard FileManager.default.fileExists(atPath: path) else { return false }
-            return try Data(contentsOf: URL(fileURLWithPath: path)).range(of: Data(word.utf8)) != nil
-        }
-    }
+    private func holds(_ word: String) throws -> Bool { try Folder.holds(word, in: self.folder.file) }
 }

@@ -111,7 +111,7 @@ import Testing
         }
         #expect(try self.hits(shard, self.request("alder", order: .newest)).isEmpty)
         let asked = statements
-        #expect(asked.contains { $0.contains("search MATCH") })
+        #expect(asked.contains { $0.contains("FROM search_key") })
         #expect(!asked.contains { $0.contains("FROM run") || $0.contains("FROM item") || $0.contains("FROM record") })
         // And what is found reads the runs of its page.
         #expect(try self.hits(shard, self.request("birch", order: .newest, limit: 1)).count == 1)

@@ -168,10 +168,8 @@ import Testing
         #expect(try self.seqs(shard, .word("words")) == [])
         try shard.projection.tidy()
         _ = try shard.projection.checkpoint()
-        let left = try shard.projection.read { db in
-            try String.fetchAll(db, sql: "SELECT text FROM searchable")
-        }
-        #expect(left == ["other"])
+        #expect(try shard.projection.count(of: "search_entry") == 1)
+        #expect(try shard.projection.count(of: "search_former") == 0)
     }
 
     @Test func `what is trimmed is not found`() throws {

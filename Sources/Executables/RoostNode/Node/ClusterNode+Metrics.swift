@@ -62,6 +62,11 @@ extension ClusterNode {
         ) {
             $0.indexLagSeconds
         }
+        onLoop(
+            "roost_search_migration_rows", "Events left to index in the migration of the search index after an upgrade."
+        ) {
+            Double($0.indexRowsToMigrate)
+        }
         onLoop("roost_search_deferring", "1 while search indexing is deferred because the node is CPU-starved.") {
             $0.isIndexDeferred ? 1 : 0
         }

@@ -1,8 +1,7 @@
 #ifndef SEARCH_TOKENIZER_H
 #define SEARCH_TOKENIZER_H
 
-/// The tokenizer's name in FTS5. Tables name the one they were made with; other rules need another name, and then every file
-/// makes its index anew (`Schema.renewIndex`).
+/// The tokenizer's name in FTS5, which indexes the files of data versions before 5. `search_postings.h` is the current index.
 #define SEARCH_TOKENIZER "words_v4"
 
 /// The first byte of a phrase of one word says what is meant by it. None stands in a text that is indexed.
@@ -19,32 +18,13 @@ enum {
     SEARCH_TOKEN = 4,
 };
 
-/// Which words the texts of an index have: a search asks for no form of a word that none of them has. Connections to
-/// one file share it. Any thread.
-typedef struct search_vocabulary search_vocabulary;
-
-/// - Returns: an empty one, or NULL where there is no memory.
-search_vocabulary *search_vocabulary_make(void);
-/// Behind the last connection that has it.
-void search_vocabulary_free(search_vocabulary *vocabulary);
-
-/// Learns the next `terms` of an index that was there before it, outside of any transaction.
-/// Behind the last of them it is whole. One caller at a time.
-///
-/// Returns SQLITE_OK, or SQLite's error code.
-int search_vocabulary_learn(search_vocabulary *vocabulary, void *connection, int terms);
-
-/// It learns what is written through it, and is believed once it is whole: when the index is empty, or was learnt.
-void search_vocabulary_note_whole(search_vocabulary *vocabulary);
-int search_vocabulary_is_whole(const search_vocabulary *vocabulary);
-
 /// Registers the tokenizer `words_v4` of FTS5 with one connection (`sqlite3 *`), which cuts texts as search_words.h
 /// says, for tables with the columns `text` and `stems`. And functions: `search_forms(expression)`, what the index is asked
 /// for (see search_forms.h); `search_fit(table, roles, text)`, how well a row fits,
 /// 0 to 1,000,000 (see search_fit.h); `search_piece(table, roles, text)`, which shows what was found (see search_piece.h).
 ///
 /// - Returns: SQLITE_OK, or SQLite's error code; SQLITE_ERROR where FTS5 is missing.
-int search_tokenizer_register(void *connection, search_vocabulary *vocabulary);
+int search_tokenizer_register(void *connection);
 
 /// From now on statements of the connection fail with SQLITE_INTERRUPT once `deadline` (nanoseconds of
 /// CLOCK_MONOTONIC) has passed. The pointer must stay good until it is taken back with NULL.

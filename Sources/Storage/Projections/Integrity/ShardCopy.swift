@@ -11,7 +11,6 @@ struct ShardCopy {
 
     /// The tables that hold the shard's state. All others derive from them.
     static let stateTables: [String] = ["mark", "channel", "record", "item", "run"]
-    static let searchTables: [String] = ["search_todo", "searchable", "search_config", "search_data", "search_idx"]
 
     /// Blocks, but the source's writer goes on. The new file is not synced, and is removed after a failure.
     ///
@@ -37,6 +36,8 @@ struct ShardCopy {
                 let writer = try DatabaseQueue(path: copyPath, configuration: configuration)
                 try Schema.migrator.migrate(writer)
                 try writer.write(StoredPages.makeTables)
+                // The source's index answers until `SearchMigration` has replaced it.
+                if addingChecksums { try writer.write(LegacyIndex.create) }
                 let value: Value = try writer.write { try fill(ShardCopy(source: source, target: $0)) }
                 try writer.close()
                 return value

@@ -48,7 +48,7 @@ extension ShardProjection {
 
     private func copyWithChecksums(to path: String) throws {
         try ShardCopy.make(of: self.path, at: path, addingChecksums: true) { copy in
-            try copy.copy(ShardCopy.stateTables + ShardCopy.searchTables)
+            try copy.copy(ShardCopy.stateTables + ["search_todo"] + LegacyIndex.tables)
             try copy.target.execute(
                 sql: """
                     UPDATE channel SET last_seq = coalesce((

@@ -7,6 +7,8 @@ package struct IndexLag: Sendable, Hashable {
     package var rows: Int
     /// When the index last had everything; nil while it has. Nothing that waits is older.
     package var since: ContinuousClock.Instant?
+    /// Events that the migration to the current layout has still to index. Searches do not wait for them.
+    package var rowsToMigrate = 0
 
     package init(rows: Int = 0, since: ContinuousClock.Instant? = nil) {
         self.rows = rows
@@ -21,12 +23,16 @@ package struct IndexLag: Sendable, Hashable {
 /// read again before it is shown.
 enum SearchTodo {
     enum Mark: Int64 {
-        /// Words of deleted messages stand in older parts of the index, until those are merged.
+        /// FTS5's tables hold words of deleted messages, until they are merged or dropped.
         case indexHoldsErased = -1
         /// The index was emptied to be built anew: it has not been whole since.
         case isRebuilding = -2
         /// Erased texts stand in the file's log, until that is emptied.
         case logHoldsErased = -3
+        /// Its count is the `SearchLayout`.
+        case layout = -4
+        /// Its count is the place up to which `SearchMigration` has indexed the history.
+        case migratedBelow = -5
     }
 
     enum Work {
@@ -55,6 +61,11 @@ enum SearchTodo {
                 ON CONFLICT (place) DO UPDATE SET count = count + 1
                 """
         ).execute(arguments: [mark.rawValue])
+    }
+
+    static func set(_ mark: Mark, to count: Int64, _ db: Database) throws {
+        try db.cachedStatement(sql: "INSERT OR REPLACE INTO search_todo (place, count) VALUES (?, ?)")
+            .execute(arguments: [mark.rawValue, count])
     }
 
     /// How often it was noted since it was last taken away; nil when it was not.

@@ -11,7 +11,7 @@ extension ShardProjection {
     /// How long one search may keep others from the connection of searches.
     private static let secondsMax: CLongLong = 1
     /// Steps of the index that one search waits for: more than what it may be behind, and what is written meanwhile.
-    private static let stepsMax = 4 * SearchIndex.lagMax / SearchIndex.stepMax
+    private static let stepsMax = SearchIndex.lagMax / PostingsWriter.removalsMax + 3
 
     /// The first messages that fit, in the order that is asked for, at most `limit`; or what is left of those that did.
     ///
@@ -40,7 +40,6 @@ extension ShardProjection {
     /// - Returns: nil when the index is not whole, or the time was over.
     private func look<Value>(_ body: (Database) throws -> Value) throws(ProjectionError) -> Value? {
         let end = Self.now() + Self.secondsMax * 1_000_000_000
-        self.noteSearch()
         return try self.readForSearch { db in
             // In the same snapshot as the search: it may have begun since.
             guard try !SearchTodo.has(.isRebuilding, db) else { return nil }
@@ -68,7 +67,7 @@ extension ShardProjection {
         guard self.isIndexBehind else { return true }
         guard try self.readForSearch({ db in try SearchTodo.rows(db) }) <= SearchIndex.lagMax else { return false }
         // Until the index has had everything at one moment: that moment is behind all that was written before.
-        for _ in 0..<Self.stepsMax where try !self.indexStep().isBehind { return true }
+        for _ in 0..<Self.stepsMax where try !self.indexStep() { return true }
         return false
     }
 
@@ -83,40 +82,43 @@ extension ShardProjection {
         return channels
     }
 
-    private func positions(of search: ShardSearch, _ db: Database) throws -> [SearchPosition] {
-        let limit = Self.limit(search.request)
-        return try Self.candidates(search.request, search.request.matchExpression, self.channels(search), limit, db)
-            .prefix(limit).map { SearchPosition(rank: $0.rank, message: $0.message) }
+    private func reader(
+        _ request: SearchRequest, _ channels: [Int64: ShardSearch.Channel], _ db: Database
+    ) throws -> any IndexReader {
+        guard try !SearchLayout.read(db).usesLegacy else { return LegacyReader(request, db) }
+        // Someone who sees few of the shard's channels, such as a guest, searches as if with `in:`.
+        let isNarrow = !request.channels.isEmpty || 4 * channels.count <= self.channelNumbers.count
+        let isFiltered = isNarrow && channels.count <= PostingsReader.channelsMax
+        return PostingsReader(request: request, channels: isFiltered ? channels.keys.sorted() : nil, db: db)
     }
 
-    private static func candidates(
-        _ request: SearchRequest, _ match: SearchRequest.Match, _ channels: [Int64: ShardSearch.Channel], _ limit: Int,
-        _ db: Database
-    ) throws -> [Candidate] {
-        switch request.order {
-        case .relevance: try Self.bestCandidates(request, match, channels, db)
-        case .newest: try Self.newestCandidates(request, match, channels, limit: limit, db)
-        }
+    private func positions(of search: ShardSearch, _ db: Database) throws -> [SearchPosition] {
+        let (limit, channels) = (Self.limit(search.request), self.channels(search))
+        return try Self.candidates(search.request, channels, limit: limit, self.reader(search.request, channels, db))
+            .prefix(limit).map { SearchPosition(rank: $0.rank, message: $0.message) }
     }
 
     private func hits(_ messages: [MessageID], of search: ShardSearch, _ db: Database) throws -> [SearchHit] {
         let channels = self.channels(search)
-        let found = try Self.candidates(Array(messages.prefix(200)), channels, db)
-        return try self.hits(found[...], search.request, search.request.matchExpression, channels, db)
+        let index = try self.reader(search.request, channels, db)
+        let found = try Self.candidates(Array(messages.prefix(200)), channels, index)
+        var files = FileMatcher(search.request)
+        return try self.hits(found[...], search.request, channels, index, &files, db)
     }
 
     private func hits(of search: ShardSearch, _ db: Database) throws -> [SearchHit] {
         var request = search.request
         let limit = Self.limit(request)
         let channels = self.channels(search)
-        let match = request.matchExpression
+        let index = try self.reader(request, channels, db)
+        var files = FileMatcher(request)
         var hits: [SearchHit] = []
         while true {
-            let found = try Self.candidates(request, match, channels, limit, db)
+            let found = try Self.candidates(request, channels, limit: limit, index)
             var rest = found[...]
             while hits.count < limit, !rest.isEmpty {
                 let page = rest.prefix(limit - hits.count)
-                hits += try self.hits(page, request, match, channels, db)
+                hits += try self.hits(page, request, channels, index, &files, db)
                 rest = rest.dropFirst(page.count)
             }
             // Those that changed since the viewer's right was found are no hits: the next ones take their places.
@@ -129,9 +131,10 @@ extension ShardProjection {
 
     /// What these messages are now, those that are still there and still fit.
     private func hits(
-        _ found: ArraySlice<Candidate>, _ request: SearchRequest, _ match: SearchRequest.Match,
-        _ channels: [Int64: ShardSearch.Channel], _ db: Database
+        _ found: ArraySlice<Candidate>, _ request: SearchRequest, _ channels: [Int64: ShardSearch.Channel],
+        _ index: any IndexReader, _ files: inout FileMatcher, _ db: Database
     ) throws -> [SearchHit] {
+        guard let times = request.times() else { return [] }
         let heads = Dictionary(channels.values.map { ($0.id, $0.head) }, uniquingKeysWith: max)
         var views: [MessageID: MessageView] = [:]
         for (channel, page) in Dictionary(grouping: found, by: \.message.channel) {
@@ -143,15 +146,18 @@ extension ShardProjection {
             let messages = page.compactMap { events[$0.message.seq] }
             for view in try Self.views(of: messages, channel, head, db) { views[view.id] = view }
         }
-        let texts = try Self.texts(of: found.map(\.id), request, match, db)
-        return found.compactMap { candidate in
-            // Where the index has another text than the view, it is one that the viewer may not see yet.
-            guard let view = views[candidate.message], view.deletedAt == nil, let (text, piece) = texts[candidate.id],
-                text.utf8.elementsEqual(SearchRow.plain(view.content.text).utf8)
-            else { return nil }
+        var texts: [Int64: String] = [:]
+        for candidate in found {
+            guard let view = views[candidate.message], view.deletedAt == nil else { continue }
+            texts[candidate.id] = SearchRow.plain(view.content.text)
+        }
+        // If the index has another text than the view, the viewer may not see that text yet.
+        let pieces = try index.pieces(of: texts, within: times)
+        return try found.compactMap { candidate in
+            guard let view = views[candidate.message], let piece = pieces[candidate.id] else { return nil }
             return SearchHit(
                 message: view, highlight: Highlight.html(piece),
-                score: request.order == .relevance ? candidate.rank : 0)
+                score: request.order == .relevance ? candidate.rank : 0, files: try files.matches(in: view, db))
         }
     }
 }

@@ -1,87 +1,9 @@
 import CSearchTokenizer
-import ChatMachine
 import ChatModel
 import ClusterModel
 import GRDB
 
-/// A message as the index has it.
-struct SearchRow: Equatable {
-    let place: Int64
-    let author: UserID
-    let at: Timestamp
-    let features: UInt8
-    let text: String
-
-    static let link: UInt8 = 1
-    static let file: UInt8 = 2
-    static let pin: UInt8 = 4
-    static let reaction: UInt8 = 8
-
-    /// - Returns: nil for a message with nothing to find.
-    init?(_ view: MessageView, place: Int64) {
-        guard view.deletedAt == nil else { return nil }
-        self.init(
-            view.content, by: view.author, at: view.createdAt, place: place,
-            (view.pinnedAt == nil ? 0 : Self.pin) | (view.reactions.isEmpty ? 0 : Self.reaction))
-    }
-
-    /// A message that nothing has become of since it was written.
-    ///
-    /// - Returns: nil for an event of another kind, and for a message with nothing to find.
-    init?(_ event: DurableEvent, place: Int64) {
-        guard case .messageCreated(let content) = event.body else { return nil }
-        self.init(content, by: event.actor, at: event.at, place: place, 0)
-    }
-
-    private init?(_ content: MessageContent, by author: UserID, at: Timestamp, place: Int64, _ features: UInt8) {
-        let hasFiles = !content.files.isEmpty
-        guard hasFiles || !content.text.isEmpty else { return nil }
-        let (isPlain, hasLink) = Self.scan(content.text)
-        self.place = place
-        self.author = author
-        self.at = at
-        self.features = features | (hasLink ? Self.link : 0) | (hasFiles ? Self.file : 0)
-        self.text = isPlain ? content.text : Self.plain(content.text)
-    }
-
-    /// Without control characters: one would end a text early, two mark what was found.
-    static func plain(_ text: String) -> String {
-        guard !Self.scan(text).isPlain else { return text }
-        return String(decoding: text.utf8.map { Self.isControl($0) ? 32 : $0 }, as: UTF8.self)
-    }
-
-    private static func isControl(_ byte: UInt8) -> Bool { byte < 32 && byte != 10 }
-
-    /// One way through the bytes: whether the text is plain, and whether `http://` or `https://` is in it.
-    private static func scan(_ text: String) -> (isPlain: Bool, hasLink: Bool) {
-        var text = text
-        return text.withUTF8 { bytes in
-            var isPlain = true
-            var hasLink = false
-            for place in bytes.indices {
-                let byte = bytes[place]
-                if Self.isControl(byte) { isPlain = false }
-                if byte == UInt8(ascii: ":"), !hasLink { hasLink = Self.isLink(bytes, colon: place) }
-            }
-            return (isPlain, hasLink)
-        }
-    }
-
-    private static func isLink(_ bytes: UnsafeBufferPointer<UInt8>, colon: Int) -> Bool {
-        let slash = UInt8(ascii: "/")
-        guard colon + 2 < bytes.count, bytes[colon + 1] == slash, bytes[colon + 2] == slash else { return false }
-        return bytes[..<colon].suffix(4).elementsEqual("http".utf8)
-            || bytes[..<colon].suffix(5).elementsEqual("https".utf8)
-    }
-
-    // Ids are times, so that the newest hits are the last rows: milliseconds << 20 | seq, and the next free one for
-    // messages that would share it.
-    static let millisecondsMax: Int64 = 1 << 42
-    static func idsBegin(at time: Int64) -> Int64 { min(max(time, 0), Self.millisecondsMax) << 20 }
-    var firstID: Int64 { Self.idsBegin(at: self.at.milliseconds) | (self.place & 0xF_FFFF) }
-}
-
-/// One row of the index that is not as it should be.
+/// One row of the FTS5 index that is not as it should be.
 struct IndexChange {
     let id: Int64
     /// The text that the index has; nil when it has none.
@@ -90,7 +12,7 @@ struct IndexChange {
 
     /// A message that the index does not have.
     init(_ new: SearchRow) {
-        self.id = new.firstID
+        self.id = LegacyIndex.firstID(of: new)
         self.old = nil
         self.new = new
     }
@@ -132,7 +54,7 @@ struct IndexChange {
 
     /// - Returns: the id that it has got.
     private static func add(_ new: SearchRow, _ add: Statement, _ db: Database) throws -> Int64 {
-        var id = new.firstID
+        var id = LegacyIndex.firstID(of: new)
         var text = new.text
         let author = (new.author.high.littleEndian, new.author.low.littleEndian)
         let code = text.withUTF8 { text in

@@ -1,0 +1,270 @@
+#include "search_fit.h"
+#include "search_piece.h"
+#include "search_reader.h"
+
+#include <search_words.h>
+#include <stdlib.h>
+
+// Evaluates a query as a tree. All its terms first agree on a message, each skipping what the others lack, and only then
+// are phrases and exclusions checked. A search therefore costs about as much as its rarest term.
+
+typedef enum {
+    node_term,
+    /// Its children at consecutive positions.
+    node_phrase,
+    node_any,
+    /// All children that are not excluded, and none that is.
+    node_all,
+} NodeKind;
+
+typedef struct Node {
+    NodeKind kind;
+    struct Node *first, *last, *next;
+    int count, is_excluded;
+    /// Which of the wanted words it matches, or -1.
+    int wanted;
+    int is_exact;
+    /// Of a term or a phrase, in the message that matched last.
+    Positions positions;
+    Stream *stream;
+} Node;
+
+struct search_query {
+    int code;
+    Reader reader;
+    Node root;
+    long long id;
+    /// See `search_places_find`.
+    char roles[search_phrases_max + 1];
+    int role_count, wanted_count;
+    search_place *places;
+    int place_count, place_room;
+};
+
+search_query *search_query_make(void *key_at, void *key_after, void *block) {
+    search_query *query = calloc(1, sizeof *query);
+    if (query == NULL) return NULL;
+    query->reader.blocks = (Blocks){key_at, key_after, block};
+    query->root = (Node){.kind = node_all, .wanted = -1};
+    query->id = -1;
+    return query;
+}
+
+static void free_children(Node *node) {
+    for (Node *child = node->first, *next; child != NULL; child = next) {
+        next = child->next;
+        free_children(child);
+        if (child->stream != NULL) search_stream_close(child->stream);
+        free(child->stream);
+        sqlite3_free(child->positions.all);
+        free(child);
+    }
+}
+
+void search_query_free(search_query *query) {
+    free_children(&query->root);
+    search_reader_close(&query->reader);
+    sqlite3_free(query->places);
+    free(query);
+}
+
+// MARK: Building
+
+/// - Returns: NULL after any failure.
+static Node *add_node(search_query *query, Node *parent, NodeKind kind, int is_excluded) {
+    if (query->code != SQLITE_OK) return NULL;
+    Node *node = malloc(sizeof *node);
+    if (node == NULL) {
+        query->code = SQLITE_NOMEM;
+        return NULL;
+    }
+    *node = (Node){.kind = kind, .is_excluded = is_excluded, .wanted = parent->wanted};
+    *(parent->last == NULL ? &parent->first : &parent->last->next) = node;
+    parent->last = node;
+    parent->count++;
+    return node;
+}
+
+static void add_term(search_query *query, Node *parent, const Byte *term, int bytes) {
+    Node *node = add_node(query, parent, node_term, 0);
+    if (node == NULL) return;
+    if (bytes < 1 || bytes > term_max) query->code = SQLITE_TOOBIG;
+    else if ((node->stream = malloc(sizeof(Stream))) == NULL) query->code = SQLITE_NOMEM;
+    else search_stream_open(node->stream, term, bytes, 0);
+}
+
+typedef struct {
+    search_query *query;
+    Node *phrase;
+} Phrase;
+
+static int add_token(void *context, int flags, const char *token, int bytes, int start, int end) {
+    (void)flags, (void)start, (void)end;
+    const Phrase *phrase = context;
+    add_term(phrase->query, phrase->phrase, (const Byte *)token, bytes);
+    return phrase->query->code;
+}
+
+static Node *add_phrase(search_query *query, Node *parent, const char *text, int bytes, enum search_words_use use, int is_excluded) {
+    Phrase phrase = {query, add_node(query, parent, node_phrase, is_excluded)};
+    if (phrase.phrase != NULL) search_words_cut(text, bytes, use, &phrase, add_token);
+    return query->code == SQLITE_OK ? phrase.phrase : NULL;
+}
+
+static void add_forms(search_query *query, Node *any, const char *text, int bytes) {
+    search_forms forms;
+    if (!search_forms_find(text, bytes, &forms)) {
+        add_phrase(query, any, text, bytes, search_words_exact, 0);
+        return;
+    }
+    for (const search_form *form = forms.all; form < forms.all + forms.count; form++) {
+        add_term(query, any, (const Byte *)form->text, form->bytes);
+        if (!form->is_stem || form->bytes >= term_max) continue;
+        Byte stem[term_max];
+        memcpy(stem, form->text, (size_t)form->bytes);
+        stem[form->bytes] = stem_suffix;
+        add_term(query, any, stem, form->bytes + 1);
+    }
+}
+
+static void add_role(search_query *query, char role) {
+    if (query->role_count == search_phrases_max) query->code = SQLITE_TOOBIG;
+    else query->roles[query->role_count++] = role;
+}
+
+void search_query_words(search_query *query, enum search_words_kind kind, const char *text, int bytes, int is_excluded) {
+    int is_word = (kind == search_word || kind == search_ranked_word) && search_words_count(text, bytes, 2) == 1;
+    Node *node = add_node(query, &query->root, is_excluded ? node_all : node_any, is_excluded);
+    if (node == NULL) return;
+    if (!is_excluded) {
+        node->wanted = query->wanted_count++;
+        add_role(query, 'w');
+    }
+    if (is_word && !is_excluded) {
+        add_forms(query, node, text, bytes);
+        if (kind != search_ranked_word) return;
+        add_role(query, 'e');
+    }
+    Node *exact = add_phrase(query, node, text, bytes, search_words_exact, 0);
+    if (exact == NULL) return;
+    exact->is_exact = is_word;
+    if (kind == search_prefix && exact->last != NULL) exact->last->stream->is_prefix = 1;
+    // In a pasted command, `-rf` looks like an exclusion. The command itself, which has the dash too, stays a hit.
+    if (is_word && is_excluded) add_phrase(query, node, text, bytes, search_words_option, 1);
+}
+
+void search_query_filters(search_query *query, const search_filter *filters, int count, int is_excluded) {
+    Node *any = add_node(query, &query->root, node_any, is_excluded);
+    Byte term[filter_max];
+    for (int number = 0; number < count && any != NULL; number++)
+        add_term(query, any, term, search_filter_term(filters[number], term));
+}
+
+// MARK: Matching
+
+/// No message above the result and up to `id` matches. -1 if none is left, or after a failure.
+static long long bound(search_query *query, Node *node, long long id) {
+    if (node->kind == node_term) {
+        if (query->code == SQLITE_OK) query->code = search_stream_seek(node->stream, &query->reader, id);
+        return query->code == SQLITE_OK ? node->stream->id : -1;
+    }
+    long long found = -1;
+    for (Node *child = node->first; child != NULL && id >= 0; child = child->next) {
+        if (node->kind == node_any) {
+            long long other = bound(query, child, id);
+            if (other > found) found = other;
+        } else if (!child->is_excluded) {
+            found = id = bound(query, child, id);
+        }
+    }
+    return found;
+}
+
+/// Keeps the phrase's positions at which its word number `offset` has one of these.
+static void intersect(Positions *starts, const Positions *word, int offset) {
+    int kept = 0;
+    for (int at = 0, other = 0; at < starts->count; at++) {
+        while (other < word->count && word->all[other] < starts->all[at] + offset) other++;
+        if (other < word->count && word->all[other] == starts->all[at] + offset) starts->all[kept++] = starts->all[at];
+    }
+    starts->count = kept;
+}
+
+/// Reads the positions of a term or a phrase. All its terms are at the same message.
+static void read_positions(search_query *query, Node *node) {
+    const Node *first = node->kind == node_term ? node : node->first;
+    if (query->code == SQLITE_OK) query->code = search_stream_positions(first->stream, &node->positions);
+    if (node->kind == node_term) return;
+    int offset = 1;
+    for (Node *word = first->next; word != NULL && node->positions.count > 0; word = word->next) {
+        read_positions(query, word);
+        intersect(&node->positions, &word->positions, offset++);
+    }
+}
+
+static int matches(search_query *query, Node *node, long long id) {
+    if (node->kind == node_term) return bound(query, node, id) == id;
+    for (Node *child = node->first; child != NULL; child = child->next) {
+        int holds = matches(query, child, id) != child->is_excluded;
+        if (holds == (node->kind == node_any)) return holds;
+    }
+    if (node->kind == node_any || node->count == 0) return 0;
+    if (node->kind == node_all || node->count == 1) return 1;
+    read_positions(query, node);
+    return node->positions.count > 0;
+}
+
+int search_query_seek(search_query *query, long long id, long long *found) {
+    if (id == INT64_MAX) id--;
+    while (id >= 0 && query->code == SQLITE_OK) {
+        long long next = bound(query, &query->root, id);
+        if (next == id && matches(query, &query->root, id)) break;
+        id = next == id ? id - 1 : next;
+    }
+    *found = query->id = id < 0 || query->code != SQLITE_OK ? -1 : id;
+    return query->code;
+}
+
+int search_query_test(search_query *query, long long id, int *is_match) {
+    *is_match = id >= 0 && id < INT64_MAX && matches(query, &query->root, id) && query->code == SQLITE_OK;
+    query->id = *is_match ? id : -1;
+    return query->code;
+}
+
+// MARK: Showing
+
+static void add_places(search_query *query, Node *node, int end) {
+    if (!matches(query, node, query->id)) return;
+    read_positions(query, node);
+    if (query->code == SQLITE_OK)
+        query->code = search_reserve(
+            &query->places, &query->place_room, (long long)query->place_count + node->positions.count, sizeof(search_place));
+    for (int at = 0; query->code == SQLITE_OK && at < node->positions.count && node->positions.all[at] < end; at++)
+        query->places[query->place_count++] =
+            (search_place){node->positions.all[at], node->kind == node_term ? 1 : node->count, node->wanted, node->is_exact};
+}
+
+/// Where the wanted words are in the message that was found last, before the position `end`.
+static int find_places(search_query *query, int end, search_places *places) {
+    if (query->code == SQLITE_OK && query->id < 0) return SQLITE_MISUSE;
+    query->place_count = 0;
+    for (Node *any = query->root.first; any != NULL; any = any->next)
+        for (Node *form = any->first; form != NULL && any->wanted >= 0; form = form->next) add_places(query, form, end);
+    places->all = query->places;
+    places->count = query->place_count;
+    search_places_sort(places);
+    return query->code;
+}
+
+int search_query_fit(search_query *query, int words, long long *fit) {
+    search_places places;
+    int code = find_places(query, INT32_MAX, &places);
+    if (code == SQLITE_OK) *fit = search_fit(&places, query->roles, words);
+    return code;
+}
+
+int search_query_piece(search_query *query, const char *text, int bytes, char **piece) {
+    search_places places;
+    int code = find_places(query, attached_start, &places);
+    return code == SQLITE_OK ? search_piece(&places, text, bytes, piece) : code;
+}

@@ -1,0 +1,85 @@
+import ChatMachine
+import ChatModel
+import ClusterModel
+import GRDB
+import GRDBSQLite
+import Testing
+
+@testable import Projections
+
+/// What an erasure writes and a search reads does not follow the size of the shard.
+@Suite struct SearchGrowthTests {
+    private static let quiet = channel(2)
+
+    /// At any size, 20 messages are in the quiet channel, 20 are by user 9, and 20 are pinned.
+    private func filled(_ folder: Folder, _ count: Int) throws -> ShardProjection {
+        let projection = try folder.projection("\(count)")
+        var history = History()
+        for number in 0..<count {
+            let text = "the word\(number % 50) and word\(number % 997) of rare\(number)"
+            let slot = number % (count / 20)
+            let message = history.post(
+                text, in: slot == 0 ? Self.quiet : general, by: slot == 1 ? 9 : 1, at: Int64(number) * 20_000)
+            if slot == 2 { history.pin(message) }
+            if number % 500 == 499 { try history.write(to: projection) }
+        }
+        try projection.indexAll()
+        try projection.purge()
+        return projection
+    }
+
+    /// Since the last call.
+    private static func pages(_ counters: CInt..., of db: Database) -> Int {
+        counters.reduce(0) { sum, counter in
+            var (count, unused): (CInt, CInt) = (0, 0)
+            sqlite3_db_status(db.sqliteConnection, counter, &count, &unused, 1)
+            return sum + Int(count)
+        }
+    }
+
+    private func pagesWritten(_ projection: ShardProjection, _ change: (inout History) -> Void) throws -> Int {
+        _ = try projection.maintain { Self.pages(SQLITE_DBSTATUS_CACHE_WRITE, of: $0) }
+        var history = History()
+        change(&history)
+        try history.write(to: projection)
+        try projection.indexAll()
+        try projection.purge()
+        #expect(try !projection.holdsErased())
+        return try projection.maintain { Self.pages(SQLITE_DBSTATUS_CACHE_WRITE, of: $0) }
+    }
+
+    private func pagesRead(_ projection: ShardProjection, _ request: SearchRequest, hits: Int) throws -> Int {
+        _ = try projection.readForSearch { Self.pages(SQLITE_DBSTATUS_CACHE_HIT, SQLITE_DBSTATUS_CACHE_MISS, of: $0) }
+        #expect(try projection.found(request).count == hits)
+        return try projection.readForSearch {
+            Self.pages(SQLITE_DBSTATUS_CACHE_HIT, SQLITE_DBSTATUS_CACHE_MISS, of: $0)
+        }
+    }
+
+    private func costs(_ projection: ShardProjection) throws -> [String: Int] {
+        var (inChannel, fromAuthor, pinned) = (SearchRequest("the"), SearchRequest(), SearchRequest())
+        (inChannel.channels, fromAuthor.author, pinned.features) = ([Self.quiet], user(9), SearchRow.pin)
+        var ranked = inChannel
+        ranked.order = .relevance
+        return [
+            "in:": try self.pagesRead(projection, inChannel, hits: 20),
+            "in:, by relevance": try self.pagesRead(projection, ranked, hits: 20),
+            "from:": try self.pagesRead(projection, fromAuthor, hits: 20),
+            "has:": try self.pagesRead(projection, pinned, hits: 20),
+            "a rare word": try self.pagesRead(projection, SearchRequest("rare77"), hits: 1),
+            "a deletion": try self.pagesWritten(projection) { $0.delete(MessageID(channel: general, seq: 500)) },
+            "an edit": try self.pagesWritten(projection) {
+                $0.edit(MessageID(channel: general, seq: 600), to: "the other")
+            },
+        ]
+    }
+
+    @Test func `ten times the history costs at most twice as many pages`() throws {
+        let folder = try Folder()
+        let (small, large) = (try self.costs(self.filled(folder, 2_000)), try self.costs(self.filled(folder, 20_000)))
+        for (name, pages) in small {
+            #expect(pages > 0 && large[name, default: .max] <= 2 * pages, "\(name): \(small) and \(large)")
+        }
+        for name in ["a deletion", "an edit"] { #expect(large[name, default: .max] < 64, "\(name)") }
+    }
+}
