@@ -89,13 +89,13 @@ extension FileChunks {
 
     /// Counts the chunks that were there at the start. Millions take minutes, so uploads go on between the steps.
     func continueCounting() {
-        _ = self.writer.submit { if self.countSome() { self.continueCounting() } }
+        _ = self.writer.submit { if self.countSome(atLeast: Self.countedAtOnce) { self.continueCounting() } }
     }
 
     /// - Returns: false when everything is counted.
-    func countSome() -> Bool {
+    func countSome(atLeast count: Int) -> Bool {
         var counted: Int = 0
-        while counted < Self.countedAtOnce {
+        while counted < count {
             guard let (shard, part) = self.state.withLock({ $0.uncounted.first }) else { return false }
             var found: [HeldChunk] = []
             do throws(ChunkError) {

@@ -110,6 +110,14 @@ private struct SlowLoading: ForwardingPlatform {
     @Test func `shards delete old history one at a time, each after the rows of the last`() async throws {
         let scene = try await BackupScene(voters: 1)
         let (host, gate) = (scene.router.host, Gate())
+        // Retention needs a log that has a time.
+        for shard in scene.cluster.shardMap.shards {
+            _ = try await host.loop.flatSubmit {
+                let done = host.loop.makePromise(of: Void.self)
+                scene.router.propose(TimersDue(), asLeaderOf: shard) { _ in done.succeed() }
+                return done.futureResult
+            }.get()
+        }
         host.writerPool.submit { gate.pass() }
         try await host.loop.submit {
             for shard in 1...4 { host.replicas[shard]?.machine.retentionTimers.insert(.file, [1], due: .zero) }

@@ -6,7 +6,7 @@ import Testing
 @testable import FileChunks
 
 @Suite struct StartCountTests {
-    @Test(arguments: [1_200, 6_000])
+    @Test(arguments: [60, 600])
     func `the count of a start takes steps of one size, and writes go on between them`(count: Int) async throws {
         let (shelf, shard) = (Shelf(), ShardID(7))
         let chunks = try shelf.open()
@@ -20,13 +20,13 @@ import Testing
             try Data([1]).write(to: file)
         }
         chunks.state.withLock { $0.uncounted = [shard: 0] }
-        #expect(chunks.countSome())
-        #expect((1_000..<1_100).contains(chunks.tally.chunks))
+        #expect(chunks.countSome(atLeast: 40))
+        #expect((40..<50).contains(chunks.tally.chunks))
 
         // Their hashes lie on both sides of where the count stands.
-        for number in 0..<20 { _ = try await chunks.put([UInt8(number)], of: shard) }
-        try await chunks.remove(Array(old.prefix(50)), of: shard)
-        for _ in 0..<10 where chunks.countSome() {}
+        for number in 0..<8 { _ = try await chunks.put([UInt8(number)], of: shard) }
+        try await chunks.remove(Array(old.prefix(38)), of: shard)
+        for _ in 0..<20 where chunks.countSome(atLeast: 40) {}
         #expect(chunks.tally == ChunkTally(chunks: count - 30, bytes: count - 30, rotten: 0))
         await chunks.close()
     }

@@ -49,5 +49,4 @@ def test_points_go_on_while_a_base_is_renewed(tmp_path):
         assert archive.restore(cluster.nodes[0])["files_missing"] == []
         ada = login(cluster.start().nodes[0], "ada")
         assert [download(ada, file["id"]) for file in files] == [content, content[::-1]]
-        page = ada.get(f"/v1/channels/{room}/messages", params={"limit": 3}).json()["items"]
-        assert {message["text"] for message in page} == set(said[-3:])
+        assert [message["text"] for message in ada.history(room)] == said
