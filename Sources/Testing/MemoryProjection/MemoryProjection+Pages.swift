@@ -3,6 +3,8 @@ import ChatModel
 import ClusterModel
 
 extension MemoryProjection {
+    private static let pageKinds: Set<UInt16> = Set(HistoryPage.recordKinds.map(\.rawValue))
+
     package func page(_ range: PageRange) throws(RestoreError) -> HistoryPage {
         let channel: ChannelID = range.id.channel
         let rows: [Row] = self.events[channel, default: []].filter { range.seqs.contains($0.event.seq) }
@@ -43,6 +45,6 @@ extension MemoryProjection {
     }
 
     private static func message(of place: Place) -> MessageID? {
-        HistoryPage.recordKinds.contains { $0.rawValue == place.kind } ? ItemKey.message(place.key) : nil
+        Self.pageKinds.contains(place.kind) ? ItemKey.message(place.key) : nil
     }
 }

@@ -19,6 +19,8 @@ struct NodeOracle {
     var publicChannels: Set<ChannelID> = []
     /// Set where samples are proposed too. These have people of their own, who may cause any event.
     var clients: Set<UserID>?
+    /// The clients also react to messages, pin and delete them.
+    var changesMessages = false
     /// Without the posts that shared an entry.
     private(set) var kindsLogged: Set<CommandKind> = []
     private var leaders: [Leadership: Int] = [:]
@@ -150,8 +152,9 @@ struct NodeOracle {
         case .memberLeft(let user, _):
             if !truth.isMember(user) { self.fail("\(user) left \(event.channel) without being in it") }
             truth.memberships[user, default: []].append(event.seq)
-        case .messageEdited, .messageDeleted, .reactionAdded, .reactionRemoved, .messagePinned, .messageUnpinned,
-            .channelUpdated, .channelArchived, .channelUnarchived, .memberUpdated:
+        case .messageDeleted, .reactionAdded, .reactionRemoved, .messagePinned:
+            if !self.changesMessages { self.fail("\(event.messageID) changes a message, which nobody does") }
+        case .messageEdited, .messageUnpinned, .channelUpdated, .channelArchived, .channelUnarchived, .memberUpdated:
             // What the simulated people do not do can not have happened.
             self.fail("\(event.messageID) is an event that nobody asked for")
         }
@@ -213,8 +216,13 @@ struct NodeOracle {
         self.shown(events, head: head, of: channel, to: user, floor: floor)
     }
 
+    /// A deletion erases the texts of earlier events.
+    func isSame(_ shown: DurableEvent, as committed: DurableEvent) -> Bool {
+        shown == committed || (self.changesMessages && shown == committed.erased)
+    }
+
     private mutating func check(_ event: DurableEvent, against truth: ChannelTruth, for user: UserID) {
-        guard event.seq >= 1, event.seq <= truth.head, truth.events[Int(event.seq) - 1] == event else {
+        guard event.seq >= 1, event.seq <= truth.head, self.isSame(event, as: truth.events[Int(event.seq) - 1]) else {
             return self.fail("\(user) was shown a \(event.messageID) that is not in the log: \(event)")
         }
         if !self.publicChannels.contains(event.channel) {

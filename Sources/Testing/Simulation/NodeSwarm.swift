@@ -145,7 +145,7 @@ package struct NodeSwarm: Sendable {
         // Not drawn: what a seed draws after it would be another.
         self.flurryPercent = self.clients % 2 == 0 ? 30 : 0
         self.faultyPhase = chance.milliseconds(6_000...(chance.percent(15) ? 30_000 : 12_000))
-        self.pagesHistory = profile == .history || profile == .commands || self.channels == 5
+        self.pagesHistory = profile == .history || self.channels == 5
         switch profile {
         case .node: break
         case .history: self.historyPercent = 60

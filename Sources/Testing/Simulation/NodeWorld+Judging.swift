@@ -67,7 +67,7 @@ extension NodeWorld {
                     return world.oracle.fail("the history of \(channel) is \(answer)")
                 }
                 let truth = world.oracle.channels[channel]?.events ?? []
-                if head != UInt64(truth.count) || events != Array(truth.prefix(1_000)) {
+                if head != UInt64(truth.count) || !events.elementsEqual(truth.prefix(1_000), by: world.oracle.isSame) {
                     world.oracle.fail("\(channel) holds \(head) events in the end, \(truth.count) were committed")
                 }
             }

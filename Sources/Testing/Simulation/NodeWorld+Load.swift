@@ -8,6 +8,7 @@ import Routing
 
 extension NodeWorld {
     func beginLoad() {
+        self.oracle.changesMessages = self.swarm.historyPercent > 0
         for number in 0..<self.swarm.readers {
             let reader = SimulatedReader(self, number, self.users[number % self.users.count])
             self.readers.append(reader)

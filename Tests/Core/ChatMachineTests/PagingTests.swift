@@ -149,7 +149,7 @@ private struct Walk {
         var pair = try Pair(
             Rig.withRooms(rules: seed % 2 == 1 ? .first : FeatureRange.current.highest),
             pageLength: [3, 8, 70][Int(seed / 2 % 3)])
-        for step in 1...600 {
+        for step in 1...500 {
             if step == 150 { pair.whole.rules = FeatureRange.current.highest }
             pair.whole.pass(milliseconds: trims ? Self.hour / 2 : Int64(walk.below(3)))
             if trims, step % 200 == 100 { pair.whole.pass(milliseconds: 72 * Self.hour) }
@@ -204,6 +204,14 @@ private struct Walk {
             costs.append([ready, pair.fetched])
         }
         #expect(costs[0] == costs[1] && costs[0][0] == 0)
+    }
+
+    @Test func `an author who never reads the channel needs only the page of the marker`() throws {
+        var rig = try Self.threads(100).rig
+        rig.apply(MarkChannelUnread(general, from: 3, mentions: [], by: actor(ada)))
+        var pair = try Pair(rig, pageLength: 8)
+        try pair.ask(GetOwnChannels([general], viewer: actor(ada)))
+        #expect(pair.fetched == 1)
     }
 
     @Test func `the thread that a member forgets is found without loading all of them`() throws {

@@ -15,7 +15,7 @@ import Testing
     private func aged(_ folder: Folder, pages: Int, checksums: Bool = true) throws -> Shard {
         try ShardProjection.open(path: folder.file, shard: ShardID(1), checksums: checksums).close()
         var shard = try folder.shard(["first"])
-        shard.apply(JoinChannel(general, by: actor(2)))
+        for person: UInt64 in [2, 3] { shard.apply(JoinChannel(general, by: actor(person))) }
         while let head = shard.machine.head(of: general), head < UInt64(pages) * StoredPages.length {
             let root = MessageID(channel: general, seq: head + 1)
             shard.post("text")
@@ -88,7 +88,7 @@ import Testing
         var started = try Shard(folder.path + "/other.sqlite")
         (started.machine, started.index, started.now) = (try self.start(folder.file).machine, shard.index, shard.now)
         #expect(started.machine.pagesOnDisk == pages)
-        let ready = GetOwnChannels([general], viewer: actor(1))
+        let ready = GetOwnChannels([general], viewer: actor(3))
         #expect(started.machine.answer(ready) == shard.machine.answer(ready))
         started.post("today", key: "today")
         #expect(started.machine.head(of: general) == shard.machine.head(of: general))

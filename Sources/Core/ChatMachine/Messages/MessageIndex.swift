@@ -284,12 +284,15 @@ extension MessageIndex {
             let (block, place) = self.position(next)
             if let outline = self.blocks[block].outline {
                 let own = outline.messages(by: number, from: next)
-                if let own, next >= outline.events.lastAuthorFrom {
+                let mainCount = outline.events.messages(from: next) - outline.events.replies(from: next)
+                // Equal counts mean that others have only replied, as in a channel of announcements.
+                let isWhole = next == outline.events.seqs.lowerBound && next >= firstThread
+                if let own, next >= outline.events.lastAuthorFrom || (isWhole && mainCount == own.mainCount) {
                     reached = own.last
                 } else if own != nil || next < firstThread {
                     _ = self.require(block)
                     return reached
-                } else if outline.events.messages(from: next) > outline.events.replies(from: next) {
+                } else if mainCount > 0 {
                     return reached
                 }
             } else {
