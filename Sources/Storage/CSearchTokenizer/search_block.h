@@ -16,7 +16,7 @@
 #include <string.h>
 
 enum {
-    level_count = 5,
+    level_count = 6,
     key_max = 512,
     /// One row fills a page. SQLite then overwrites it in place, and never leaves a copy by moving it.
     block_bytes = 4000,

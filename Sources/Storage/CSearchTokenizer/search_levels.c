@@ -5,7 +5,7 @@
 // Changes the blocks of the index. A posting is in exactly one level, so a removal needs no tombstone.
 
 /// The blocks that a level may have. The last level has no limit.
-static const int level_blocks[level_count - 1] = {8, 128, 2048, 32768};
+static const int level_blocks[level_count - 1] = {8, 48, 256, 1536, 12288};
 
 struct search_sweep {
     /// The key after which each level spills next. Empty at the level's start.

@@ -11,13 +11,13 @@ import Testing
 @Suite struct SearchGrowthTests {
     private static let quiet = channel(2)
 
-    /// At any size, 20 messages are in the quiet channel, 20 are by user 9, and 20 are pinned.
+    /// At any size, 10 messages are in the quiet channel, 10 are by user 9, and 10 are pinned.
     private func filled(_ folder: Folder, _ count: Int) throws -> ShardProjection {
         let projection = try folder.projection("\(count)")
         var history = History()
         for number in 0..<count {
-            let text = "the word\(number % 50) and word\(number % 997) of rare\(number)"
-            let slot = number % (count / 20)
+            let text = "the word\(number % 50) and the word\(number % 997) of the rare\(number)"
+            let slot = number % (count / 10)
             let message = history.post(
                 text, in: slot == 0 ? Self.quiet : general, by: slot == 1 ? 9 : 1, at: Int64(number) * 20_000)
             if slot == 2 { history.pin(message) }
@@ -62,10 +62,10 @@ import Testing
         var ranked = inChannel
         ranked.order = .relevance
         return [
-            "in:": try self.pagesRead(projection, inChannel, hits: 20),
-            "in:, by relevance": try self.pagesRead(projection, ranked, hits: 20),
-            "from:": try self.pagesRead(projection, fromAuthor, hits: 20),
-            "has:": try self.pagesRead(projection, pinned, hits: 20),
+            "in:": try self.pagesRead(projection, inChannel, hits: 10),
+            "in:, by relevance": try self.pagesRead(projection, ranked, hits: 10),
+            "from:": try self.pagesRead(projection, fromAuthor, hits: 10),
+            "has:": try self.pagesRead(projection, pinned, hits: 10),
             "a rare word": try self.pagesRead(projection, SearchRequest("rare77"), hits: 1),
             "a deletion": try self.pagesWritten(projection) { $0.delete(MessageID(channel: general, seq: 500)) },
             "an edit": try self.pagesWritten(projection) {
