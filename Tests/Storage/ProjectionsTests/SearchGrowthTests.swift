@@ -76,7 +76,7 @@ import Testing
 
     @Test func `ten times the history costs at most twice as many pages`() throws {
         let folder = try Folder()
-        let (small, large) = (try self.costs(self.filled(folder, 2_000)), try self.costs(self.filled(folder, 20_000)))
+        let (small, large) = (try self.costs(self.filled(folder, 5_000)), try self.costs(self.filled(folder, 50_000)))
         for (name, pages) in small {
             #expect(pages > 0 && large[name, default: .max] <= 2 * pages, "\(name): \(small) and \(large)")
         }
