@@ -236,7 +236,10 @@ struct NodeOracle {
         self.trace.mix(seq)
         let truth = self.channels[channel] ?? ChannelTruth()
         if seq != cursor + 1 { self.fail("\(user) got \(channel) \(seq) after \(cursor)") }
-        guard seq >= 1, seq <= truth.head, truth.events[Int(seq) - 1].actor == author else {
+        // A change to a message is delivered with that message's author, who need not be its actor.
+        guard seq >= 1, seq <= truth.head, case let event = truth.events[Int(seq) - 1],
+            event.actor == author || (self.changesMessages && !event.isMessage)
+        else {
             return self.fail("\(user) got \(channel) \(seq), which is not what was committed")
         }
         self.checkRight(of: user, to: seq, in: truth, channel)
