@@ -2,12 +2,12 @@
 import io
 import os
 import shutil
-import tarfile
 
 import pytest
 from PIL import Image
-from roostkit import cleartext, samples
+from roostkit import cleartext, factors, sample_fourth, samples
 from roostkit.archives import Archive, take_point
+from roostkit.exports import SlackExport, run_import
 from roostkit.files import announce, complete, settled, upload
 from roostkit.load import until
 from roostkit.metrics import metric
@@ -174,13 +174,8 @@ def test_pdfs_wait_for_poppler(tmp_path):
 
 @pytest.mark.long
 def test_older_files_are_read_once_after_finalize_also_across_a_kill():
-    with Cluster(1, OPEN) as cluster:
-        node = cluster.nodes[0]
-        with tarfile.open(samples.FOLDER / "format-4.tar.xz") as archive:
-            archive.extractall(node.folder, filter="data")
-        node.data.chmod(0o700)
-        node.key_file = node.folder / "cluster.key"
-        ada = login(node.start().wait_ready(), "ada")
+    with samples.opened("format-4") as (node, _, _):
+        ada = factors.session(node, sample_fourth.import_passkey(samples.kept(node)["passkeys"]["ada"]).sign_in(node))
         channel = ada.channel()["id"]
         for number in range(20):
             post(ada, channel, {f"{number}.txt": b"fulmar " + b"filler " * 5_000})
@@ -215,3 +210,12 @@ def test_new_replicas_a_rebuilt_index_and_a_restore_keep_the_words(tmp_path):
         archive.restore(node)
         finds(login(node.start().wait_ready(), "ada"), "shearwater", ["a.pdf"])
         assert metric(node, "roost_files_text_extracted_total") == 0
+
+
+@pytest.mark.long
+def test_imported_files_become_searchable(alone, tmp_path):
+    admin, export = register(alone), SlackExport()
+    kim = export.user("kim")
+    export.say(export.channel("lobby", [kim]), kim, "", files=[export.file("old.pdf", pdf("razorbill"))])
+    run_import(admin, "slack", export.write(tmp_path / "export.zip"))
+    finds(admin, "razorbill", ["old.pdf"])
