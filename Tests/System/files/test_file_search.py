@@ -185,7 +185,7 @@ def test_older_files_are_read_once_after_finalize_also_across_a_kill():
         node.kill()
         node.start().wait_ready()
         finds(ada, "fulmar", [f"{number}.txt" for number in reversed(range(20))])
-        finds(ada, "beans has:file", ["seeds.txt"])
+        finds(ada, "beans has:file", ["seeds.txt", "plan.txt"])
         until(lambda: metric(node, "roost_files_text_waiting") == 0)
         node.kill()
         node.start().wait_ready()
