@@ -5,11 +5,11 @@ from collections import Counter
 from unittest import mock
 
 import pytest
+from roostkit.browser import Browser
 from roostkit.lived_in import lived_in
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
-from roostkit.views import Tour
 from selenium.common.exceptions import TimeoutException
 
 from sample.traffic import DRAFTS, Traffic
@@ -37,8 +37,13 @@ window.fetch = (url, options) => {
 """
 
 
+def run_timers(page):
+    """The client delays its requests by up to half a second, and a later timer runs after theirs."""
+    page.driver.execute_async_script("setTimeout(arguments[0], 600)")
+
+
 def test_live_traffic_makes_the_requests_of_the_web_client():
-    with Cluster(1) as cluster, Tour("about:blank", {}) as page:
+    with Cluster(1) as cluster, Browser("about:blank") as page:
         workspace = lived_in(cluster.start(), people=12, channels=6, messages=100)
         channel = workspace.plan.channel("leadership")
         page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": RECORD})
@@ -56,12 +61,12 @@ def test_live_traffic_makes_the_requests_of_the_web_client():
 
         wait_for([f"GET {path}" for path in FIRST_VIEW])
 
-        page.settle()
+        run_timers(page)
         assert not {f"GET {path}" for path in AFTER_READY[1:-1]} & set(sent())
 
         page.execute_script("sent = []; socket.close()")
         wait_for(["auth", "presence.watch"])
-        page.settle()
+        run_timers(page)
         assert set(sent()) == {"auth", "presence.watch"}
         auth = page.execute_script("return auth")
         assert set(auth) == {"type", "token", "resume", "cluster_id", *AUTH}
@@ -84,7 +89,7 @@ def test_live_traffic_makes_the_requests_of_the_web_client():
 
 def test_what_others_do_makes_a_page_send_nothing():
     """Every member's page gets the same events, so one request here is thousands in a large channel."""
-    with Cluster(1) as cluster, Tour("about:blank", {}) as page:
+    with Cluster(1) as cluster, Browser("about:blank") as page:
         node = cluster.start().nodes[0]
         ada, ben = register(node, "ada"), register(node, "ben")
         here, there, third = (ada.channel(name)["id"] for name in ("here", "there", "third"))
@@ -95,7 +100,7 @@ def test_what_others_do_makes_a_page_send_nothing():
         page.driver.get(f"{node.http}/#/c/{here}")
         page.sign_in("ada")
         page.find(".sidebar .badge.calls", "1")
-        page.settle()
+        run_timers(page)
 
         page.execute_script("sent = []")
         for room in (here, there):
@@ -109,13 +114,13 @@ def test_what_others_do_makes_a_page_send_nothing():
         ben.say(here, "the end")
         page.sees("the end", ".channel .message")
         page.sees("Allotment", ".sidebar")
-        page.settle()
+        run_timers(page)
         assert set(page.execute_script("return sent")) <= {"ping", "read", "presence.watch"}
         assert 0 not in page.execute_script("return markers")
 
 
 def test_a_draft_reaches_the_server_when_its_tab_closes():
-    with Cluster(1) as cluster, Tour("about:blank", {}) as page:
+    with Cluster(1) as cluster, Browser("about:blank") as page:
         node = cluster.start().nodes[0]
         ada = register(node, "ada")
         first = page.driver.current_window_handle
