@@ -5,6 +5,7 @@ import pytest
 from roostkit import clock, team
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register, unique
+from roostkit.sample_import import START, send
 from roostkit.slack_app import MODES, SlackApp, eventually
 
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
@@ -278,6 +279,29 @@ def test_the_delivery_log_has_pages_and_failed_commands_and_is_private(boss, ann
         assert (failed["type"], failed["attempts"][0]["status"]) == ("slash_commands", 404)
         assert ann.get(path).status_code == 404
         assert boss.get(path, params={"state": "lost"}).status_code == 422
+
+
+@pytest.mark.long
+def test_a_reaction_names_its_message_although_that_is_on_disk_again():
+    with Cluster(1, OPTIONS) as cluster:
+        node = cluster.start().nodes[0]
+        boss = register(node, "boss")
+        room = send(boss, "channels", key="old", name="old", type="public", created_at=START)["id"]
+        for start in range(1, 1200, 200):
+            old = [{"at": START + number, "user_id": boss.id, "text": "old"} for number in range(start, start + 200)]
+            send(boss, f"channels/{room}/messages", messages=old)
+        send(boss, f"channels/{room}/members", members=[{"user_id": boss.id, "owner": True}])
+        send(boss, f"channels/{room}/finish")
+        with running(boss, None, "reaction_added") as app:
+            app.join(boss, room)
+            app.disconnect()
+            done(boss.put(f"/v1/messages/{boss.history(room)[0]['id']}/reactions/wave"))
+            node.terminate()
+            node.start().wait_ready()
+            app.connect()
+            found = event(app, "reaction_added")
+            assert found["item_user"] == slack_id("U", boss.id)
+            assert found["item"]["ts"].startswith(f"{START // 1000}.")
 
 
 @pytest.mark.long

@@ -11,6 +11,9 @@ package struct PagingSettings: Sendable {
     package var history: HistoryPaging? = HistoryPaging()
     /// How long a fetched page stays.
     package var keepMilliseconds: UInt64 = 60_000
+    /// The same while a shard has fetched more than `crowdedPages`, as it does for an export.
+    package var crowdedKeepMilliseconds: UInt64 = 10_000
+    package var crowdedPages: Int = 64
     /// How often a shard looks for pages to evict and to store, while it finds few.
     package var intervalMilliseconds: UInt64 = 5_000
 
@@ -31,7 +34,9 @@ extension ShardReplica {
             !self.isProjecting, self.paging.entries.isEmpty
         else { return 0 }
         let settings: PagingSettings = self.host.settings.paging
-        self.paging.fetchedAt = self.paging.fetchedAt.filter { now - $0.value < settings.keepMilliseconds }
+        let isCrowded: Bool = self.paging.fetchedAt.count > settings.crowdedPages
+        let keep: UInt64 = min(settings.keepMilliseconds, isCrowded ? settings.crowdedKeepMilliseconds : .max)
+        self.paging.fetchedAt = self.paging.fetchedAt.filter { now - $0.value < keep }
         var pages: [PageRange] = self.machine.oldPages.filter { self.paging.fetchedAt[$0.id] == nil }
         if !pages.isEmpty, !self.host.settings.faults.contains(.evictsUnwrittenPages) {
             let unwritten: [PageID: Timestamp] = self.pendingRows.changedPages(length: self.machine.pageLength)
