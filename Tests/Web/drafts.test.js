@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict"
 import { openClient } from "./kit/client.js"
-import { general } from "./kit/frames.js"
+import { ada, general } from "./kit/frames.js"
 
 const list = "GET /v1/users/me/drafts"
 const put = `PUT /v1/users/me/drafts/${general}`
@@ -94,5 +94,13 @@ Deno.test("after a reload, a draft that was not shared outlasts the server's lis
   client.drafts.sync()
   await open(client)
   assert.equal(client.drafts.of(general), "Hello")
+  assert.deepEqual((await client.request(put)).body, { text: "Hello" })
+})
+
+Deno.test("the last keystrokes of a closed tab replace the older text in the store", async () => {
+  const client = await openClient()
+  client.storage.setItem(`roost.drafts.${ada}`, JSON.stringify({ [general]: "Hello" }))
+  client.drafts.recall([[general, { text: "Hell", isShared: false }]])
+  client.drafts.sync()
   assert.deepEqual((await client.request(put)).body, { text: "Hello" })
 })

@@ -121,6 +121,7 @@ export async function leaveNothing() {
 
 async function erase(person) {
   dropDue()
+  drafts.erase(person)
   outbox.erase(person)
   sections.erase(person)
   localStorage.removeItem(place)
