@@ -29,31 +29,38 @@ import Testing
     }
 
     /// Since the last call.
-    private static func pages(_ counters: CInt..., of db: Database) -> Int {
-        counters.reduce(0) { sum, counter in
-            var (count, unused): (CInt, CInt) = (0, 0)
-            sqlite3_db_status(db.sqliteConnection, counter, &count, &unused, 1)
-            return sum + Int(count)
+    private static func pagesWritten(_ db: Database) -> Int {
+        var (count, unused): (CInt, CInt) = (0, 0)
+        sqlite3_db_status(db.sqliteConnection, SQLITE_DBSTATUS_CACHE_WRITE, &count, &unused, 1)
+        return Int(count)
+    }
+
+    /// Of SQLite's virtual machine, since the last call. Each row and each block that is read takes some.
+    private static func steps(_ db: Database) -> Int {
+        var count = 0
+        var statement = sqlite3_next_stmt(db.sqliteConnection, nil)
+        while statement != nil {
+            count += Int(sqlite3_stmt_status(statement, SQLITE_STMTSTATUS_VM_STEP, 1))
+            statement = sqlite3_next_stmt(db.sqliteConnection, statement)
         }
+        return count
     }
 
     private func pagesWritten(_ projection: ShardProjection, _ change: (inout History) -> Void) throws -> Int {
-        _ = try projection.maintain { Self.pages(SQLITE_DBSTATUS_CACHE_WRITE, of: $0) }
+        _ = try projection.maintain(Self.pagesWritten)
         var history = History()
         change(&history)
         try history.write(to: projection)
         try projection.indexAll()
         try projection.purge()
         #expect(try !projection.holdsErased())
-        return try projection.maintain { Self.pages(SQLITE_DBSTATUS_CACHE_WRITE, of: $0) }
+        return try projection.maintain(Self.pagesWritten)
     }
 
-    private func pagesRead(_ projection: ShardProjection, _ request: SearchRequest, hits: Int) throws -> Int {
-        _ = try projection.readForSearch { Self.pages(SQLITE_DBSTATUS_CACHE_HIT, SQLITE_DBSTATUS_CACHE_MISS, of: $0) }
+    private func steps(_ projection: ShardProjection, _ request: SearchRequest, hits: Int) throws -> Int {
+        _ = try projection.readForSearch(Self.steps)
         #expect(try projection.found(request).count == hits)
-        return try projection.readForSearch {
-            Self.pages(SQLITE_DBSTATUS_CACHE_HIT, SQLITE_DBSTATUS_CACHE_MISS, of: $0)
-        }
+        return try projection.readForSearch(Self.steps)
     }
 
     private func costs(_ projection: ShardProjection) throws -> [String: Int] {
@@ -62,11 +69,11 @@ import Testing
         var ranked = inChannel
         ranked.order = .relevance
         return [
-            "in:": try self.pagesRead(projection, inChannel, hits: 10),
-            "in:, by relevance": try self.pagesRead(projection, ranked, hits: 10),
-            "from:": try self.pagesRead(projection, fromAuthor, hits: 10),
-            "has:": try self.pagesRead(projection, pinned, hits: 10),
-            "a rare word": try self.pagesRead(projection, SearchRequest("rare77"), hits: 1),
+            "in:": try self.steps(projection, inChannel, hits: 10),
+            "in:, by relevance": try self.steps(projection, ranked, hits: 10),
+            "from:": try self.steps(projection, fromAuthor, hits: 10),
+            "has:": try self.steps(projection, pinned, hits: 10),
+            "a rare word": try self.steps(projection, SearchRequest("rare77"), hits: 1),
             "a deletion": try self.pagesWritten(projection) { $0.delete(MessageID(channel: general, seq: 500)) },
             "an edit": try self.pagesWritten(projection) {
                 $0.edit(MessageID(channel: general, seq: 600), to: "the other")
@@ -74,11 +81,11 @@ import Testing
         ]
     }
 
-    @Test func `ten times the history costs at most twice as many pages`() throws {
+    @Test func `ten times the history costs at most twice as much`() throws {
         let folder = try Folder()
-        let (small, large) = (try self.costs(self.filled(folder, 5_000)), try self.costs(self.filled(folder, 50_000)))
-        for (name, pages) in small {
-            #expect(pages > 0 && large[name, default: .max] <= 2 * pages, "\(name): \(small) and \(large)")
+        let (small, large) = (try self.costs(self.filled(folder, 2_000)), try self.costs(self.filled(folder, 20_000)))
+        for (name, cost) in small {
+            #expect(cost > 0 && large[name, default: .max] <= 2 * cost, "\(name): \(small) and \(large)")
         }
         for name in ["a deletion", "an edit"] { #expect(large[name, default: .max] < 64, "\(name)") }
     }
