@@ -60,10 +60,27 @@ struct CommandGenerator {
             : .revokeSession(self.device(), self.person(), until: self.time(now))
     }
 
+    private static func preparation(of world: LiveWorld) -> [any Command] {
+        // No cluster changes its workspace before it is initialised.
+        let initialise = Initialise(ClusterSecrets(tokenSigningKey: [1], tokenKeyID: "k", macKey: [2]), .open)
+        // Samples hardly ever take a file through all its steps. This is one of the two that they name.
+        let (id, channel, admin) = (FileID(high: 1, low: 1), world.channels[1], world.actors[0])
+        let record = FileRecord(
+            id: id, home: .channel(channel), uploader: admin.user, createdAt: .zero, name: "a",
+            contentType: "text/plain", size: 10)
+        let content = MessageContent(text: "a", clientID: nil, thread: nil, files: [AttachedFile(id)])
+        let file: [any Command] = [
+            CreateFile(record, by: admin), PutFilePiece(id, piece(1, [10]), by: admin),
+            CompleteFile(id, contentType: "text/plain", by: admin), SettleFile(id, .clean),
+            PostMessage(channel, content, by: admin),
+        ]
+        return world.preparation + [initialise] + file
+    }
+
     /// Half of them are samples, of every kind that there is.
     mutating func command(_ now: Timestamp) -> any Command {
         let world = LiveWorld(now: now)
-        self.preparation = self.preparation ?? world.preparation[...]
+        self.preparation = self.preparation ?? Self.preparation(of: world)[...]
         if let step = self.preparation?.popFirst() { return step }
         guard self.chance(50) else { return self.hostileCommand(now) }
         let kind = CommandKind.allCases[Int(self.below(UInt64(CommandKind.allCases.count)))]
