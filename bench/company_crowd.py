@@ -1,5 +1,6 @@
 """The connected people of company.py. They send what the web client sends, and count what they receive."""
 
+import functools
 import itertools
 import json
 import random
@@ -14,10 +15,11 @@ from typing import Any
 
 from company_data import Company, in_parallel
 from rawsocket import dial, frame
+from websockets.sync.client import connect
 
 from sample import SampleError
 from sample.history import texts
-from sample.web_client import AFTER_READY, AUTH, WATCHED
+from sample.web_client import AUTH, WATCHED, after_ready
 
 HEARTBEAT_SECONDS, NODE_HEARTBEAT_SECONDS = 25, 30
 PONG = b"\x8a\x80" + bytes(4)
@@ -68,8 +70,15 @@ class Crowd(threading.Thread):
         self.usernames.append(self.company.usernames[number])
         self.loading.append(self.loaders.submit(self.load_lists, number))
 
+    @functools.cached_property
+    def list_paths(self) -> list[str]:
+        """The requests that follow this program's `ready`. The crowd's own sockets do not parse that frame."""
+        with connect(self.company.api_of(0).node.ws, proxy=None, max_size=None) as probe:
+            probe.send(json.dumps({"type": "auth", "token": self.company.token_of(0), **AUTH}))
+            return after_ready(json.loads(probe.recv(30)))
+
     def load_lists(self, number: int) -> None:
-        for path in AFTER_READY:
+        for path in self.list_paths:
             self.company.request(number, "GET", path)
 
     def wait_loaded(self) -> None:
