@@ -3,6 +3,8 @@
 // The trailer has four 32-bit words: the page number, the CRC-32C of all bytes before the CRC, and two balancing words.
 // SQLite computes a WAL frame's checksum before the VFS sees the page. The balancing words give the trailer the same
 // effect on that checksum as the zeros that SQLite saw, so the frame stays valid, also for the sqlite3 shell.
+//
+// It also clears the unallocated part of each page that goes to the database, which can hold erased text.
 
 #include "page_checksums.h"
 
@@ -21,6 +23,8 @@ enum {
     FRAME_HEADER = 24,
     // SQLite never writes the page that holds its lock bytes.
     LOCK_PAGE = (1 << 30) / PAGE + 1,
+    // From page 2 on, a pointer map comes before the pages that it describes with five bytes each.
+    POINTER_MAP_PERIOD = CONTENT / 5 + 1,
 };
 
 typedef enum { FORMAT_UNKNOWN, FORMAT_PLAIN, FORMAT_CHECKED } file_format;
@@ -104,13 +108,32 @@ static int checked_read(sqlite3_file *base, void *buffer, int amount, sqlite3_in
     return code;
 }
 
+/// When SQLite rebalances a b-tree, it leaves copies of the moved rows between a page's cell pointers and its cells.
+/// `secure_delete` never overwrites those, so they would outlive their rows.
+static int clear_unallocated(checked_file *file, unsigned char *page, uint32_t number) {
+    static const unsigned char zeros[CONTENT];
+    int type = page[0], is_leaf = type == 10 || type == 13;
+    if ((!is_leaf && type != 2 && type != 5) || number % POINTER_MAP_PERIOD == 2) return SQLITE_OK;
+    int start = (is_leaf ? 8 : 12) + 2 * (page[3] << 8 | page[4]), end = page[5] << 8 | page[6];
+    if (start >= end || end > CONTENT || memcmp(page + start, zeros, (size_t)(end - start)) == 0) return SQLITE_OK;
+    // Overflow and freelist pages begin with a page number, which looks like a type only in a file of 128 GiB or more.
+    // The margin of 64 GiB covers the pages that are still to be written.
+    sqlite3_int64 size = 0;
+    int code = file->real->pMethods->xFileSize(file->real, &size);
+    if (code == SQLITE_OK && size / PAGE < (sqlite3_int64)(type - 1) << 24) memset(page + start, 0, (size_t)(end - start));
+    return code;
+}
+
 static int write_page(checked_file *file, const unsigned char *page, uint32_t number, sqlite3_int64 offset) {
     static const unsigned char zeros[TRAILER];
     if (memcmp(page + CONTENT, zeros, TRAILER) != 0) return SQLITE_IOERR_DATA;
     unsigned char copy[PAGE];
     uint32_t trailer[4];
-    make_trailer(page, number, trailer);
     memcpy(copy, page, CONTENT);
+    // A frame must stay as SQLite has summed it.
+    int code = file->database == file ? clear_unallocated(file, copy, number) : SQLITE_OK;
+    if (code != SQLITE_OK) return code;
+    make_trailer(copy, number, trailer);
     memcpy(copy + CONTENT, trailer, TRAILER);
     return file->real->pMethods->xWrite(file->real, copy, PAGE, offset);
 }

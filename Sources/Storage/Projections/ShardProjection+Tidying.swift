@@ -53,8 +53,10 @@ extension ShardProjection {
     /// unless somebody reads just now: then at the next checkpoint.
     func emptyLog() throws(ProjectionError) {
         try self.maintain { db in
-            guard try db.emptyWAL(), try !SearchTodo.has(.indexHoldsErased, db) else { return }
-            if try SearchTodo.has(.logHoldsErased, db) { try SearchTodo.remove(.logHoldsErased, db) }
+            guard try db.emptyWAL(), try SearchTodo.has(.logHoldsErased, db) else { return }
+            // Cached pages keep the stale copies that the file is rid of, and would bring them into the WAL again.
+            try db.execute(sql: "PRAGMA shrink_memory")
+            if try !SearchTodo.has(.indexHoldsErased, db) { try SearchTodo.remove(.logHoldsErased, db) }
         }
     }
 }

@@ -69,6 +69,31 @@ import Testing
         for word in ["qxeven", "qxodd", "qxedited", "qxunindexed"] { #expect(try !self.holds(word), "\(word)") }
     }
 
+    /// Channels that grow side by side make SQLite move rows between pages, which leaves copies of them behind.
+    @Test func `no copy of a moved row outlives its erasure, or returns from the cache`() throws {
+        var history = History()
+        var erased: [MessageID] = []
+        for number in 0..<3_000 {
+            let text =
+                (number % 3 == 0 ? "qxkept" : "qxgone") + "\(number) "
+                + String(repeating: ".", count: number * 7_919 % 570)
+            let message = history.post(text, in: channel(UInt64(2 + number % 50)), at: Int64(number) * 1_000)
+            if number % 3 != 0 { erased.append(message) }
+            if number % 50 == 49 { try history.write(to: self.projection) }
+        }
+        try self.projection.indexAll()
+        for message in erased { history.delete(message) }
+        try history.write(to: self.projection)
+        try self.projection.indexAll()
+        try self.projection.purge()
+        #expect(try !self.projection.holdsErased() && !self.holds("qxgone") && self.holds("qxkept"))
+        for number in 0..<50 { history.post("oak", in: channel(UInt64(2 + number)), at: 4_000_000) }
+        try history.write(to: self.projection)
+        #expect(try !self.holds("qxgone"))
+        try self.projection.verify()
+        #expect(try self.projection.found(SearchRequest("qxkept1500")).count == 1)
+    }
+
     @Test func `pins and files change what a message has`() throws {
         var history = History()
         let message = history.post("oak", at: 1)
