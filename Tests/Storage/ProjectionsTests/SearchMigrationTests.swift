@@ -107,6 +107,24 @@ import Testing
         }
     }
 
+    /// From SQLite 3.44 on, a scrub and the receiver of a snapshot run this check as part of `quick_check`.
+    @Test func `a half-deleted FTS5 index does not look damaged`() throws {
+        let folder = try Folder()
+        let projection = try Self.converted(folder.file)
+        var checks = 0
+        for _ in 0..<30 where projection.wantsIndexing {
+            try projection.index()
+            guard try projection.layout == .dropping else { continue }
+            let other = try DatabaseQueue(
+                path: folder.file, configuration: ShardProjection.configuration(isReader: false))
+            try other.write { try $0.execute(sql: "INSERT INTO search (search) VALUES ('integrity-check')") }
+            try other.close()
+            try projection.verify()
+            checks += 1
+        }
+        #expect(try checks > 3 && projection.layout == .postings)
+    }
+
     private static func crashFile(_ process: Int32) -> String {
         NSTemporaryDirectory() + "search-migration-\(process).sqlite"
     }

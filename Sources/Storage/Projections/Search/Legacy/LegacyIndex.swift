@@ -57,6 +57,9 @@ enum LegacyIndex {
     ///
     /// - Returns: whether they are gone.
     static func dropSome(_ db: Database) throws -> Bool {
+        // From SQLite 3.44 on, `quick_check` reads the segments that FTS5's structure record lists, and would call the
+        // file damaged. This record lists none.
+        try db.execute(sql: "UPDATE search_data SET block = zeroblob(7) WHERE id = 10")
         for sql in [
             "DELETE FROM searchable WHERE id IN (SELECT id FROM searchable LIMIT 2048)",
             // FTS5 reads its rows up to 10 in order to drop the table.
