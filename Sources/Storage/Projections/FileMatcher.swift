@@ -31,9 +31,12 @@ struct FileMatcher {
     /// The files that have the most telling term: one that the message's own text lacks, if there is one.
     mutating func matches(in message: MessageView, _ db: Database) throws -> [FileMatch] {
         guard !self.terms.isEmpty, !message.content.files.isEmpty else { return [] }
-        let texts = try FileTexts.read(of: message.id, db)
-        guard !texts.isEmpty else { return [] }
         let lacking = self.terms.filter { $0.ranges(in: message.content.text).isEmpty }
+        guard self.bytesLeft > 0 else {
+            return lacking.isEmpty
+                ? [] : try FileTexts.files(of: message.id, db).map { FileMatch(file: $0, excerpt: "") }
+        }
+        let texts = try FileTexts.read(of: message.id, db)
         for term in lacking.isEmpty ? self.terms : lacking {
             var found: [FileMatch] = []
             for (file, text) in texts {

@@ -1,6 +1,8 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
+import GRDB
+import GRDBSQLite
 import Testing
 
 @testable import Projections
@@ -64,6 +66,26 @@ import Testing
         var matcher = FileMatcher(request, bytesMax: 1)
         let found = try shard.projection.read { try matcher.matches(in: message, $0) }
         #expect(found == [FileMatch(file: Self.id(1), excerpt: "")])
+    }
+
+    @Test func `a hit that comes after the budget reads no text from the disk`() throws {
+        let folder = try Folder()
+        var shard = try folder.shard([])
+        _ = try self.post([String(repeating: "lighthouse ", count: 20_000), "more"], to: &shard)
+        let request = SearchRequest("lighthouse")
+        let message = try #require(try shard.projection.found(request).first).message
+        var matcher = FileMatcher(request, bytesMax: 0)
+        let (found, pages) = try shard.projection.read { db in
+            var (pages, unused): (CInt, CInt) = (0, 0)
+            sqlite3_db_release_memory(db.sqliteConnection)
+            sqlite3_db_status(db.sqliteConnection, SQLITE_DBSTATUS_CACHE_MISS, &pages, &unused, 1)
+            let found = try matcher.matches(in: message, db)
+            sqlite3_db_status(db.sqliteConnection, SQLITE_DBSTATUS_CACHE_MISS, &pages, &unused, 1)
+            return (found, pages)
+        }
+        #expect(found == [Self.id(0), Self.id(1)].map { FileMatch(file: $0, excerpt: "") })
+        // The text fills more than 50 pages.
+        #expect(pages < 30)
     }
 
     @Test(arguments: Ending.allCases)

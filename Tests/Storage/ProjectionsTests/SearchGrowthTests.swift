@@ -81,6 +81,18 @@ import Testing
         ]
     }
 
+    @Test func `a trim does not look again at what earlier trims have left to the index`() throws {
+        let folder = try Folder()
+        let projection = try self.filled(folder, 2_000)
+        let costs = try (1...8).map { (number: UInt64) in
+            _ = try projection.maintain(Self.steps)
+            try projection.append([.trim(general, through: number * 200)])
+            return try projection.maintain(Self.steps)
+        }
+        #expect(costs[1] > 0 && 4 * costs[7] <= 5 * costs[1], "\(costs)")
+        #expect(try projection.isIndexExact())
+    }
+
     @Test func `ten times the history costs at most twice as much`() throws {
         let folder = try Folder()
         let (small, large) = (try self.costs(self.filled(folder, 2_000)), try self.costs(self.filled(folder, 20_000)))

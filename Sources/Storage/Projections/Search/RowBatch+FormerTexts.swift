@@ -28,7 +28,8 @@ extension RowBatch {
         for (channel, seqs) in changed {
             guard let number = self.channelNumbers[channel] else { continue }
             let end = EventRow.id(number, seqs.upperBound) + 1
-            var next = EventRow.id(number, seqs.lowerBound)
+            // Earlier trims have saved theirs, and the index may be millions of messages behind them.
+            var next = max(EventRow.id(number, seqs.lowerBound), try SearchTodo.trimmed(number, db).upperBound)
             while let first = try Self.firstUnsaved(in: next..<end, db) {
                 next = min(first + Int64(SearchTodo.Piece.countMax), end)
                 try Self.saveTexts(first..<next, in: channel, db)

@@ -53,6 +53,13 @@ enum SearchTodo {
         try Self.note(-(channel << 32), count: Int(min(seq, UInt64(UInt32.max))) + 1, db)
     }
 
+    /// The trimmed places of a channel that the index has still to forget.
+    static func trimmed(_ channel: Int64, _ db: Database) throws -> Range<Int64> {
+        let first = channel << 32
+        let count = try db.cachedStatement(sql: "SELECT count FROM search_todo WHERE place = ?").step(-first) { $0(0) }
+        return first..<first + max(0, min(count ?? 0, 1 << 32))
+    }
+
     /// Marks count how often they were noted, so that who takes one away knows whether it is still the one that it saw.
     static func note(_ mark: Mark, _ db: Database) throws {
         try db.cachedStatement(
