@@ -65,6 +65,18 @@ private struct Pair {
         try #require(answer == self.whole.answer(query), "\(query)")
         return answer
     }
+
+    /// Of every message that is answered without its page.
+    mutating func compareSettled() throws {
+        self.evict()
+        for seq in 1...(self.whole.machine.head(of: general) ?? 1) {
+            for who in (1...3).map({ actor($0) }) {
+                let message = MessageID(channel: general, seq: seq)
+                let (value, missing) = PageFaults.collect { self.paged.isSettled(message, for: who) }
+                if missing.isEmpty { try #require(value == self.whole.machine.isSettled(message, for: who)) }
+            }
+        }
+    }
 }
 
 private struct Walk {
@@ -169,6 +181,7 @@ private struct Walk {
             try pair.apply(walk.command(pair.whole, trims: trims))
             pair.evict { _ in walk.below(3) > 0 }
             try pair.ask(walk.query(pair.whole))
+            if step % 50 == 0 { try pair.compareSettled() }
         }
         #expect(pair.fetched > 300)
         #expect(try pair.whole.restored() == pair.whole.machine)
@@ -204,6 +217,20 @@ private struct Walk {
             costs.append([ready, pair.fetched])
         }
         #expect(costs[0] == costs[1] && costs[0][0] == 0)
+    }
+
+    @Test func `counting an old inbox needs only the pages of threads that are unread or left`() throws {
+        var (rig, roots) = try Self.threads(100)
+        let replies = roots.map { MessageID(channel: general, seq: $0.seq + 1) }
+        rig.apply(MarkThreadUnread(roots[50], from: replies[50].seq, by: actor(ada)))
+        rig.apply(FollowThread(roots[50], isFollowing: false, by: actor(ada)))
+        var pair = try Pair(rig, pageLength: 8)
+        // Grace has read nothing of the channel.
+        try pair.ask(FindSettled(roots, viewer: actor(grace)))
+        #expect(pair.fetched == 0)
+        let read = replies.filter { $0 != replies[0] && $0 != replies[50] }
+        #expect(try pair.ask(FindSettled(replies, viewer: actor(ada))) == .answer(.messageIDs(read)))
+        #expect(pair.fetched <= 4)
     }
 
     @Test func `an author who never reads the channel needs only the page of the marker`() throws {

@@ -78,11 +78,11 @@ extension ChatActions {
 
     /// Those of `entries` whose messages are neither read, deleted nor out of sight.
     package func unsettled(
-        _ entries: [NotificationView], of reader: Principal, adding reads: inout ReadSet
+        _ entries: [NotificationView], of reader: Principal, isOptional: Bool = false, adding reads: inout ReadSet
     ) -> PendingResult<UnreadEntries> {
         let messages = Set(entries.compactMap(\.record.settlingMessage))
         let parts = Dictionary(grouping: messages) { self.chat.shard(of: $0.channel) }.values
-            .map { reads.add(FindSettled($0, viewer: reader)) }
+            .map { reads.add(FindSettled($0, viewer: reader), isOptional: isOptional) }
         return PendingResult { results in
             let found = parts.compactMap { try? results[$0].get() }
             let settled = Set(found.joined())

@@ -83,11 +83,13 @@ extension ShardMachine {
     /// in the first version writing marked the channel, and left the inbox alone.
     func isSettled(_ message: MessageID, for viewer: Principal) -> Bool {
         guard let entry = self.channels[message.channel], entry.isVisible(to: viewer) else { return true }
+        if let known = entry.isSettledByOutline(message.seq, for: viewer.user) { return known }
         guard let mark = entry.index[message.seq] else { return message.seq <= entry.index.floor }
         guard !mark.isDeleted else { return true }
         guard let member = entry.member(viewer.user) else { return false }
         if let root = mark.root, let follow = entry.content.follow(viewer.user, of: root) {
-            return follow.readSeq >= message.seq || (mark.isAlsoInChannel && entry.told(of: member) >= message.seq)
+            let isReadWithChannel: Bool = mark.isAlsoInChannel || mark.author == viewer.user
+            return follow.readSeq >= message.seq || (isReadWithChannel && entry.told(of: member) >= message.seq)
         }
         return entry.told(of: member) >= message.seq
     }
@@ -109,5 +111,23 @@ extension ShardMachine {
                 as: .notifications(
                     kind: kind, unreadOnly: unreadOnly, limit: Int(min(max(limit, 1), ListNotifications.limitMax)),
                     unread: inbox.unread)))
+    }
+}
+
+extension ChannelEntry {
+    /// As `ShardMachine.isSettled` for a message on disk, or nil if that needs its page.
+    ///
+    /// An inbox keeps its entries when their messages are read, so every count asks about messages from all of history.
+    fileprivate func isSettledByOutline(_ seq: UInt64, for user: UserID) -> Bool? {
+        guard let page = self.index.blockOutline(holding: seq) else { return nil }
+        let isLive: Bool = page.events.isLive(seq)
+        guard let member = self.member(user) else { return isLive ? false : nil }
+        let isPassed: Bool = self.told(of: member) >= seq
+        guard page.events.isLiveReply(seq) else {
+            if isPassed { return true }
+            return isLive && !page.repliesInChannel.place(of: seq, by: \.self).isPresent ? false : nil
+        }
+        guard isPassed else { return nil }
+        return self.content.mayBeBehind(user) { $0 < seq && page.mayHaveReplies(to: UInt32($0)) } ? nil : true
     }
 }

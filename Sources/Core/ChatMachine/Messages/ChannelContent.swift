@@ -41,6 +41,8 @@ struct ChannelContent: Sendable, Equatable {
     private var pinSeqs: [UInt64: UInt64] = [:]
     /// Of all pages: the followed threads with a live reply by somebody else after the user's marker, ascending.
     private var unread: [UserID: [UInt64]] = [:]
+    /// Of all pages: the threads that a user has stopped following, ascending.
+    private var left: [UserID: [UInt64]] = [:]
     /// Unread messages that name a member, ascending; nobody stands here with none.
     var mentions: [UserID: [UInt64]] = [:]
     /// Authors who are being erased, and how far that has come.
@@ -130,6 +132,11 @@ struct ChannelContent: Sendable, Equatable {
         if isPresent { follows[place] = follow } else { follows.insert(follow, at: place) }
         self.follows[root] = follows
         if !isPresent { self.followed.insert(root, for: follow.user) }
+        if follow.isFollowing {
+            self.left.remove(root...root, for: follow.user)
+        } else {
+            self.left.insert(root, for: follow.user)
+        }
     }
 
     mutating func removeFollow(of user: UserID, of root: UInt64) {
@@ -140,6 +147,7 @@ struct ChannelContent: Sendable, Equatable {
         if !follows.isEmpty { self.follows[root] = follows }
         self.followed.remove(root...root, for: user)
         self.unread.remove(root...root, for: user)
+        self.left.remove(root...root, for: user)
     }
 
     /// How many people have a place in the thread, following it or not any more.
@@ -189,6 +197,13 @@ struct ChannelContent: Sendable, Equatable {
         self.unread[user]?.place(of: root, by: \.self).isPresent ?? false
     }
 
+    /// Whether the test holds for a thread in which the user's marker may be before a live reply by somebody else.
+    func mayBeBehind(_ user: UserID, inThread isWanted: (UInt64) -> Bool) -> Bool {
+        let lost: ArraySlice<UInt64> = self.loadedRoots(followedBy: user).prefix { $0 <= self.floor }
+        return self.unreadRoots(of: user).contains(where: isWanted) || lost.contains(where: isWanted)
+            || self.left[user]?.contains(where: isWanted) == true
+    }
+
     mutating func setUnread(_ isUnread: Bool, _ root: UInt64, for user: UserID) {
         guard root > self.floor else { return }
         if isUnread { self.unread.insert(root, for: user) } else { self.unread.remove(root...root, for: user) }
@@ -208,6 +223,7 @@ struct ChannelContent: Sendable, Equatable {
         self.follows = self.follows.filter { $0.key > seq }
         for user in Array(self.followed.keys) { self.followed.remove(0...seq, for: user) }
         for user in Array(self.unread.keys) { self.unread.remove(0...seq, for: user) }
+        for user in Array(self.left.keys) { self.left.remove(0...seq, for: user) }
     }
 }
 
@@ -222,6 +238,7 @@ extension ChannelContent {
     /// Adds a page that stays on disk.
     mutating func append(_ summary: PageSummary) {
         for pin in summary.pins { self.pinSeqs[pin.seq] = pin.event }
+        for thread in summary.leftThreads { self.left.insert(thread.root, for: thread.user) }
         let number: UInt64 = self.layout.number(of: summary.seqs.lowerBound)
         self.pagesOnDisk[number] = PageOnDisk(
             seqs: summary.seqs, hasThreads: summary.hasThreads,

@@ -17,6 +17,8 @@ struct BlockOutline: Equatable, Sendable {
     let authors: [Author]
     /// The roots before the page that have replies in it, ascending.
     let earlierRoots: [UInt32]
+    /// The replies that the channel shows too, ascending.
+    let repliesInChannel: [UInt64]
 
     init(_ summary: PageSummary, numbering number: (PageSummary.Author) -> UInt32) {
         self.events = summary.outline
@@ -26,6 +28,7 @@ struct BlockOutline: Equatable, Sendable {
                 mainCount: author.mainCount)
         }.sorted { $0.number < $1.number }
         self.earlierRoots = summary.earlierThreads.map { UInt32($0.root) }
+        self.repliesInChannel = summary.repliesInChannel
     }
 
     /// An author's messages in the page; nil if the last one is before `seq`.
@@ -52,6 +55,11 @@ extension MessageIndex {
     /// False for an event that the channel does not have.
     func isOnDisk(_ seq: UInt64) -> Bool {
         seq > self.floor && seq <= self.head && self.blocks[self.position(seq).block].isOnDisk
+    }
+
+    /// Nil unless the event is on disk.
+    func blockOutline(holding seq: UInt64) -> BlockOutline? {
+        self.isOnDisk(seq) ? self.blocks[self.position(seq).block].outline : nil
     }
 
     /// The pages in memory that have no event after `horizon`.

@@ -16,6 +16,9 @@ extension PageSummary: Wire {
         writer.write(self.activity != nil)
         if let activity = self.activity { writer.write(times: activity) }
         writer.write(self.openFollows)
+        writer.write(self.leftThreads)
+        writer.write(UInt16(self.repliesInChannel.count))
+        for seq in self.repliesInChannel { writer.writeVariable(seq) }
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
@@ -29,6 +32,8 @@ extension PageSummary: Wire {
         self.followers = try reader.readArray(bytesEach: 18)
         if try reader.read(Bool.self) { self.activity = try reader.readTimes() }
         self.openFollows = try reader.readArray(bytesEach: 19)
+        self.leftThreads = try reader.readArray(bytesEach: 17)
+        for _ in 0..<(try reader.read(UInt16.self)) { self.repliesInChannel.append(try reader.readVariable()) }
         let seqs: ClosedRange<UInt64> = self.seqs
         guard self.authors.allSatisfy({ seqs.contains($0.lastSeq) }),
             self.broadcasts.allSatisfy({ seqs.contains($0.seq) }),
@@ -138,6 +143,16 @@ extension PageSummary.OpenFollow: Wire {
         self.init(
             user: try reader.read(), root: try reader.readVariable(), readSeq: try reader.readVariable(),
             isUnread: try reader.read(Bool.self))
+    }
+}
+
+extension PageSummary.LeftThread: Wire {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(self.user)
+        writer.writeVariable(self.root)
+    }
+    init(from reader: inout ByteReader) throws(WireError) {
+        self.init(user: try reader.read(), root: try reader.readVariable())
     }
 }
 

@@ -3,8 +3,8 @@ import ClusterModel
 
 /// What a machine must know of a page without loading it. It follows from that page's rows alone.
 ///
-/// It answers what is asked of all history: unread counts, the unread threads, pins, and which pages a search for a thread's
-/// replies, an author or a time must load.
+/// It answers what is asked of all history: unread counts, the unread threads, pins, what is read of an inbox, and which pages
+/// a search for a thread's replies, an author or a time must load.
 package struct PageSummary: Equatable, Sendable {
     struct Author: Equatable, Sendable {
         let user: UserID
@@ -38,6 +38,12 @@ package struct PageSummary: Equatable, Sendable {
         let isUnread: Bool
     }
 
+    /// A thread that the user has stopped following.
+    struct LeftThread: Equatable, Sendable {
+        let user: UserID
+        let root: UInt64
+    }
+
     struct Follower: Equatable, Sendable {
         let user: UserID
         let count: UInt16
@@ -68,6 +74,9 @@ package struct PageSummary: Equatable, Sendable {
     /// When the threads that have a follow were last active.
     var activity: ClosedRange<Timestamp>?
     var openFollows: [OpenFollow] = []
+    var leftThreads: [LeftThread] = []
+    /// The replies that the channel shows too, ascending.
+    var repliesInChannel: [UInt64] = []
 
     package var seqs: ClosedRange<UInt64> { self.outline.seqs }
     package var newest: Timestamp { self.outline.times.upperBound }
@@ -98,6 +107,7 @@ extension PageSummary {
             if !mark.isDeleted, !mark.isOnlyInThread(at: seq) { self.authors[place].mainCount += 1 }
             if mark.isBroadcast { self.broadcasts.append(Broadcast(seq: seq, author: author)) }
             guard let root = mark.root(at: seq) else { continue }
+            if mark.isAlsoInChannel { self.repliesInChannel.append(seq) }
             var thread: EarlierThread = threads[root] ?? EarlierThread(root: root)
             if !mark.isDeleted {
                 thread.add(seq, by: author)
@@ -126,6 +136,7 @@ extension PageSummary {
             let goesOn: Bool = (thread?.replyCount ?? 0) > (liveReplies[seq] ?? 0)
             for follow in follows {
                 counts[follow.user, default: 0] += 1
+                if !follow.isFollowing { self.leftThreads.append(LeftThread(user: follow.user, root: seq)) }
                 let isUnread: Bool = (replies[seq]?.lastReply(notBy: follow.user) ?? 0) > follow.readSeq
                 guard follow.isFollowing, isUnread || goesOn else { continue }
                 self.openFollows.append(

@@ -47,7 +47,10 @@ struct ReadyListReads {
         if let saved = results.value(of: self.saved) { self.bodies.set(.savedIDs) { $0.savedIDs(saved) } }
         let (actions, actor) = (self.actions, self.actor)
         self.drafts = results.value(of: self.drafts).map { actions.visible($0, of: actor, adding: &reads) }
-        self.unread = results.value(of: self.entries).map { actions.unsettled($0, of: actor, adding: &reads) }
+        // Old entries may need pages of history from the disk.
+        self.unread = results.value(of: self.entries).map {
+            actions.unsettled($0, of: actor, isOptional: true, adding: &reads)
+        }
     }
 
     /// Takes what the channels' shards have said.
