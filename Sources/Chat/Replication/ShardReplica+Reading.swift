@@ -33,11 +33,12 @@ extension ShardReplica {
         self.serve(PendingRead(query: query, search: search, complete: complete), mayBePast: true)
     }
 
-    private func serve(_ read: PendingRead, mayBePast: Bool = false) {
+    private func serve(_ read: PendingRead, mayBePast: Bool = false, since: UInt64? = nil) {
         // Whoever asked may have gone while the quorum was.
         if let search = read.search, !search.ticket.isWanted { return read.complete(.unavailable) }
-        let found = self.readMachine({ $0.answer(read.query) }) { [unowned self] failure in
-            if let failure { read.complete(failure) } else { self.serve(read, mayBePast: mayBePast) }
+        let since: UInt64 = since ?? self.host.milliseconds
+        let found = self.readMachine({ $0.answer(read.query) }, since: since) { [unowned self] failure in
+            if let failure { read.complete(failure) } else { self.serve(read, mayBePast: mayBePast, since: since) }
         }
         switch found {
         case nil: break

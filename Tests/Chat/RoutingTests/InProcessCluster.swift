@@ -22,6 +22,9 @@ final class InProcessCluster: @unchecked Sendable {
     /// How far ahead the clock of all nodes is.
     private let leapMilliseconds = Atomic<Int64>(0)
 
+    /// Why nodes would have stopped. While it is nil, such a failure ends the tests.
+    let failures = Mutex<[String]?>(nil)
+
     private struct State {
         var nodes: [NodeID: Member] = [:]
         var cut: Set<NodeID> = []
@@ -81,7 +84,10 @@ final class InProcessCluster: @unchecked Sendable {
             loop: self.group.next(), identity: (self.cluster, node), shardMap: self.shardMap,
             platform: platform ?? CalmPlatform(base: DiskPlatform(directory: folder)), settings: settings,
             links: links, logger: Self.logger("node\(number)"),
-            fatal: { preconditionFailure("node \(number): \($0)") })
+            fatal: { [weak self] failure in
+                let isExpected = self?.failures.withLock { $0?.append("\(failure)") != nil }
+                precondition(isExpected == true, "node \(number): \(failure)")
+            })
         var routerSettings = RouterSettings()
         routerSettings.now = {
             Timestamp.wallClock.advanced(byMilliseconds: self.leapMilliseconds.load(ordering: .relaxed))

@@ -14,6 +14,8 @@ package struct PagingSettings: Sendable {
     /// The same while a shard has fetched more than `crowdedPages`, as it does for an export.
     package var crowdedKeepMilliseconds: UInt64 = 10_000
     package var crowdedPages: Int = 64
+    /// A read fails after waiting this long. Its first pages may be evicted by then, so it might never have all of them.
+    package var readMillisecondsMax: UInt64 = 10_000
     /// How often a shard looks for pages to evict and to store, while it finds few.
     package var intervalMilliseconds: UInt64 = 5_000
 

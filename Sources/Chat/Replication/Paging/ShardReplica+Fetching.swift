@@ -12,6 +12,8 @@ import Raft
 struct ReplicaPaging {
     struct Waiter {
         let pages: [PageRange]
+        /// When the read first ran.
+        let since: UInt64
         /// Gets nil when the pages are in memory, or else what to tell the asker.
         let resume: (ReadOutcome?) -> Void
     }
@@ -49,9 +51,10 @@ extension ShardReplica {
 
     /// Runs `read` on the machine.
     ///
+    /// - Parameter since: when it first ran, by the loop's clock.
     /// - Returns: nil if it needs pages from the disk. `resume` then runs once, as a `Waiter`'s does.
     func readMachine<Value>(
-        _ read: (ShardMachine) -> Value, orFetch resume: @escaping (ReadOutcome?) -> Void
+        _ read: (ShardMachine) -> Value, since: UInt64, orFetch resume: @escaping (ReadOutcome?) -> Void
     ) -> Value? {
         guard self.machine.pagesOnDisk > 0 else { return read(self.machine) }
         let (value, missing): (Value, [PageRange]) = PageFaults.collect { read(self.machine) }
@@ -59,7 +62,7 @@ extension ShardReplica {
         if self.isSwitchingState || self.awaitsState || self.isLeaving || self.host.isStopped {
             resume(.unavailable)
         } else {
-            self.paging.waiters.append(ReplicaPaging.Waiter(pages: missing, resume: resume))
+            self.paging.waiters.append(ReplicaPaging.Waiter(pages: missing, since: since, resume: resume))
             self.fetchPages()
         }
         return nil
@@ -105,9 +108,12 @@ extension ShardReplica {
             self.applyOrFetch(entries)
             self.readBack()
         }
-        while let waiter = self.paging.waiters.first, !waiter.pages.contains(where: self.machine.isOnDisk) {
+        let patience: UInt64 = self.host.settings.paging.readMillisecondsMax
+        while let waiter = self.paging.waiters.first {
+            let isLate: Bool = self.host.milliseconds - waiter.since >= patience
+            guard isLate || !waiter.pages.contains(where: self.machine.isOnDisk) else { break }
             self.paging.waiters.removeFirst()
-            waiter.resume(nil)
+            waiter.resume(isLate ? .unavailable : nil)
         }
         self.evictPages()
         self.fetchPages()
@@ -125,6 +131,8 @@ extension ShardReplica {
             return self.fetchPages()
         }
         self.failPageWaiters()
+        // As for a write. A leader would otherwise keep its office and apply nothing, while it looks healthy.
+        if case .storage = error { return self.host.stop(.projection("shard \(self.shard), old history: \(error)")) }
         // The entry cannot be skipped, so only another file helps. A salvage that has begun may be that file.
         guard error.isDamage, self.damage?.localRepair != .running else { return }
         self.damage?.localRepair = .due(0)
@@ -173,6 +181,7 @@ extension ReplicationHost {
         of messages: [MessageID], in shard: ShardID, orFetch resume: @escaping (Bool) -> Void
     ) -> Bool {
         guard let replica = self.replicas[Int(shard.rawValue)], replica.machine.pagesOnDisk > 0 else { return true }
-        return replica.readMachine({ messages.map($0.outline) }, orFetch: { resume($0 == nil) }) != nil
+        let now: UInt64 = self.milliseconds
+        return replica.readMachine({ messages.map($0.outline) }, since: now, orFetch: { resume($0 == nil) }) != nil
     }
 }
