@@ -1,24 +1,21 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
-import Foundation
 import GRDB
 
 /// The text inside a message's files, from the items that `PutFileText` leaves.
 enum FileTexts {
-    /// The files that have text, in the order of their ids. No text is read.
+    /// The files that have text, in the order of their ids. It seeks from file to file, because SQLite reads a whole row
+    /// to compare its key.
     static func files(of message: MessageID, _ db: Database) throws -> [FileID] {
         let prefix = ItemKey.of(message)
-        let select = try db.cachedStatement(
-            sql: "SELECT key FROM item WHERE kind = ? AND key >= ? AND key < ? ORDER BY key")
-        let rows = try Row.fetchCursor(
-            select, arguments: [Int64(ItemKind.fileText.rawValue), Data(prefix), Data(ItemKey.end(of: prefix))])
         var files: [FileID] = []
-        while let row = try rows.next() {
-            let file = try Self.file(of: ShardProjection.bytes(row, 0))
-            if files.last != file { files.append(file) }
+        while true {
+            let from = files.last.map { ItemKey.end(of: ItemKey.of(message, textOf: $0)) } ?? prefix
+            let page = ItemPage(kind: .fileText, from: from, to: ItemKey.end(of: prefix), limit: 1, isDescending: false)
+            guard let row = try ShardProjection.items(page, db).first else { return files }
+            files.append(try Self.file(of: row.key))
         }
-        return files
     }
 
     private static func file(of key: [UInt8]) throws(WireError) -> FileID {

@@ -85,7 +85,7 @@ import Testing
         }
         #expect(found == [Self.id(0), Self.id(1)].map { FileMatch(file: $0, excerpt: "") })
         // The text fills more than 50 pages.
-        #expect(pages < 30)
+        #expect(pages < 40)
     }
 
     @Test(arguments: Ending.allCases)
