@@ -99,8 +99,21 @@ Deno.test("after a reload, a draft that was not shared outlasts the server's lis
 
 Deno.test("the last keystrokes of a closed tab replace the older text in the store", async () => {
   const client = await openClient()
-  client.storage.setItem(`roost.drafts.${ada}`, JSON.stringify({ [general]: "Hello" }))
+  client.storage.setItem(`roost.drafts.${ada}`, JSON.stringify({ [general]: { text: "Hello", closedAt: 0 } }))
   client.drafts.recall([[general, { text: "Hell", isShared: false }]])
   client.drafts.sync()
   assert.deepEqual((await client.request(put)).body, { text: "Hello" })
 })
+
+for (const [when, seconds, text] of [["after", 60, "From the phone"], ["before", -60, "Hello"]]) {
+  Deno.test(`of a closed tab's text and one that the server got ${when} it closed, the newer stays`, async () => {
+    const closed = await typing("Hello")
+    await closed.dispatch("pagehide")
+    const updated_at = new Date(Date.now() + 1000 * seconds).toISOString()
+    const client = await openClient([{}], closed.storage)
+    client.drafts.recall([])
+    client.drafts.sync({ items: [{ channel_id: general, text: "From the phone", updated_at }] })
+    assert.equal(client.drafts.of(general), text)
+    assert.equal((await client.pending(put)).length, Number(text === "Hello"))
+  })
+}
