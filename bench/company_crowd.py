@@ -1,6 +1,5 @@
 """The connected people of company.py. They send what the web client sends, and count what they receive."""
 
-import functools
 import itertools
 import json
 import random
@@ -14,8 +13,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from company_data import Company, in_parallel
-from rawsocket import dial, frame
-from websockets.sync.client import connect
+from rawsocket import dial_ready, frame
 
 from sample import SampleError
 from sample.history import texts
@@ -57,9 +55,10 @@ class Crowd(threading.Thread):
         self.start()
 
     def connect(self, number: int) -> None:
-        self.adopt(number, dial(self.company.api_of(number).node.http_port, self.company.token_of(number), **AUTH))
+        port, token = self.company.api_of(number).node.http_port, self.company.token_of(number)
+        self.adopt(number, *dial_ready(port, token, **AUTH))
 
-    def adopt(self, number: int, connection: socket.socket) -> None:
+    def adopt(self, number: int, connection: socket.socket, ready: dict[str, Any]) -> None:
         """Takes a socket that has got its `ready`."""
         connection.settimeout(None)
         self.sockets[number] = self.by_descriptor[connection.fileno()] = connection
@@ -68,17 +67,10 @@ class Crowd(threading.Thread):
         watched = [users[number], *random.Random(number).sample(users, min(WATCHED, len(users)))]
         self.send(number, "presence.watch", user_ids=list(dict.fromkeys(watched)), profiles=True)
         self.usernames.append(self.company.usernames[number])
-        self.loading.append(self.loaders.submit(self.load_lists, number))
+        self.loading.append(self.loaders.submit(self.load_lists, number, after_ready(ready)))
 
-    @functools.cached_property
-    def list_paths(self) -> list[str]:
-        """The requests that follow this program's `ready`. The crowd's own sockets do not parse that frame."""
-        with connect(self.company.api_of(0).node.ws, proxy=None, max_size=None) as probe:
-            probe.send(json.dumps({"type": "auth", "token": self.company.token_of(0), **AUTH}))
-            return after_ready(json.loads(probe.recv(30)))
-
-    def load_lists(self, number: int) -> None:
-        for path in self.list_paths:
+    def load_lists(self, number: int, paths: list[str]) -> None:
+        for path in paths:
             self.company.request(number, "GET", path)
 
     def wait_loaded(self) -> None:

@@ -8,7 +8,7 @@ import time
 from dataclasses import dataclass
 
 from company_crowd import Crowd
-from rawsocket import frame, handshake
+from rawsocket import frame, handshake, ready_in
 
 from sample.web_client import AUTH
 
@@ -70,17 +70,21 @@ class Storm:
             if not (data := connection.recv(1 << 16)):
                 return self.fail(attempt)
             attempt.seen += data
-            if attempt.awaited not in attempt.seen:
-                return
             if attempt.awaited != b'"ready"':
+                if attempt.awaited not in attempt.seen:
+                    return
                 token = self.company.token_of(attempt.number)
                 connection.sendall(frame({"type": "auth", "token": token, **AUTH}))
                 attempt.awaited, attempt.seen = b'"ready"', b""
                 return
         except OSError:
             return self.fail(attempt)
+        if not (ready := ready_in(attempt.seen)):
+            return
+        if ready["type"] != "ready":
+            return self.fail(attempt)
         self.forget(attempt)
-        self.crowd.adopt(attempt.number, connection)
+        self.crowd.adopt(attempt.number, connection, ready)
 
     def fail(self, attempt: Attempt) -> None:
         self.forget(attempt)

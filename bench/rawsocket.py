@@ -27,8 +27,24 @@ def handshake():
             + base64.b64encode(os.urandom(16)) + b"\r\nSec-WebSocket-Version: 13\r\n\r\n")
 
 
+def ready_in(seen: bytes):
+    """The frame with which these bytes begin, or None while it is incomplete."""
+    if len(seen) <= 10:
+        return None
+    if seen[0] != 0x81:
+        return {"type": "closed"}
+    start = {126: 4, 127: 10}.get(seen[1], 2)
+    end = start + (int.from_bytes(seen[2:start], "big") or seen[1])
+    return json.loads(seen[start:end]) if len(seen) >= end else None
+
+
 def dial(port, token, tls=None, **auth):
     """A signed-in socket. `tls` is an `ssl.SSLContext`, and `auth` has more fields of that frame."""
+    return dial_ready(port, token, tls, **auth)[0]
+
+
+def dial_ready(port, token, tls=None, **auth):
+    """The same, and its `ready`."""
     connection = socket.create_connection(("127.0.0.1", port), 30)
     connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     if tls:
@@ -36,5 +52,9 @@ def dial(port, token, tls=None, **auth):
     connection.sendall(handshake())
     read_until(connection, b"\r\n\r\n")
     connection.sendall(frame({"type": "auth", "token": token, **auth}))
-    read_until(connection, b'"ready"')
-    return connection
+    seen = b""
+    while not (ready := ready_in(seen)) and (more := connection.recv(65536)):
+        seen += more
+    if not ready or ready["type"] != "ready":
+        raise SystemExit(f"expected ready: {seen[:200]}")
+    return connection, ready
