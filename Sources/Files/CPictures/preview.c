@@ -120,33 +120,43 @@ static int is_transparent(const struct picture *picture) {
     return 0;
 }
 
+/* The writer of JPEG hands over one byte at a time. A system call for each would cost more than the whole preview. */
 struct sink {
     int descriptor;
     int has_failed;
+    size_t count;
+    char bytes[1 << 14];
 };
 
-static void write_all(void *context, void *data, int count) {
-    struct sink *sink = context;
-    const char *rest = data;
-    while (count > 0 && !sink->has_failed) {
-        ssize_t written = write(sink->descriptor, rest, (size_t)count);
+static void flush(struct sink *sink) {
+    for (size_t done = 0; done < sink->count && !sink->has_failed;) {
+        ssize_t written = write(sink->descriptor, sink->bytes + done, sink->count - done);
         if (written > 0) {
-            rest += written;
-            count -= (int)written;
+            done += (size_t)written;
         } else if (errno != EINTR) {
             sink->has_failed = 1;
         }
     }
+    sink->count = 0;
+}
+
+static void write_all(void *context, void *data, int count) {
+    struct sink *sink = context;
+    for (int index = 0; index < count; index++) {
+        if (sink->count == sizeof sink->bytes) flush(sink);
+        sink->bytes[sink->count++] = ((const char *)data)[index];
+    }
 }
 
 static enum roost_preview_outcome encode(const struct picture *picture, int descriptor) {
-    struct sink sink = {descriptor, 0};
+    struct sink sink = {.descriptor = descriptor};
     int width = picture->width, height = picture->height, channels = picture->channels;
     /* The writer of JPEG passes over an alpha channel. */
     int is_written = is_transparent(picture)
         ? stbi_write_png_to_func(write_all, &sink, width, height, channels, picture->pixels, width * channels)
         : stbi_write_jpg_to_func(write_all, &sink, width, height, channels, picture->pixels, 82);
     if (!is_written) return ROOST_PREVIEW_NO_MEMORY;
+    flush(&sink);
     return sink.has_failed ? ROOST_PREVIEW_UNHEARD : ROOST_PREVIEW_MADE;
 }
 

@@ -1,11 +1,14 @@
 """The sandbox of the PDF renderer, tried by a small C program on a file of the test's own."""
 import os
 import shutil
+import socket
 import subprocess
 import tempfile
 from pathlib import Path
 
 import pytest
+from roostkit import media
+from roostkit.nodes import binary
 
 SOURCES = Path(__file__).parents[3] / "Sources" / "Files" / "CPictures"
 COMPILER = shutil.which("clang") or shutil.which("cc")
@@ -58,3 +61,17 @@ def test_the_renderer_can_only_read_even_without_landlock(tmp_path):
             pytest.skip("the kernel has no seccomp")
         assert (result.returncode, result.stdout.splitlines()) == (0, ["read"])
         assert data.read_text() == "kept"
+
+
+def test_a_preview_is_written_in_few_calls():
+    """Each write is one packet on this kind of socket."""
+    ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+    with ours, subprocess.Popen([binary(), "preview", "picture"], stdin=subprocess.PIPE, stdout=theirs) as process:
+        theirs.close()
+        ours.settimeout(60)
+        process.stdin.write(media.encoded(media.quarters(), "PNG"))
+        process.stdin.close()
+        packets = list(iter(lambda: ours.recv(1 << 20), b""))
+    assert process.returncode == 0
+    assert b"".join(packets).endswith(b"\xff\xd9")
+    assert len(packets) == 1
