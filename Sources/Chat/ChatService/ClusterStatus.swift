@@ -30,16 +30,19 @@ package struct ClusterStatus: Sendable, Hashable {
         package let lag: UInt64?
         /// nil when its node does not answer.
         package let hasChecksums: Bool?
+        /// Its search index is being rebuilt after an upgrade.
+        package let isIndexMigrating: Bool
         /// What is wrong with its file or its log.
         package let damage: String?
         package init(
             node: NodeID, isVoter: Bool, isAlive: Bool = true, isImpaired: Bool = false, lag: UInt64?,
-            hasChecksums: Bool? = nil,
+            hasChecksums: Bool? = nil, isIndexMigrating: Bool = false,
             damage: String? = nil
         ) {
             self.isAlive = isAlive
             self.isImpaired = isImpaired
             self.hasChecksums = hasChecksums
+            self.isIndexMigrating = isIndexMigrating
             self.damage = damage
             self.node = node
             self.isVoter = isVoter

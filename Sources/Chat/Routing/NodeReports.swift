@@ -88,6 +88,7 @@ struct NodeReports {
                     && (self.surveys[member.node] == nil || holders.contains(member.node)),
                 isImpaired: impaired.contains(member.node) || self.usage[member.node]?.condition == .full,
                 lag: member.lag, hasChecksums: integrity[member.node]?.hasChecksums,
+                isIndexMigrating: integrity[member.node]?.isIndexMigrating ?? false,
                 damage: integrity[member.node]?.damage)
         }
         // A follower's word counts only for a leader that is alive and could not be asked.

@@ -19,6 +19,11 @@ enum SearchableText {
                 isInEscape = (0x20...0x3F).contains(scalar.value)
                 if scalar.isASCII, scalar.value >= 0x20 { continue }
             }
+            // pdftotext joins a word that is hyphenated at the end of a line, but not if the hyphen is U+2010 or soft.
+            if scalar == "\n", previous == "\u{2010}" || previous == "\u{AD}" {
+                if previous == "\u{2010}" { bytes.removeLast(UTF8.width(previous)) }
+                continue
+            }
             switch scalar {
             // Soft hyphens and byte order marks are invisible, also inside a word.
             case "\u{1B}", "\u{AD}", "\u{FEFF}": continue

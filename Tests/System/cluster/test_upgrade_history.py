@@ -24,6 +24,7 @@ pytestmark = [
 ]
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
 PATIENCE = 120 + MESSAGES // 1000
+MIGRATING = "search indexes migrating"
 PEOPLE = ("ada", "ben", "carl", "tom")
 QUERIES = (
     "the",
@@ -42,7 +43,7 @@ QUERIES = (
     "has:link from:@priya",
 )
 # Only the fields that the previous release has. A new one may be added.
-MESSAGE = ("id", "user_id", "text", "created_at", "edited_at", "deleted_at", "pinned_at", "reactions")
+MESSAGE = ("id", "user_id", "created_at", "edited_at", "deleted_at", "pinned_at", "reactions")
 MESSAGE += ("thread_id", "reply_count", "last_reply_at", "participants")
 
 
@@ -63,7 +64,9 @@ def histories(sample):
     for channel in sample.plan.all_channels:
         digest = hashlib.sha256()
         for message in sample.messages(channel.name):
-            digest.update(json.dumps([message[field] for field in MESSAGE], sort_keys=True).encode())
+            digest.update(
+                json.dumps([message.get("text"), *(message[field] for field in MESSAGE)], sort_keys=True).encode()
+            )
         digests[channel.name] = digest.hexdigest()
     return digests
 
@@ -74,7 +77,8 @@ def views(sample):
         channels = pages(sample, name, "/v1/users/me/channels?limit=200")
         found[name, "unread"] = {each["id"]: [each["unread"], each["mentions"], each["read_seq"]] for each in channels}
         found[name, "threads"] = [
-            [each["root"]["id"], each["unread"], each["read_seq"]] for each in pages(sample, name, "/v1/threads?limit=100")
+            [each["root"]["id"], each["unread"], each["read_seq"]]
+            for each in pages(sample, name, "/v1/threads?limit=100")
         ]
     return found
 
@@ -128,11 +132,13 @@ def test_history_and_search_stay_the_same_when_a_node_is_killed_during_the_migra
         victim = cluster.nodes[2]
         with Writers(register(cluster.nodes[0]), lambda: cluster.nodes[:2], count=2, pause=0.1) as writers:
             until(lambda: ada().post("/v1/cluster/upgrade/finalize").status_code == 204, what="finalizing")
+            until(lambda: MIGRATING in rot.ctl(ada(), "status", status=None).stdout, PATIENCE, "the line in the status")
             until(lambda: is_migrating(victim), PATIENCE, "the middle of the migration")
             victim.kill()
             assert searches(sample) == before[2]
             victim.start().wait_ready(PATIENCE)
             until(lambda: all(map(has_migrated, cluster.nodes)), PATIENCE, "the end of the migration")
+        assert MIGRATING not in rot.ctl(ada(), "status", status=None).stdout
         assert writers.count > 0
         writers.judge(ada())
 

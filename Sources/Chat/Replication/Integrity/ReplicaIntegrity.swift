@@ -10,6 +10,7 @@ package struct ReplicaIntegrity: Hashable, Sendable {
     package let appliedIndex: LogIndex
     package let scrub: ScrubState
     package let hasChecksums: Bool
+    package let isIndexMigrating: Bool
     /// Nil unless the replica is damaged.
     package let damage: String?
 }
@@ -20,12 +21,14 @@ extension ReplicaIntegrity: Wire {
         writer.write(self.appliedIndex)
         writer.write(self.scrub)
         writer.write(self.hasChecksums)
+        writer.write(self.isIndexMigrating)
         writer.write(Array((self.damage ?? "").utf8.prefix(2_000)))
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
         (self.shard, self.appliedIndex, self.scrub) = (try reader.read(), try reader.read(), try reader.read())
         self.hasChecksums = try reader.read(Bool.self)
+        self.isIndexMigrating = try reader.read(Bool.self)
         let damage: [UInt8] = try reader.readBytes(max: 2_000)
         self.damage = damage.isEmpty ? nil : String(decoding: damage, as: UTF8.self)
     }
@@ -40,12 +43,14 @@ extension ReplicationHost {
             return ReplicaIntegrity(
                 shard: replica.shard, appliedIndex: replica.appliedIndex, scrub: replica.machine.scrub,
                 hasChecksums: replica.projection.hasChecksums,
+                isIndexMigrating: replica.projection.indexLag.rowsToMigrate > 0,
                 damage: replica.damage.map { $0.note.detail + readOnly } ?? lost)
         }
         return held
             + self.refused.sorted { $0.key < $1.key }.map { shard, refused in
                 ReplicaIntegrity(
                     shard: shard, appliedIndex: .zero, scrub: ScrubState(), hasChecksums: false,
+                    isIndexMigrating: false,
                     damage: refused.description)
             }
     }

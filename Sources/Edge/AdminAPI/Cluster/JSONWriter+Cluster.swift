@@ -97,6 +97,7 @@ extension JSONWriter {
             if let lag = replica.lag { self.value(lag) } else { self.null() }
             self.key("checksums")
             if let hasChecksums = replica.hasChecksums { self.value(hasChecksums) } else { self.null() }
+            self.field("index_migrating", replica.isIndexMigrating)
             self.field("damage", replica.damage)
             self.endObject()
         }

@@ -120,6 +120,7 @@ extension Component {
                     .init(
                         "checksums",
                         .nullable(.described(.bool, "Whether its file has checksums. Null if its node is silent."))),
+                    .init("index_migrating", .described(.bool, "Its search index is being rebuilt after an upgrade.")),
                     .init("damage", .nullable(.described(.text, "What is wrong with its file or its log."))),
                 ]))),
         .init("ideal", .described(.array(.text), "The nodes that the shard should be placed on.")),

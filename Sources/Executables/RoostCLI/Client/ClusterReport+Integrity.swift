@@ -11,10 +11,12 @@ extension ClusterReport {
         guard self.shards.contains(where: { $0.scrubPending != nil }) else { return nil }
         let done: [ScrubOutcome] = self.shards.compactMap(\.scrub)
         let unchecked: Int = self.shards.flatMap(\.replicas).count { $0.checksums == false && $0.damage == nil }
+        let migrating: Int = self.shards.flatMap(\.replicas).count { $0.indexMigrating == true }
         let parts: [String?] = [
             "scrubbed \(done.count) of \(self.shards.count)", done.map(\.at).min().map { "oldest \($0)" },
             "pending \(self.shards.count { $0.scrubPending == true })", "damaged \(self.summary.damaged)",
             unchecked > 0 ? "files without checksums \(unchecked)" : nil,
+            migrating > 0 ? "search indexes migrating \(migrating)" : nil,
         ]
         return parts.compactMap { $0 }.joined(separator: "  ")
     }

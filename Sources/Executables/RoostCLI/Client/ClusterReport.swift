@@ -46,9 +46,11 @@ struct ClusterReport: Codable, Sendable {
         /// Entries behind the leader; absent when the asked node does not know.
         let lag: UInt64?
         let checksums: Bool?
+        let indexMigrating: Bool?
         let damage: String?
         enum CodingKeys: String, CodingKey {
             case role, alive, lag, checksums, damage
+            case indexMigrating = "index_migrating"
             case nodeID = "node_id"
         }
     }
