@@ -94,6 +94,8 @@ extension SocketLoop {
                 self.call { loop in
                     guard let socket = loop.sockets[id] else { return }
                     guard let entrance, !isDeactivated else { return socket.step(.loadFailed(.sessionRevoked)) }
+                    // Before the loop's first tick, there is no directory yet with which to compare a change.
+                    if loop.announcedDirectory == nil { loop.announceDirectoryChanges() }
                     socket.loaded(entrance)
                     if let listed { loop.announceDirectoryChanges(since: listed, to: socket) }
                 }
