@@ -14,8 +14,8 @@ from roostkit.rest import check_problem, login, register
 pytestmark = pytest.mark.heavy
 
 STATE = ["sqlite_schema", "mark", "channel", "run", "record", "item"]
-DERIVED = ["page_summary", "page_marks",
-           "sqlite_autoindex_channel_1", "search_entry", "sqlite_autoindex_search_entry_1", "search_todo", "search_block",
+DERIVED = ["page_summary", "page_marks", "sqlite_autoindex_channel_1",
+           "search_entry", "sqlite_autoindex_search_entry_1", "search_todo", "search_block",
            "search_key", "search_former", "grdb_migrations", "sqlite_autoindex_grdb_migrations_1"]
 
 

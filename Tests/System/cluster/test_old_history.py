@@ -97,7 +97,8 @@ def test_a_single_node_rebuilds_a_stored_page_that_a_command_finds_damaged():
         rot.flip_in(file, "page_marks")
         node.start().wait_ready()
         for message in ids[2], ids[MESSAGES // 2], ids[-2]:
-            until(lambda: ada.put(f"/v1/messages/{message}/reactions/👍").status_code == 200, 60, "the reaction")
+            path = f"/v1/messages/{message}/reactions/👍"
+            until(lambda path=path: ada.put(path).status_code == 200, 60, "the reaction")
         assert metric(node, "roost_shard_damage_total") == 1
         change_and_check(ada, ben, room, ids)
 
