@@ -1,0 +1,42 @@
+// @ts-check
+// The one style of filters: a row of pills, of which one is chosen.
+
+import { numeral } from "../../phrases.js"
+import { element } from "./element.js"
+
+/**
+ * The row marks the clicked pill itself. Its `update` shows new counts or another choice, and keeps the focus.
+ * @template Value
+ * @param {string} label
+ * @param {{ value: Value, text: string, count?: number | string | null }[]} options
+ * @param {Value} chosen
+ * @param {(value: Value) => unknown} onchange
+ */
+export function filterPills(label, options, chosen, onchange) {
+  /** @type {HTMLElement} */
+  const row = element("div.filters", { role: "group", "aria-label": label })
+
+  /** @param {number} index */
+  function choose(index) {
+    if (options[index].value === chosen) return
+    update(options, options[index].value)
+    onchange(chosen)
+  }
+
+  function update(newOptions = options, newChosen = chosen) {
+    options = newOptions
+    chosen = newChosen
+    while (row.childElementCount > options.length) row.lastElementChild?.remove()
+    for (const [index, { value, text, count }] of options.entries()) {
+      const pill = row.children[index] ??
+        row.appendChild(element("button.filter", { type: "button", onclick: () => choose(index) }))
+      const number = typeof count === "number" ? numeral(count) : count
+      pill.setAttribute("aria-pressed", String(value === chosen))
+      pill.setAttribute("data-value", String(value))
+      pill.replaceChildren(text, ...(number ? [" ", element("span.filter-count", {}, number)] : []))
+    }
+  }
+
+  update()
+  return Object.assign(row, { update })
+}
