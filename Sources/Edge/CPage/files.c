@@ -775,177 +775,192 @@ static const unsigned char file_256[] = {
 #embed "../../../Web/source/ui/widgets/element.js"
 };
 static const unsigned char file_257[] = {
-#embed "../../../Web/source/ui/widgets/form-dialog.js"
+#embed "../../../Web/source/ui/widgets/empty-state.js"
 };
 static const unsigned char file_258[] = {
-#embed "../../../Web/source/ui/widgets/form.js"
+#embed "../../../Web/source/ui/widgets/filters.js"
 };
 static const unsigned char file_259[] = {
-#embed "../../../Web/source/ui/widgets/icons.js"
+#embed "../../../Web/source/ui/widgets/form-dialog.js"
 };
 static const unsigned char file_260[] = {
-#embed "../../../Web/source/ui/widgets/list-position.js"
+#embed "../../../Web/source/ui/widgets/form.js"
 };
 static const unsigned char file_261[] = {
-#embed "../../../Web/source/ui/widgets/notice.js"
+#embed "../../../Web/source/ui/widgets/icons.js"
 };
 static const unsigned char file_262[] = {
-#embed "../../../Web/source/ui/widgets/on-demand.js"
+#embed "../../../Web/source/ui/widgets/keys.js"
 };
 static const unsigned char file_263[] = {
-#embed "../../../Web/source/ui/widgets/once.js"
+#embed "../../../Web/source/ui/widgets/list-position.js"
 };
 static const unsigned char file_264[] = {
-#embed "../../../Web/source/ui/widgets/option-list.js"
+#embed "../../../Web/source/ui/widgets/long-press.js"
 };
 static const unsigned char file_265[] = {
-#embed "../../../Web/source/ui/widgets/popover.js"
+#embed "../../../Web/source/ui/widgets/notice.js"
 };
 static const unsigned char file_266[] = {
-#embed "../../../Web/source/ui/widgets/times.js"
+#embed "../../../Web/source/ui/widgets/on-demand.js"
 };
 static const unsigned char file_267[] = {
-#embed "../../../Web/source/ui/widgets/type-ahead.js"
+#embed "../../../Web/source/ui/widgets/once.js"
 };
 static const unsigned char file_268[] = {
-#embed "../../../Web/source/ui/writing/broadcast.js"
+#embed "../../../Web/source/ui/widgets/option-list.js"
 };
 static const unsigned char file_269[] = {
-#embed "../../../Web/source/ui/writing/clipboard-markdown.js"
+#embed "../../../Web/source/ui/widgets/popover.js"
 };
 static const unsigned char file_270[] = {
-#embed "../../../Web/source/ui/writing/closed-composer.js"
+#embed "../../../Web/source/ui/widgets/swipe-down.js"
 };
 static const unsigned char file_271[] = {
-#embed "../../../Web/source/ui/writing/completion.js"
+#embed "../../../Web/source/ui/widgets/times.js"
 };
 static const unsigned char file_272[] = {
-#embed "../../../Web/source/ui/writing/composer.js"
+#embed "../../../Web/source/ui/widgets/type-ahead.js"
 };
 static const unsigned char file_273[] = {
-#embed "../../../Web/source/ui/writing/composing.js"
+#embed "../../../Web/source/ui/writing/broadcast.js"
 };
 static const unsigned char file_274[] = {
-#embed "../../../Web/source/ui/writing/editor.js"
+#embed "../../../Web/source/ui/writing/clipboard-markdown.js"
 };
 static const unsigned char file_275[] = {
-#embed "../../../Web/source/ui/writing/formats.js"
+#embed "../../../Web/source/ui/writing/closed-composer.js"
 };
 static const unsigned char file_276[] = {
-#embed "../../../Web/source/ui/writing/full-names.js"
+#embed "../../../Web/source/ui/writing/completion.js"
 };
 static const unsigned char file_277[] = {
-#embed "../../../Web/source/ui/writing/lists.js"
+#embed "../../../Web/source/ui/writing/composer.js"
 };
 static const unsigned char file_278[] = {
-#embed "../../../Web/source/ui/writing/outsiders.js"
+#embed "../../../Web/source/ui/writing/composing.js"
 };
 static const unsigned char file_279[] = {
-#embed "../../../Web/source/ui/writing/pasting.js"
+#embed "../../../Web/source/ui/writing/editor.js"
 };
 static const unsigned char file_280[] = {
-#embed "../../../Web/source/ui/writing/preview.js"
+#embed "../../../Web/source/ui/writing/formats.js"
 };
 static const unsigned char file_281[] = {
-#embed "../../../Web/source/ui/writing/suggestions.js"
+#embed "../../../Web/source/ui/writing/full-names.js"
 };
 static const unsigned char file_282[] = {
-#embed "../../../Web/source/ui/writing/text.js"
+#embed "../../../Web/source/ui/writing/lists.js"
 };
 static const unsigned char file_283[] = {
-#embed "../../../Web/source/ui/writing/toolbar.js"
+#embed "../../../Web/source/ui/writing/outsiders.js"
 };
 static const unsigned char file_284[] = {
-#embed "../../../Web/source/ui/writing/writing.js"
+#embed "../../../Web/source/ui/writing/pasting.js"
 };
 static const unsigned char file_285[] = {
-#embed "../../../Web/source/warm-up.js"
+#embed "../../../Web/source/ui/writing/preview.js"
 };
 static const unsigned char file_286[] = {
-#embed "../../../Web/style/admin.css"
+#embed "../../../Web/source/ui/writing/suggestions.js"
 };
 static const unsigned char file_287[] = {
-#embed "../../../Web/style/app-settings.css"
+#embed "../../../Web/source/ui/writing/text.js"
 };
 static const unsigned char file_288[] = {
-#embed "../../../Web/style/backup.css"
+#embed "../../../Web/source/ui/writing/toolbar.js"
 };
 static const unsigned char file_289[] = {
-#embed "../../../Web/style/base.css"
+#embed "../../../Web/source/ui/writing/writing.js"
 };
 static const unsigned char file_290[] = {
-#embed "../../../Web/style/blocks.css"
+#embed "../../../Web/source/warm-up.js"
 };
 static const unsigned char file_291[] = {
-#embed "../../../Web/style/cards.css"
+#embed "../../../Web/style/admin.css"
 };
 static const unsigned char file_292[] = {
-#embed "../../../Web/style/cluster.css"
+#embed "../../../Web/style/app-settings.css"
 };
 static const unsigned char file_293[] = {
-#embed "../../../Web/style/code.css"
+#embed "../../../Web/style/backup.css"
 };
 static const unsigned char file_294[] = {
-#embed "../../../Web/style/emoji.css"
+#embed "../../../Web/style/base.css"
 };
 static const unsigned char file_295[] = {
-#embed "../../../Web/style/factors.css"
+#embed "../../../Web/style/blocks.css"
 };
 static const unsigned char file_296[] = {
-#embed "../../../Web/style/files.css"
+#embed "../../../Web/style/cards.css"
 };
 static const unsigned char file_297[] = {
-#embed "../../../Web/style/forms.css"
+#embed "../../../Web/style/cluster.css"
 };
 static const unsigned char file_298[] = {
-#embed "../../../Web/style/frame.css"
+#embed "../../../Web/style/code.css"
 };
 static const unsigned char file_299[] = {
-#embed "../../../Web/style/hooks.css"
+#embed "../../../Web/style/emoji.css"
 };
 static const unsigned char file_300[] = {
-#embed "../../../Web/style/links.css"
+#embed "../../../Web/style/factors.css"
 };
 static const unsigned char file_301[] = {
-#embed "../../../Web/style/mail.css"
+#embed "../../../Web/style/files.css"
 };
 static const unsigned char file_302[] = {
-#embed "../../../Web/style/messages.css"
+#embed "../../../Web/style/forms.css"
 };
 static const unsigned char file_303[] = {
-#embed "../../../Web/style/notifications.css"
+#embed "../../../Web/style/frame.css"
 };
 static const unsigned char file_304[] = {
-#embed "../../../Web/style/overlays.css"
+#embed "../../../Web/style/hooks.css"
 };
 static const unsigned char file_305[] = {
-#embed "../../../Web/style/pages.css"
+#embed "../../../Web/style/links.css"
 };
 static const unsigned char file_306[] = {
-#embed "../../../Web/style/people.css"
+#embed "../../../Web/style/mail.css"
 };
 static const unsigned char file_307[] = {
-#embed "../../../Web/style/setup.css"
+#embed "../../../Web/style/messages.css"
 };
 static const unsigned char file_308[] = {
-#embed "../../../Web/style/sidebar.css"
+#embed "../../../Web/style/notifications.css"
 };
 static const unsigned char file_309[] = {
-#embed "../../../Web/style/sign-on.css"
+#embed "../../../Web/style/overlays.css"
 };
 static const unsigned char file_310[] = {
-#embed "../../../Web/style/text.css"
+#embed "../../../Web/style/pages.css"
 };
 static const unsigned char file_311[] = {
-#embed "../../../Web/style/tokens.css"
+#embed "../../../Web/style/people.css"
 };
 static const unsigned char file_312[] = {
-#embed "../../../Web/style/viewer.css"
+#embed "../../../Web/style/setup.css"
 };
 static const unsigned char file_313[] = {
-#embed "../../../Web/style/writing.css"
+#embed "../../../Web/style/sidebar.css"
 };
 static const unsigned char file_314[] = {
+#embed "../../../Web/style/sign-on.css"
+};
+static const unsigned char file_315[] = {
+#embed "../../../Web/style/text.css"
+};
+static const unsigned char file_316[] = {
+#embed "../../../Web/style/tokens.css"
+};
+static const unsigned char file_317[] = {
+#embed "../../../Web/style/viewer.css"
+};
+static const unsigned char file_318[] = {
+#embed "../../../Web/style/writing.css"
+};
+static const unsigned char file_319[] = {
 #embed "../../../Web/worker.js"
 };
 
@@ -1257,64 +1272,69 @@ const struct page_file page_files[] = {
     {"source/ui/widgets/confirm.js", file_254, sizeof file_254},
     {"source/ui/widgets/dialog.js", file_255, sizeof file_255},
     {"source/ui/widgets/element.js", file_256, sizeof file_256},
-    {"source/ui/widgets/form-dialog.js", file_257, sizeof file_257},
-    {"source/ui/widgets/form.js", file_258, sizeof file_258},
-    {"source/ui/widgets/icons.js", file_259, sizeof file_259},
-    {"source/ui/widgets/list-position.js", file_260, sizeof file_260},
-    {"source/ui/widgets/notice.js", file_261, sizeof file_261},
-    {"source/ui/widgets/on-demand.js", file_262, sizeof file_262},
-    {"source/ui/widgets/once.js", file_263, sizeof file_263},
-    {"source/ui/widgets/option-list.js", file_264, sizeof file_264},
-    {"source/ui/widgets/popover.js", file_265, sizeof file_265},
-    {"source/ui/widgets/times.js", file_266, sizeof file_266},
-    {"source/ui/widgets/type-ahead.js", file_267, sizeof file_267},
-    {"source/ui/writing/broadcast.js", file_268, sizeof file_268},
-    {"source/ui/writing/clipboard-markdown.js", file_269, sizeof file_269},
-    {"source/ui/writing/closed-composer.js", file_270, sizeof file_270},
-    {"source/ui/writing/completion.js", file_271, sizeof file_271},
-    {"source/ui/writing/composer.js", file_272, sizeof file_272},
-    {"source/ui/writing/composing.js", file_273, sizeof file_273},
-    {"source/ui/writing/editor.js", file_274, sizeof file_274},
-    {"source/ui/writing/formats.js", file_275, sizeof file_275},
-    {"source/ui/writing/full-names.js", file_276, sizeof file_276},
-    {"source/ui/writing/lists.js", file_277, sizeof file_277},
-    {"source/ui/writing/outsiders.js", file_278, sizeof file_278},
-    {"source/ui/writing/pasting.js", file_279, sizeof file_279},
-    {"source/ui/writing/preview.js", file_280, sizeof file_280},
-    {"source/ui/writing/suggestions.js", file_281, sizeof file_281},
-    {"source/ui/writing/text.js", file_282, sizeof file_282},
-    {"source/ui/writing/toolbar.js", file_283, sizeof file_283},
-    {"source/ui/writing/writing.js", file_284, sizeof file_284},
-    {"source/warm-up.js", file_285, sizeof file_285},
-    {"style/admin.css", file_286, sizeof file_286},
-    {"style/app-settings.css", file_287, sizeof file_287},
-    {"style/backup.css", file_288, sizeof file_288},
-    {"style/base.css", file_289, sizeof file_289},
-    {"style/blocks.css", file_290, sizeof file_290},
-    {"style/cards.css", file_291, sizeof file_291},
-    {"style/cluster.css", file_292, sizeof file_292},
-    {"style/code.css", file_293, sizeof file_293},
-    {"style/emoji.css", file_294, sizeof file_294},
-    {"style/factors.css", file_295, sizeof file_295},
-    {"style/files.css", file_296, sizeof file_296},
-    {"style/forms.css", file_297, sizeof file_297},
-    {"style/frame.css", file_298, sizeof file_298},
-    {"style/hooks.css", file_299, sizeof file_299},
-    {"style/links.css", file_300, sizeof file_300},
-    {"style/mail.css", file_301, sizeof file_301},
-    {"style/messages.css", file_302, sizeof file_302},
-    {"style/notifications.css", file_303, sizeof file_303},
-    {"style/overlays.css", file_304, sizeof file_304},
-    {"style/pages.css", file_305, sizeof file_305},
-    {"style/people.css", file_306, sizeof file_306},
-    {"style/setup.css", file_307, sizeof file_307},
-    {"style/sidebar.css", file_308, sizeof file_308},
-    {"style/sign-on.css", file_309, sizeof file_309},
-    {"style/text.css", file_310, sizeof file_310},
-    {"style/tokens.css", file_311, sizeof file_311},
-    {"style/viewer.css", file_312, sizeof file_312},
-    {"style/writing.css", file_313, sizeof file_313},
-    {"worker.js", file_314, sizeof file_314},
+    {"source/ui/widgets/empty-state.js", file_257, sizeof file_257},
+    {"source/ui/widgets/filters.js", file_258, sizeof file_258},
+    {"source/ui/widgets/form-dialog.js", file_259, sizeof file_259},
+    {"source/ui/widgets/form.js", file_260, sizeof file_260},
+    {"source/ui/widgets/icons.js", file_261, sizeof file_261},
+    {"source/ui/widgets/keys.js", file_262, sizeof file_262},
+    {"source/ui/widgets/list-position.js", file_263, sizeof file_263},
+    {"source/ui/widgets/long-press.js", file_264, sizeof file_264},
+    {"source/ui/widgets/notice.js", file_265, sizeof file_265},
+    {"source/ui/widgets/on-demand.js", file_266, sizeof file_266},
+    {"source/ui/widgets/once.js", file_267, sizeof file_267},
+    {"source/ui/widgets/option-list.js", file_268, sizeof file_268},
+    {"source/ui/widgets/popover.js", file_269, sizeof file_269},
+    {"source/ui/widgets/swipe-down.js", file_270, sizeof file_270},
+    {"source/ui/widgets/times.js", file_271, sizeof file_271},
+    {"source/ui/widgets/type-ahead.js", file_272, sizeof file_272},
+    {"source/ui/writing/broadcast.js", file_273, sizeof file_273},
+    {"source/ui/writing/clipboard-markdown.js", file_274, sizeof file_274},
+    {"source/ui/writing/closed-composer.js", file_275, sizeof file_275},
+    {"source/ui/writing/completion.js", file_276, sizeof file_276},
+    {"source/ui/writing/composer.js", file_277, sizeof file_277},
+    {"source/ui/writing/composing.js", file_278, sizeof file_278},
+    {"source/ui/writing/editor.js", file_279, sizeof file_279},
+    {"source/ui/writing/formats.js", file_280, sizeof file_280},
+    {"source/ui/writing/full-names.js", file_281, sizeof file_281},
+    {"source/ui/writing/lists.js", file_282, sizeof file_282},
+    {"source/ui/writing/outsiders.js", file_283, sizeof file_283},
+    {"source/ui/writing/pasting.js", file_284, sizeof file_284},
+    {"source/ui/writing/preview.js", file_285, sizeof file_285},
+    {"source/ui/writing/suggestions.js", file_286, sizeof file_286},
+    {"source/ui/writing/text.js", file_287, sizeof file_287},
+    {"source/ui/writing/toolbar.js", file_288, sizeof file_288},
+    {"source/ui/writing/writing.js", file_289, sizeof file_289},
+    {"source/warm-up.js", file_290, sizeof file_290},
+    {"style/admin.css", file_291, sizeof file_291},
+    {"style/app-settings.css", file_292, sizeof file_292},
+    {"style/backup.css", file_293, sizeof file_293},
+    {"style/base.css", file_294, sizeof file_294},
+    {"style/blocks.css", file_295, sizeof file_295},
+    {"style/cards.css", file_296, sizeof file_296},
+    {"style/cluster.css", file_297, sizeof file_297},
+    {"style/code.css", file_298, sizeof file_298},
+    {"style/emoji.css", file_299, sizeof file_299},
+    {"style/factors.css", file_300, sizeof file_300},
+    {"style/files.css", file_301, sizeof file_301},
+    {"style/forms.css", file_302, sizeof file_302},
+    {"style/frame.css", file_303, sizeof file_303},
+    {"style/hooks.css", file_304, sizeof file_304},
+    {"style/links.css", file_305, sizeof file_305},
+    {"style/mail.css", file_306, sizeof file_306},
+    {"style/messages.css", file_307, sizeof file_307},
+    {"style/notifications.css", file_308, sizeof file_308},
+    {"style/overlays.css", file_309, sizeof file_309},
+    {"style/pages.css", file_310, sizeof file_310},
+    {"style/people.css", file_311, sizeof file_311},
+    {"style/setup.css", file_312, sizeof file_312},
+    {"style/sidebar.css", file_313, sizeof file_313},
+    {"style/sign-on.css", file_314, sizeof file_314},
+    {"style/text.css", file_315, sizeof file_315},
+    {"style/tokens.css", file_316, sizeof file_316},
+    {"style/viewer.css", file_317, sizeof file_317},
+    {"style/writing.css", file_318, sizeof file_318},
+    {"worker.js", file_319, sizeof file_319},
     {"vendor/prism.js", prism, sizeof prism},
 };
 const size_t page_file_count = sizeof page_files / sizeof page_files[0];
