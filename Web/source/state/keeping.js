@@ -11,6 +11,7 @@ import { nodes, recallNodes } from "./nodes.js"
 import { outbox } from "./outbox.js"
 import { Pages } from "./pages.js"
 import { me, people } from "./people.js"
+import { forgetPreferences } from "./preferences.js"
 import { forgetPush } from "./push.js"
 import { sections } from "./sections.js"
 import { owner, signOut } from "./session.js"
@@ -124,6 +125,7 @@ async function erase(person) {
   drafts.erase(person)
   outbox.erase(person)
   sections.erase(person)
+  forgetPreferences()
   localStorage.removeItem(place)
   localStorage.removeItem("roost.place")
   await Promise.all([deleteStore(person), forgetPush()])

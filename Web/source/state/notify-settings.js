@@ -2,6 +2,7 @@
 
 import { changed } from "./changes.js"
 import { channels, counts } from "./channel.js"
+import { learnPreferences } from "./preferences.js"
 import { get, patch } from "./rest.js"
 
 const path = "/v1/users/me/settings"
@@ -52,8 +53,9 @@ function localMinute(date, { time_zone: timeZone, utc_offset_minutes }) {
 
 async function take(request) {
   const asked = (turn += 1)
-  const { notifications } = await request
+  const { notifications, preferences } = await request
   if (asked !== turn && notifySettings.current) return // A later request has the newer state.
+  learnPreferences(preferences)
   notifySettings.current = notifications
   changed(notifySettings)
   for (const channel of channels.values()) {

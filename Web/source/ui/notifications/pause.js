@@ -5,45 +5,48 @@ import { me, presence } from "../../state/people.js"
 import { get, put } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
+import { inMinutes, moment } from "../scheduling/moments.js"
 import { element } from "../widgets/element.js"
 import { openMenu } from "../widgets/popover.js"
-import { clockTime, dayName, isSameDay, tomorrowAt } from "../widgets/times.js"
+import { clockTime, tomorrowAt } from "../widgets/times.js"
 
-const isPaused = () => presence.status.get(me.id) === "dnd"
-const inMinutes = (minutes) => new Date(Date.now() + minutes * 60_000)
+export const isPaused = () => presence.status.get(me.id) === "dnd"
 
-async function choose(status, until) {
+export async function choosePresence(status, until = undefined) {
   const state = await attempt(put("/v1/presence", { status, ...(until && { until: until.toISOString() }) }))
   if (state) presence.hear(state)
 }
 
-export function openPauseMenu(button) {
-  openMenu(button, phrases.pauseNotifications, [
-    { text: phrases.pauseMinutes(30), act: () => choose("dnd", inMinutes(30)) },
-    { text: phrases.pauseHours(1), act: () => choose("dnd", inMinutes(60)) },
-    { text: phrases.pauseHours(2), act: () => choose("dnd", inMinutes(120)) },
-    { text: phrases.untilTomorrowAt(clockTime(tomorrowAt(9))), act: () => choose("dnd", tomorrowAt(9)) },
-    { text: phrases.untilResumed, act: () => choose("dnd") },
-  ])
+export const pauseItems = () => [
+  { text: phrases.pauseMinutes(30), act: () => choosePresence("dnd", inMinutes(30)) },
+  { text: phrases.pauseHours(1), act: () => choosePresence("dnd", inMinutes(60)) },
+  { text: phrases.pauseHours(2), act: () => choosePresence("dnd", inMinutes(120)) },
+  { text: phrases.untilTomorrowAt(clockTime(tomorrowAt(9))), act: () => choosePresence("dnd", tomorrowAt(9)) },
+  { text: phrases.untilResumed, act: () => choosePresence("dnd") },
+]
+
+/** Says when the pause ends. It is empty without a pause. */
+export function pauseState() {
+  const state = element("span.quiet", { role: "status" })
+  watch(presence, state, async () => {
+    if (!isPaused()) return state.replaceChildren()
+    state.textContent ||= phrases.notificationsPaused
+    const answer = await get("/v1/presence", { user_ids: me.id }).catch(() => null) // Then the end is left out.
+    const until = answer?.items[0]?.until
+    const text = until ? phrases.pausedUntil(moment(until)) : phrases.notificationsPaused
+    if (isPaused() && state.textContent !== text) state.textContent = text
+  })
+  return state
 }
 
 /** A button that pauses or resumes, and beside it when the pause ends. */
 export function pauseControl() {
-  const state = element("span.quiet", { role: "status" })
   const button = element("button.secondary", {
     type: "button",
-    onclick: () => (isPaused() ? choose("online") : openPauseMenu(button)),
+    onclick: () => (isPaused() ? choosePresence("online") : openMenu(button, phrases.pauseNotifications, pauseItems())),
   })
-  const made = element("div.controls", {}, button, state)
-  watch(presence, made, async () => {
+  watch(presence, button, () => {
     button.textContent = isPaused() ? phrases.resumeNotifications : phrases.pauseNotifications
-    if (!isPaused()) return state.replaceChildren()
-    const answer = await get("/v1/presence", { user_ids: me.id }).catch(() => null) // Then the end is left out.
-    const until = answer?.items[0]?.until
-    const text = until ? phrases.pausedUntil(endOf(until)) : phrases.notificationsPaused
-    if (isPaused() && state.textContent !== text) state.textContent = text
   })
-  return made
+  return element("div.controls", {}, button, pauseState())
 }
-
-const endOf = (time) => (isSameDay(time, Date.now()) ? clockTime(time) : `${dayName(time)}, ${clockTime(time)}`)
