@@ -1,25 +1,35 @@
-// What anyone may know about the workspace: its name, and who can sign up.
+// What anyone may know about the workspace: its name and icon, and who can sign up.
 
 import { changed } from "./changes.js"
 import { exchange } from "./http.js"
 
 const place = "roost.workspace"
+const iconPlace = "roost.workspace-icon"
 const lifetime = 30_000
 
-/** `name` is null until it is known, and empty until an administrator has set it. */
-export const about = { name: localStorage.getItem(place), registration: null, passwordLogin: null, sendsMail: false }
+/** `name` is null until it is known, and empty until an administrator has set it. `icon` is a path, or empty. */
+export const about = {
+  name: localStorage.getItem(place),
+  icon: localStorage.getItem(iconPlace) ?? "",
+  registration: null,
+  passwordLogin: null,
+  sendsMail: false,
+}
 
 /** Takes the sign-in options or the workspace's settings. */
-export function learnAbout({ workspace_name, name = workspace_name, registration, password_login, password_reset }) {
+export function learnAbout(facts) {
+  const { workspace_name, name = workspace_name, registration, password_login, password_reset } = facts
   if (name === undefined) return // A node of an older release does not say.
   const before = JSON.stringify(about)
   Object.assign(about, {
     name,
+    icon: facts.icon_url ?? facts.workspace_icon_url ?? "",
     registration,
     passwordLogin: password_login ?? about.passwordLogin,
     sendsMail: password_reset ?? about.sendsMail,
   })
   localStorage.setItem(place, name)
+  localStorage.setItem(iconPlace, about.icon)
   if (JSON.stringify(about) !== before) changed(about)
 }
 
