@@ -1,4 +1,4 @@
-// A person's card. The user's own card also has the profile form.
+// A person's card.
 
 import { apps } from "../../state/apps.js"
 import { me, people, presence } from "../../state/people.js"
@@ -10,7 +10,6 @@ import { conversationWith, openConversation } from "../channels/conversations.js
 import { openDialog } from "../widgets/dialog.js"
 import { element } from "../widgets/element.js"
 import { followPerson, joined, localTime, presenceText } from "./person-facts.js"
-import { profileForm } from "./profile-form.js"
 import { route } from "../shell/route.js"
 import { signed } from "./signed.js"
 import { statusLine, statusOf } from "./status.js"
@@ -24,7 +23,6 @@ export async function openProfile(id) {
   if (!person) return history.back()
   people.learn(person)
   presence.add(person.id)
-  let form = null
   openDialog(
     isMine ? phrases.you : phrases.profile,
     (close) =>
@@ -32,12 +30,13 @@ export async function openProfile(id) {
         "div",
         {},
         card(person.id),
-        isMine ? (form = profileForm(close)) : [writeButton(person), homeLink(person)],
+        isMine
+          ? element("a.primary", { href: "#/settings/profile", onclick: close }, phrases.editProfile)
+          : [writeButton(person), homeLink(person)],
       ),
     {
       className: "profile",
       onclose() {
-        form?.offerToSave()
         if (location.hash === `#/people/${id}`) history.back()
       },
     },
@@ -47,12 +46,16 @@ export async function openProfile(id) {
 const card = (id) =>
   followPerson(id, element("div.card"), (person) => [
     faceOf(person, { withPresence: true }),
-    element("h3", {}, signed(person)),
+    element("h3", {}, signed(person, { showsUsername: true })),
     person.title && element("p", { dir: "auto" }, person.title),
     element(
       "p.quiet",
       {},
-      joined(`@${person.username}`, phrases[person.role], phrases.since(dateOf(person.created_at))),
+      joined(
+        `@${person.username}`,
+        person.role !== "guest" && phrases[person.role],
+        phrases.since(dateOf(person.created_at)),
+      ),
     ),
     element("p.quiet", {}, joined(presenceText(person), localTime(person))),
     statusOf(person) && element("p.status", {}, statusLine(person)),

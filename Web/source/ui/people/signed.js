@@ -1,4 +1,4 @@
-// A name, and behind it a small word where no person bears it.
+// A name, with a mark for an app, a guest, a deactivated person or a namesake.
 
 import { channels } from "../../state/channel.js"
 import { nameOf, people } from "../../state/people.js"
@@ -9,11 +9,34 @@ import { element, named } from "../widgets/element.js"
 import { addressOf } from "../shell/route.js"
 import { briefTime, fullTime } from "../widgets/times.js"
 
-export function signed(person) {
-  const { is_bot, is_tool } = person
-  const name = named(nameOf(person))
-  const kind = is_tool ? phrases.tool : is_bot && phrases.bot
-  return kind ? [name, " ", element("span.kind", {}, kind)] : [name]
+/** The class and the word of a person's mark. An erased account's name says enough. */
+function markOf({ is_bot, is_tool, role, deactivated_at, display_name, isNameless }) {
+  if (is_tool || is_bot) return ["span.kind", is_tool ? phrases.tool : phrases.bot]
+  if (deactivated_at) return display_name && !isNameless ? ["span.kind", phrases.deactivated] : null
+  return role === "guest" ? ["span.kind.guest", phrases.guest] : null
+}
+
+/** `showsUsername` is for places that show the username anyway. */
+export function signed(person, { showsUsername = false } = {}) {
+  const [tag, word] = markOf(person) ?? []
+  const username = !showsUsername && people.hasNamesake(person) && `@${person.username}`
+  return [
+    named(nameOf(person)),
+    ...username ? [" ", element("span.namesake", { dir: "ltr" }, username)] : [],
+    ...tag ? [" ", element(tag, {}, word)] : [],
+  ]
+}
+
+/** `signed` as text, for labels, titles and notifications. */
+export function plainName(person) {
+  const notes = [people.hasNamesake(person) && `@${person.username}`, markOf(person)?.[1]].filter(Boolean)
+  return notes.length ? `${nameOf(person)} (${notes.join(", ")})` : nameOf(person)
+}
+
+/** A channel's name without its number sign, or the marked names of a conversation's people. */
+export function channelLabel({ isDirect, others, title }) {
+  if (!isDirect || !others.length) return [named(title)]
+  return others.flatMap((id) => [", ", ...signed(people.get(id))]).slice(1)
 }
 
 /** Who wrote a message, and where. A conversation that has the name of its author needs no second one. */
@@ -25,7 +48,8 @@ export function byline(message) {
     {},
     element("strong", {}, signed(author)),
     place
-      ? place.title !== author.display_name && element("span.quiet", {}, named(place.sign))
+      ? String(place.others) !== author.id &&
+        element("span.quiet", {}, place.isDirect ? channelLabel(place) : named(place.sign))
       : unjoinedChannel(message.channel_id),
   )
 }
