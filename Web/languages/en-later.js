@@ -84,7 +84,6 @@ export default {
   channel: "Channel",
   mute: "Mute",
   unmute: "Unmute",
-  pinnedMessages: "Pinned messages",
   weekAgo: "A week ago",
   monthAgo: "A month ago",
   firstMessage: "First message",
@@ -114,6 +113,7 @@ export default {
   archive: "Archive",
   unarchive: "Unarchive",
   pinnedIn: (title) => `Pinned in ${title}`,
+  editProfile: "Edit profile",
   nothingPinned: "Nothing is pinned. Pin a message from its menu.",
 
   // All channels
@@ -137,7 +137,6 @@ export default {
   removeSectionAbout: "Its conversations move back to Channels and Direct messages, on all your devices.",
   allPeople: "All people",
   offline: "Offline",
-  localTime: (time) => `${time} local time`,
   jobTitle: "Job title",
   timeZone: "Time zone",
   inHours: (number) => count(number, { one: "In # hour", other: "In # hours" }),
@@ -468,7 +467,6 @@ export default {
   findPeople: "Find people",
   changeRole: "Change role",
   changeRoleOf: (name, role) => `Change the role of ${name} to ${role}`,
-  deactivated: "deactivated",
   deactivate: "Deactivate",
   askToDeactivate: "Deactivate…",
   deactivatePerson: (name) => `Deactivate ${name}`,
