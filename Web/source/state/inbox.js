@@ -2,7 +2,7 @@
 // concern an unread entry leads to a new count.
 
 import { changed } from "./changes.js"
-import { channels, counts, keywordHits } from "./channel.js"
+import { channels, counts, keywordHits, seenMentions } from "./channel.js"
 import { seqOf } from "./events.js"
 import { notifySettings } from "./notify-settings.js"
 import { me, presence } from "./people.js"
@@ -66,7 +66,11 @@ export const inbox = {
     for (const [id, last] of outdated) if (last < asked) outdated.delete(id)
     showCalls(entries.filter(({ message }) => message))
     showKeywords(entries.filter(({ type }) => type === "keyword"))
+    await findSeenMentions(entries)
   },
+
+  /** All unread entries, newest first. */
+  listUnread: () => unreadOf(null, keywordPagesMax),
 
   /** Counts soon, once for a burst of events. After a failure, the next connection counts. */
   recount(delay = pause) {
@@ -163,7 +167,8 @@ async function unreadOf(type, pagesMax = 1) {
   const items = []
   let cursor = null
   do {
-    const page = await get("/v1/notifications", { limit: pageLength, unread: true, type, ...(cursor && { cursor }) })
+    const query = { limit: pageLength, unread: true, ...(type && { type }), ...(cursor && { cursor }) }
+    const page = await get("/v1/notifications", query)
     items.push(...page.items)
     cursor = page.next_cursor
   } while (cursor && (pagesMax -= 1) > 0)
@@ -191,7 +196,39 @@ function showKeywords(entries) {
     if (!message || (message.thread_id && !message.also_in_channel)) continue
     keywordHits.set(channel_id, [...keywordHits.get(channel_id) ?? [], message.seq])
   }
-  const touched = [...before, ...keywordHits.keys()].map((id) => channels.get(id)).filter(Boolean)
+  redraw([...before, ...keywordHits.keys()])
+}
+
+let explained = "" // The mentions without an unread entry that `seenMentions` was last fetched for.
+
+/** A channel counts a mention until its marker passes it. One that was read in the Inbox must not keep a badge. */
+async function findSeenMentions(entries) {
+  const listed = new Map()
+  for (const { channel_id } of entries.filter(isChannelMention)) {
+    listed.set(channel_id, (listed.get(channel_id) ?? 0) + 1)
+  }
+  const unlisted = [...channels.values()].flatMap(({ id, isDirect, mentions }) => {
+    const number = isDirect ? 0 : mentions - (listed.get(id) ?? 0)
+    return number > 0 ? [`${id} ${number}`] : []
+  }).join()
+  if (unlisted === explained) return
+  const asked = turn
+  const { items } = unlisted ? await get("/v1/notifications", { limit: pageLength, type: "mention" }) : { items: [] }
+  if (asked !== turn) return
+  explained = unlisted
+  const before = [...seenMentions.keys()]
+  seenMentions.clear()
+  for (const { channel_id, message } of items.filter((entry) => entry.read && isChannelMention(entry))) {
+    seenMentions.set(channel_id, [...seenMentions.get(channel_id) ?? [], message.seq])
+  }
+  redraw([...before, ...seenMentions.keys()])
+}
+
+const isChannelMention = ({ type, message }) =>
+  type === "mention" && message && !message.deleted_at && (!message.thread_id || message.also_in_channel)
+
+function redraw(channelIds) {
+  const touched = channelIds.map((id) => channels.get(id)).filter(Boolean)
   if (touched.length) [...touched, counts].forEach(changed)
 }
 

@@ -3,11 +3,15 @@
 
 import { held } from "./attention.js"
 import { changed } from "./changes.js"
-import { get, put } from "./rest.js"
+import { me } from "./people.js"
+import { get, put, remove } from "./rest.js"
 import { keepOverReload } from "./unsent-markers.js"
 
 const rememberedMax = 500
 const echoWait = 5_000
+const unreadPagesMax = 20
+const pause = 500
+const requestsPerPause = 10 // Below a node's rate limit, also when all threads are marked at once.
 
 // A reply's event and its notification come from different shards: either may be heard first.
 const threadOf = new Map() // reply → its thread
@@ -17,24 +21,42 @@ const unsaid = new Set() // threads whose marker the server does not have yet
 const markers = new Map() // thread → how far it is read, here or on another device
 const echoes = new Set() // `{ id, seq }` of the markers that this tab has just sent
 const unconfirmed = new Map() // thread → a marker that the server has not confirmed
+const newCounts = new Map() // unread thread → its number of unread replies, where that is known
+const following = new Map() // thread → whether the user follows it, where that is known
+const asking = new Set()
+let timer = null
 const takeKept = keepOverReload("threads", () => [...unconfirmed])
+
+const revisions = new Map() // thread → the seq of the last event that changed one of its messages
+
+/** Changes when a reply is posted, or a message of a thread is edited or deleted. */
+export const threadActivity = { of: (id) => revisions.get(id) ?? 0 }
 
 export const threads = {
   /** Ids of their first messages. */
   unread: new Set(),
+  /** Settles when the markers that were sent have their responses. */
+  sending: null,
 
   begin(ids = []) {
     this.unread = new Set(ids)
+    newCounts.clear()
     for (const [id, seq] of [...takeKept(), ...unconfirmed]) if (!held.has(id)) this.read(id, seq)
     changed(this)
   },
 
   /** An event of a channel. */
-  hear({ type, message }) {
+  hear({ type, seq, message }) {
+    if (message?.thread_id || message?.reply_count) {
+      remember(revisions, message.thread_id ?? message.id, seq)
+      changed(threadActivity)
+    }
     if (!message?.thread_id) return
     if (type === "message.created") {
       remember(threadOf, message.id, message.thread_id)
       if (notified.has(message.id)) add(message.thread_id, message.id, notified.get(message.id))
+      // A first reply follows the thread, unless the user has left it before.
+      if (message.user_id === me.id && following.get(message.thread_id) === false) ask(message.thread_id)
     } else if (type === "message.deleted" && this.unread.has(message.thread_id)) {
       ask(message.thread_id)
     }
@@ -49,7 +71,7 @@ export const threads = {
   read(id, seq) {
     remember(readTo, id, seq)
     remember(markers, id, seq)
-    if (!unsaid.size) setTimeout(sayRead, 500)
+    timer ??= setTimeout(sayRead, pause)
     unsaid.add(id)
     unconfirmed.set(id, seq)
   },
@@ -76,44 +98,107 @@ export const threads = {
 
   markerOf: (id) => markers.get(id) ?? 0,
 
-  cancelRead(id) {
-    unsaid.delete(id)
+  /** Drops the marker that waits to be sent, and returns whether there was one. `seq` is where it goes back to. */
+  cancelRead(id, seq) {
+    if (seq !== undefined) { for (const place of [readTo, markers]) remember(place, id, seq) }
     unconfirmed.delete(id)
+    return unsaid.delete(id)
   },
 
+  /** Null means that there are unread replies, but not how many. */
   count(id, unread) {
-    if (this.unread.has(id) === unread > 0) return
-    if (unread > 0) this.unread.add(id)
+    const isUnread = unread !== 0
+    if (this.unread.has(id) === isUnread && newCounts.get(id) === (unread || undefined)) return
+    if (isUnread) this.unread.add(id)
     else this.unread.delete(id)
+    if (unread) newCounts.set(id, unread)
+    else newCounts.delete(id)
     changed(this)
+  },
+
+  /** The number of unread replies. `ready` does not have it, so it is 1 until a node has responded. */
+  newReplies(id) {
+    if (!this.unread.has(id)) return 0
+    if (!newCounts.has(id) && !asking.has(id)) {
+      newCounts.set(id, 1)
+      asking.add(id)
+      ask(id).finally(() => asking.delete(id))
+    }
+    return newCounts.get(id) ?? 1
+  },
+
+  /** Takes a row of the list of followed threads. A marker that is on its way brings a newer count. */
+  listed(id, unread) {
+    if (!unconfirmed.has(id)) this.count(id, unread)
+    this.noteFollowing(id, true)
+  },
+
+  /** `{ id, read_seq, unread }` of each unread thread. */
+  async listUnread() {
+    const found = []
+    let cursor = null
+    for (let pages = 0; this.unread.size > 0 && pages < unreadPagesMax && (cursor || pages === 0); pages += 1) {
+      const page = await get("/v1/threads", { unread: true, limit: 100, ...(cursor && { cursor }) })
+      found.push(...page.items.map(({ root, read_seq, unread }) => ({ id: root.id, read_seq, unread })))
+      cursor = page.next_cursor
+    }
+    return found
+  },
+
+  /** Takes a thread's `following` from a response. */
+  noteFollowing(id, isFollowing) {
+    if (following.get(id) === isFollowing) return
+    remember(following, id, isFollowing)
+    changed(this)
+  },
+
+  /** What is known without a request. */
+  follows: (id) => threads.unread.has(id) || (following.get(id) ?? false),
+
+  /** Asks a node, because no event tells of a change on another device. */
+  async isFollowing(id) {
+    if (!this.unread.has(id)) await ask(id)
+    return this.follows(id)
+  },
+
+  async setFollowing(id, isFollowing) {
+    await (isFollowing ? put : remove)(`/v1/threads/${id}/follow`)
+    if (!isFollowing) this.count(id, 0)
+    this.noteFollowing(id, isFollowing)
   },
 }
 
 function sayRead() {
-  for (const id of unsaid) {
-    const seq = readTo.get(id)
+  const requests = [...unsaid].slice(0, requestsPerPause).map((id) => {
+    unsaid.delete(id)
+    const seq = unconfirmed.get(id) ?? readTo.get(id)
     const echo = { id, seq }
     const confirm = () => unconfirmed.get(id) === seq && unconfirmed.delete(id)
     echoes.add(echo)
     // If no node answers, the next connection sends it again.
-    put(`/v1/threads/${id}/read`, { seq })
+    return put(`/v1/threads/${id}/read`, { seq })
       .then(({ unread }) => (confirm(), threads.count(id, unread)), ({ passes }) => passes || confirm())
       .then(() => setTimeout(() => echoes.delete(echo), echoWait))
-  }
-  unsaid.clear()
+  })
+  threads.sending = Promise.all([threads.sending, ...requests]).then(() => {})
+  timer = unsaid.size ? setTimeout(sayRead, pause) : null
 }
 
 /** A notification of type `thread` means that the user follows the thread. After a mention, the node is asked. */
 function add(id, replyId, reason) {
   if (Number(replyId.split(".")[1]) <= readTo.get(id)) return
-  if (reason === "thread") threads.count(id, 1)
-  else if (!threads.unread.has(id)) ask(id)
+  if (reason === "thread") threads.noteFollowing(id, true)
+  if (threads.unread.has(id)) threads.count(id, newCounts.has(id) ? newCounts.get(id) + 1 : null)
+  else if (reason === "thread") threads.count(id, 1)
+  else ask(id)
 }
 
 async function ask(id) {
   // If no node answers, the thread keeps its state until the next `ready`.
   const state = await get(`/v1/threads/${id}`, { limit: 1 }).catch(({ passes }) => (passes ? null : { unread: 0 }))
-  if (state) threads.count(id, state.unread)
+  if (!state) return
+  if (!unconfirmed.has(id)) threads.count(id, state.unread) // Otherwise the marker's response has a newer count.
+  threads.noteFollowing(id, Boolean(state.following))
 }
 
 function remember(place, key, value) {

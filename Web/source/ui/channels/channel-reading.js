@@ -1,9 +1,15 @@
-// Decides how far an open channel counts as read: as far as the user has seen it, with the window in focus.
+// Decides how far an open channel counts as read: as far as the user has seen it, with the window in focus, and
+// only if they came to read it.
 
+import { attention } from "../../state/attention.js"
+import { changed } from "../../state/changes.js"
 import { mentionsMe } from "../../state/events.js"
 import { inbox } from "../../state/inbox.js"
 import { me } from "../../state/people.js"
 import { isHeld, markRead, readTo, reopen } from "../../state/reading.js"
+import { route } from "../shell/route.js"
+
+export const threadOverlays = matchMedia("(width < 75rem)")
 
 export class ChannelReading {
   /** The seq up to which the user has seen all messages, or has skipped them by going to the end. */
@@ -12,10 +18,40 @@ export class ChannelReading {
   #seen = new Set()
   #seenMentions = new Set()
   #firstScreenEnd = null
+  /** False while the channel is only the background of a thread that a link led to. */
+  #isWanted = false
 
   constructor(channel) {
     this.channel = channel
-    reopen(channel.id)
+    if (this.#isDestination) reopen(channel.id)
+  }
+
+  /** Beside a list, only a direct conversation that is unread in its own right is what the user came for. */
+  get #isDestination() {
+    const { id, isDirect } = this.channel
+    const { open, page } = route
+    if (!open) return route.channelId === id
+    return open.channelId === id && !open.threadSeq && isDirect && ["inbox", "unreads"].includes(page)
+  }
+
+  /** True while the list may be drawn, but is not what the user reads. */
+  get isCovered() {
+    if (!this.#isDestination) return true
+    const linked = route.seq && this.channel.pages.find(route.seq) // The link of a reply is about to open its thread.
+    if (route.threadSeq || (linked && isOnlyInThread(linked))) return threadOverlays.matches || !this.#isWanted
+    return false
+  }
+
+  /** Scrolling, clicking or typing in the channel's page says that the user reads it, also beside a thread. */
+  noticeUseOf(page) {
+    const notice = () => {
+      if (this.#isWanted) return
+      this.#isWanted = true
+      changed(attention)
+    }
+    for (const type of ["wheel", "pointerdown", "keydown"]) {
+      page.addEventListener(type, notice, { capture: true, passive: true })
+    }
   }
 
   /** How many messages for the user they have skipped by going to the end. The marker stays before them. */
@@ -48,6 +84,7 @@ export class ChannelReading {
    */
   see(messages, above, isAtEnd) {
     const { channel } = this
+    this.#isWanted = true
     if (isHeld(channel.id)) return this.#forget()
     if (!messages.length && !isAtEnd) return
     for (const message of messages) {
@@ -79,5 +116,7 @@ export class ChannelReading {
     this.#seenMentions.clear()
   }
 }
+
+export const isOnlyInThread = ({ thread_id, also_in_channel }) => Boolean(thread_id) && !also_in_channel
 
 export const isFromOthers = ({ user_id, deleted_at }) => user_id !== me.id && !deleted_at

@@ -7,19 +7,25 @@ import { saved } from "../../state/saved.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "./actions.js"
 import { pagedList } from "../admin/paged-list.js"
-import { backButton } from "../shell/back-button.js"
+import { listDetail } from "../shell/list-detail.js"
 import { element, iconButton } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { say } from "../widgets/notice.js"
 import { plainLine } from "../text/rich-text.js"
 import { messageLink } from "../people/signed.js"
 
 export function savedPage() {
   const list = pagedList("/v1/saved", {
-    kind: "ol.results.threads.saved",
+    kind: "ol.results.saved",
     row,
     peopleOf: ({ message }) => peopleIn(message),
     follows: messageEdits,
-    empty: phrases.nothingSaved,
+    empty: () =>
+      emptyState({
+        title: phrases.nothingSaved,
+        text: phrases.nothingSavedAbout,
+        action: { text: phrases.goToUnreads, href: "#/unreads" },
+      }),
   })
   // Follows this device and the others. A removal keeps the pages that are loaded.
   let known = new Set(saved.ids)
@@ -28,24 +34,10 @@ export function savedPage() {
     const removed = rows.filter(({ dataset }) => known.has(dataset.id) && !saved.ids.has(dataset.id))
     const hasNew = [...saved.ids].some((id) => !known.has(id))
     known = new Set(saved.ids)
-    for (const each of removed) {
-      const neighbour = each.nextElementSibling ?? each.previousElementSibling
-      if (each.contains(document.activeElement)) neighbour?.querySelector("button")?.focus()
-      each.remove()
-    }
+    for (const each of removed) each.remove()
     if (hasNew || (removed.length && removed.length === rows.length)) list.reload()
   })
-  return element(
-    "main.plain",
-    { "aria-label": phrases.savedMessages },
-    element(
-      "header.head",
-      {},
-      backButton(),
-      element("h1", {}, phrases.savedMessages),
-    ),
-    element("div.column", {}, list),
-  )
+  return listDetail({ title: phrases.savedMessages, content: [list], hints: [["E", phrases.removeFromSaved]] })
 }
 
 const whyMissing = (id, { unavailable_channel_ids: stopped = [] }) =>
@@ -56,7 +48,13 @@ const row = ({ message_id, message }, page) =>
     "li",
     { "data-id": message_id },
     message ? messageLink(message, plainLine(message)) : element("p.quiet", {}, whyMissing(message_id, page)),
-    iconButton("close", phrases.removeFromSaved, () => unsave(message_id, Boolean(message))),
+    element(
+      "div.row-tools",
+      {},
+      iconButton("close", phrases.removeFromSaved, () => unsave(message_id, Boolean(message)), {
+        "aria-keyshortcuts": "E",
+      }),
+    ),
   )
 
 async function unsave(id, mayUndo) {

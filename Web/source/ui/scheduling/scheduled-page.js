@@ -1,12 +1,15 @@
-// What waits for its time: scheduled messages and reminders.
+// What is not sent yet: drafts, scheduled messages and reminders.
 
+import { watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"
+import { drafts } from "../../state/drafts.js"
 import { get, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
 import { backButton } from "../shell/back-button.js"
 import { confirm } from "../widgets/confirm.js"
 import { element, named } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
 import { plainLine, plainText } from "../text/rich-text.js"
 import { addressOf } from "../shell/route.js"
 import { changeScheduled, newReminder } from "./scheduling.js"
@@ -18,22 +21,52 @@ export function scheduledPage() {
   const add = () => newReminder(null, reminders.reload)
   return element(
     "main.plain",
-    { "aria-label": phrases.scheduled },
+    { "aria-label": phrases.draftsAndScheduled },
     element(
       "header.head",
       {},
       backButton(),
-      element("h1", {}, phrases.scheduled),
+      element("h1", {}, phrases.draftsAndScheduled),
       element("button.primary", { type: "button", onclick: add }, phrases.newReminder),
     ),
     element(
       "div.column.scheduled",
       {},
-      element("h2", {}, phrases.messages),
+      element("h2", {}, phrases.drafts),
+      draftList(),
+      element("h2", {}, phrases.scheduled),
       messages,
       element("h2", {}, phrases.reminders),
       reminders,
     ),
+  )
+}
+
+function draftList() {
+  const list = element("ul.rows.drafts", { tabindex: -1 })
+  watch([drafts, channels], list, () => {
+    const hadFocus = list.contains(document.activeElement)
+    const rows = drafts.all().map(draftRow)
+    list.replaceChildren(...(rows.length ? rows : [element("li.empty", {}, phrases.noDrafts)]))
+    if (hadFocus) list.focus({ preventScroll: true })
+  })
+  return list
+}
+
+function draftRow({ channelId, threadId, text }) {
+  const href = `#/c/${channelId}${threadId ? `/t/${threadId.split(".")[1]}` : ""}`
+  const discard = () => {
+    drafts.keep(channelId, threadId, "")
+    say(phrases.draftDiscarded, {
+      undo: () => drafts.of(channelId, threadId) || drafts.keep(channelId, threadId, text),
+    })
+  }
+  return element(
+    "li",
+    {},
+    element("div.what", {}, placeLink(href, channelId, threadId), words(text)),
+    element("a.secondary", { href }, phrases.continueDraft),
+    button(phrases.discard, discard),
   )
 }
 
@@ -60,16 +93,19 @@ function waitingList(path, empty, partsOf) {
 const button = (text, onclick) => element("button.secondary", { type: "button", onclick }, text)
 const time = (at) => element("time", { datetime: at }, fullTime(at))
 const signOf = (id) => channels.get(id)?.sign ?? phrases.anotherChannel
+const placeLink = (href, channelId, threadId) =>
+  element("a", { href }, named(signOf(channelId)), threadId && ` · ${phrases.thread}`)
+const words = (text) => element("div.words", { dir: "auto" }, text.replace(/<#(chn_\w+)>/g, (_, id) => signOf(id)))
 
 function messageParts(message, reload) {
   const { channel_id, thread_id, text, files, send_at } = message
-  const href = thread_id ? addressOf(message) : `#/c/${channel_id}`
+  const href = thread_id ? `#/c/${channel_id}/t/${thread_id.split(".")[1]}` : `#/c/${channel_id}`
   return [
     element(
       "div.what",
       {},
-      element("a", { href }, named(signOf(channel_id)), thread_id && ` · ${phrases.thread}`),
-      element("div.words", { dir: "auto" }, text.replace(/<#(chn_\w+)>/g, (_, id) => signOf(id))),
+      placeLink(href, channel_id, thread_id),
+      words(text),
       files.map(({ name }) => element("p", {}, named(name))),
       element("p.quiet", {}, time(send_at)),
     ),

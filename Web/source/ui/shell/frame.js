@@ -2,12 +2,12 @@
 // tells the stylesheet which.
 
 import { unwatch, watch } from "../../state/changes.js"
-import { awaited, Channel, channels, unavailable } from "../../state/channel.js"
+import { awaited, channels, unavailable } from "../../state/channel.js"
 import { reloadPage } from "../../state/nodes.js"
-import { get } from "../../state/rest.js"
 import { phrases } from "../../phrases.js"
 import { backButton } from "./back-button.js"
 import { channelPage } from "../channels/channel-page.js"
+import { visitedChannel } from "../channels/visited.js"
 import { element } from "../widgets/element.js"
 import { landing, rememberPlace } from "./landing.js"
 import { openProfile } from "./later.js"
@@ -25,9 +25,11 @@ const pages = {
   directory: async () => (await import("../people/people-page.js")).peoplePage,
   groups: async () => (await import("../people/groups-page.js")).groupsPage,
   inbox: async () => (await import("../notifications/inbox-page.js")).inboxPage,
+  unreads: async () => (await import("../unreads/unreads-page.js")).unreadsPage,
   threads: async () => (await import("../threads/threads-page.js")).threadsPage,
   saved: async () => (await import("../messages/saved-page.js")).savedPage,
-  scheduled: async () => (await import("../scheduling/scheduled-page.js")).scheduledPage,
+  drafts: async () => (await import("../scheduling/scheduled-page.js")).scheduledPage,
+  scheduled: () => pages.drafts(),
   search: async () => (await import("../search/search-page.js")).searchPage,
   settings: async () => (await import("../settings/settings-page.js")).settingsPage,
   admin: async () => (await import("../admin/admin-page.js")).adminPage,
@@ -100,7 +102,9 @@ export function openFrame() {
     if (place !== shown.place) return // One has gone on meanwhile.
     replace("page", make() ?? missingPage())
     if (shown.page?.list) rememberPlace(channelId)
-    shown.page?.list?.open(shown.seq = route.seq)
+    shown.seq = route.seq
+    shown.page?.list?.open(route.seq ?? route.threadSeq)
+    shown.page?.list?.reading.noticeUseOf(shown.page)
     focusIn(shown.page)
   }
 
@@ -115,17 +119,16 @@ export function openFrame() {
     const isSame = id && open?.id === id && open.channel === channel && open.isArchived === Boolean(channel.archived_at)
     if (isSame) return replySeq && replySeq !== sought && open.seek(replySeq)
     if (!id && !open) return
-    if (open) open.channel.thread = null
     const panel = (shown.panel = id ? new ThreadPanel(channel, threadSeq) : null)
     const hadFocus = shown.thread?.contains(document.activeElement)
     replace("thread", panel?.element)
-    if (!panel) return hadFocus && focusIn(shown.page)
-    panel.element.dataset.id = id
+    if (!panel) return hadFocus && (open.returnFocus(shown.page) || focusIn(shown.page))
     panel.open(replySeq)
     focusIn(panel.element)
   }
 
   function replace(part, made) {
+    shown[part]?.leave?.()
     if (shown[part]) unwatch(shown[part])
     shown[part]?.remove()
     shown[part] = made || null
@@ -178,7 +181,7 @@ const isWide = () => matchMedia("(min-width: 48rem)").matches
 const visit = (channelId) =>
   unavailable.has(channelId)
     ? () => emptyPage(phrases.notAvailable, element("p", {}, phrases.opensWhenBack))
-    : get(`/v1/channels/${channelId}`).then(
-      (fields) => () => channelPage(new Channel({ ...fields, read_seq: fields.seq, unread: 0, mentions: 0 })),
+    : visitedChannel(channelId).then(
+      (channel) => () => channelPage(channel),
       (problem) => (problem.passes ? unloadedPage : missingPage),
     )

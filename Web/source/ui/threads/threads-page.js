@@ -1,48 +1,141 @@
-// The threads that one follows, where something was said last first.
+// The threads that the user follows, each with its newest replies.
 
 import { watch } from "../../state/changes.js"
-import { messageEdits } from "../../state/events.js"
 import { inbox, inboxCalls } from "../../state/inbox.js"
-import { people, peopleIn } from "../../state/people.js"
-import { remove } from "../../state/rest.js"
-import { threads } from "../../state/threads.js"
+import { me, people, peopleIn } from "../../state/people.js"
+import { get } from "../../state/rest.js"
+import { connection } from "../../state/socket.js"
+import { threadActivity, threads } from "../../state/threads.js"
+import { drafts } from "../../state/drafts.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
-import { pagedList } from "../admin/paged-list.js"
+import { markAsRead } from "../messages/mark-read.js"
 import { faceOf } from "../people/avatar.js"
-import { backButton } from "../shell/back-button.js"
-import { element, iconButton } from "../widgets/element.js"
+import { byline, signed } from "../people/signed.js"
+import { listDetail } from "../shell/list-detail.js"
+import { routeFilter } from "../shell/route-filter.js"
+import { route } from "../shell/route.js"
 import { plainLine } from "../text/rich-text.js"
-import { byline } from "../people/signed.js"
-import { briefTime, fullTime } from "../widgets/times.js"
+import { element, iconButton } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
+import { liveList } from "../widgets/live-list.js"
+import { say } from "../widgets/notice.js"
+import { timeLabel } from "../widgets/times.js"
 
-export const threadsPage = () =>
-  element(
-    "main.plain",
-    { "aria-label": phrases.threads },
-    element(
-      "header.head",
-      {},
-      backButton(),
-      element("h1", {}, phrases.threads),
-    ),
-    element(
-      "div.column",
-      {},
-      pagedList("/v1/threads", {
-        kind: "ol.results.inbox.threads",
-        row,
-        peopleOf: ({ root }) => peopleIn(root),
-        follows: [messageEdits, inbox],
-        empty: phrases.noThreads,
-      }),
-    ),
-  )
+const step = 20
+const requestMax = 100
+const repliesMax = 3
+const refreshPause = 500
 
-function row({ root, unread }) {
-  const { id, channel_id, seq, reply_count, last_reply_at } = root
-  const at = last_reply_at ?? root.created_at
+export function threadsPage() {
+  const filter = routeFilter({ all: phrases.inboxAll, unread: phrases.inboxUnread }, () => {
+    places.clear()
+    list.restart()
+  })
+  /** A thread keeps its place while the page is open, so that a reply does not send J back to the top. */
+  const places = new Map()
+  let previews = new Map()
+  let timer = null
+
+  async function read(length) {
+    const { items, hasMore, hasGaps } = await followed(length, filter.value() === "unread")
+    previews = new Map(await Promise.all(items.map(async ({ root }) => [root.id, await preview(root, previews)])))
+    await people.know(items.flatMap(({ root }) => [root, ...previews.get(root.id).replies]).flatMap(peopleIn))
+    for (const { root } of items) if (!places.has(root.id)) places.set(root.id, activeAt(root))
+    items.sort((one, other) => places.get(other.root.id).localeCompare(places.get(one.root.id)))
+    const shown = items.map(({ root, read_seq }) => ({ key: root.id, root, read_seq, ...previews.get(root.id) }))
+    return { items: shown, hasMore, hasGaps }
+  }
+
+  const list = liveList({
+    kind: "ol.results.threads",
+    step,
+    isReturn: Boolean(route.open),
+    read,
+    row: (item) => row(item, () => list.refresh()),
+    keep: (item) => filter.value() === "unread" && threads.follows(item.key) && item,
+    empty: () =>
+      filter.value() === "unread"
+        ? emptyState({
+          title: phrases.allCaughtUp,
+          text: phrases.noNewReplies,
+          action: { text: phrases.showAllThreads, act: () => filter.choose("all") },
+        })
+        : emptyState({
+          title: phrases.noThreads,
+          text: phrases.noThreadsAbout,
+          action: { text: phrases.goToUnreads, href: "#/unreads" },
+        }),
+  })
+  const readAll = iconButton("checkAll", phrases.markAllRead, async () => {
+    const threadList = await attempt(threads.listUnread())
+    if (threadList) markAsRead([], { threadList })
+  })
+
+  // Replies in threads that are neither listed nor unread cause no request.
+  const state = () => [connection.state, ...threads.unread, ...[...previews.keys()].map(threadActivity.of)].join()
+  let known = state()
+  watch([threads, threadActivity, connection], list.element, () => {
+    readAll.hidden = threads.unread.size === 0
+    filter.showCounts({ unread: threads.unread.size })
+    if (known === state() || connection.state !== "live") return void (known = state())
+    known = state()
+    timer ??= setTimeout(() => {
+      timer = null
+      if (list.element.isConnected) list.refresh()
+    }, refreshPause)
+  })
+  list.refresh().then(() => (known = state()))
+  return listDetail({
+    title: phrases.threads,
+    tools: [readAll],
+    top: [filter.element],
+    content: [list.element],
+    hints: [["E", phrases.markAsRead], ["U", phrases.unfollowThread]],
+  })
+}
+
+const activeAt = (root) => root.last_reply_at ?? root.created_at
+
+async function followed(length, isUnreadOnly) {
+  const items = []
+  let cursor = null
+  let hasGaps = false
+  do {
+    const limit = Math.min(length - items.length, requestMax)
+    const page = await get("/v1/threads", { limit, unread: isUnreadOnly, ...(cursor && { cursor }) })
+    for (const { root, unread } of page.items) threads.listed(root.id, unread)
+    items.push(...page.items)
+    hasGaps ||= page.unavailable_channel_ids?.length > 0
+    cursor = page.items.length ? page.next_cursor : null
+  } while (cursor && items.length < length)
+  return { items, hasMore: Boolean(cursor), hasGaps }
+}
+
+/** The newest replies. They are fetched again only if the thread has changed. */
+async function preview(root, known) {
+  const version = [root.reply_count, root.last_reply_at, threadActivity.of(root.id)].join()
+  if (known.get(root.id)?.version === version) return known.get(root.id)
+  if (root.reply_count === 0) return { version, replies: [] }
+  // After a failure the row has only the number of replies, until the next refresh.
+  const page = await get(`/v1/threads/${root.id}`, { before: Number.MAX_SAFE_INTEGER, limit: repliesMax })
+    .catch(() => null)
+  const replies = page?.items.filter(({ deleted_at }) => !deleted_at) ?? []
+  for (const reply of replies) people.meetSender(reply)
+  return { version: page && version, replies }
+}
+
+function row({ root, read_seq, replies }, refresh) {
+  const { id, channel_id, seq, reply_count } = root
+  const lines = element("span.reply-lines")
+  const news = element("strong.news")
   const calls = element("span.badge.calls")
+  const draft = element("span.kind", {}, phrases.draft)
+  const markRead = () => {
+    const threadList = [{ id, read_seq: Math.max(read_seq, threads.markerOf(id)), unread: threads.newReplies(id) }]
+    markAsRead([], { threadList })
+  }
+  const readButton = iconButton("check", phrases.markAsRead, markRead, { "aria-keyshortcuts": "E" })
   const made = element(
     "li",
     {},
@@ -51,24 +144,44 @@ function row({ root, unread }) {
       { href: `#/c/${channel_id}/t/${seq}` },
       faceOf(people.authorOf(root)),
       byline(root),
-      element("time.quiet", { datetime: at, title: fullTime(at) }, briefTime(at)),
+      timeLabel(activeAt(root)),
       element("p", { dir: "auto" }, root.deleted_at ? phrases.deletedMessage : plainLine(root)),
-      element("small.quiet", {}, phrases.replies(reply_count), " ", calls),
+      lines,
+      element("small.quiet", {}, phrases.replies(reply_count), " ", news, " ", calls, " ", draft),
     ),
-    iconButton("close", phrases.unfollowThread, () => unfollow(id, made)),
+    element(
+      "div.row-tools",
+      {},
+      readButton,
+      iconButton("silent", phrases.unfollowThread, () => unfollow(id, refresh), { "aria-keyshortcuts": "U" }),
+    ),
   )
-  threads.count(id, unread)
-  watch(threads, made, () => made.classList.toggle("unread", threads.unread.has(id)))
-  watch(inboxCalls, made, () => {
+  const unread = replies.filter((reply) => reply.seq > read_seq && reply.user_id !== me.id)
+  lines.append(...(unread.length ? unread : replies.slice(-1)).map(replyLine))
+  watch([threads, inboxCalls, drafts], made, () => {
+    const count = threads.newReplies(id)
     const { length } = inbox.callsIn(id)
+    made.classList.toggle("unread", count > 0)
+    readButton.hidden = news.hidden = count === 0
+    news.textContent = count ? phrases.newCount(count) : ""
     calls.hidden = !length
-    calls.textContent = length ? phrases.unreadMentions(length) : ""
+    calls.textContent = length ? phrases.mentionCount(length) : ""
+    draft.hidden = !drafts.of(channel_id, id).trim()
   })
   return made
 }
 
-async function unfollow(id, made) {
-  if ((await attempt(remove(`/v1/threads/${id}/follow`), phrases.threadUnfollowed)) === undefined) return
-  threads.count(id, 0)
-  made.remove()
+const replyLine = (reply) =>
+  element(
+    "span.reply-line",
+    {},
+    element("b", {}, signed(people.authorOf(reply))),
+    " ",
+    element("span", { dir: "auto" }, plainLine(reply)),
+  )
+
+async function unfollow(id, refresh) {
+  if ((await attempt(threads.setFollowing(id, false))) === undefined) return
+  refresh()
+  say(phrases.threadUnfollowed, { undo: () => attempt(threads.setFollowing(id, true)).then(refresh) })
 }

@@ -1,0 +1,101 @@
+// @ts-check
+// A list that is read again whenever it may have changed. Rows whose data is the same keep their elements.
+
+import { phrases } from "../../all-phrases.js"
+import { arrange, element } from "./element.js"
+import { emptyState } from "./empty-state.js"
+
+/** How long each list was when it was last shown, so that Back finds the open row again. */
+const lengths = new Map()
+
+/**
+ * `read` gives the first `length` items. `keep` may return a stand-in for the open item when it leaves the list.
+ * @template {{ key: string }} Item
+ * @param {{
+ *   kind: string,
+ *   step: number,
+ *   isReturn: boolean,
+ *   read: (length: number) => Promise<{ items: Item[], hasMore: boolean, hasGaps?: boolean }>,
+ *   row: (item: Item) => HTMLElement,
+ *   keep: (item: Item) => Item | false,
+ *   empty: () => HTMLElement,
+ * }} parts
+ */
+export function liveList({ kind, step, isReturn, read, row, keep, empty }) {
+  const list = element(kind)
+  const note = element("div.list-note")
+  const gaps = element("p.outage", { hidden: true }, phrases.listIncomplete)
+  const more = element("button.secondary", { type: "button", hidden: true, onclick: showMore }, phrases.showMore)
+  /** @type {Map<string, { item: Item, made: HTMLElement }>} */
+  let rows = new Map()
+  let length = (isReturn && lengths.get(kind)) || step
+  /** @type {Promise<void> | null} */
+  let running = null
+  let isStale = false
+  let turn = 0
+  let drawnTurn = 0
+
+  /** One read at a time, and one more after it if anything has changed meanwhile. */
+  function refresh() {
+    isStale = true
+    return running ??= (async () => {
+      while (isStale) {
+        isStale = false
+        const asked = turn
+        await read(length).then((page) => asked === turn && draw(page), showFailure)
+      }
+      running = null
+    })()
+  }
+
+  /** @param {Awaited<ReturnType<typeof read>>} page */
+  function draw({ items, hasMore, hasGaps = false }) {
+    const old = [...rows.values()]
+    const index = drawnTurn === turn ? old.findIndex(({ made }) => made.querySelector("[aria-current]")) : -1
+    const kept = index >= 0 && !items.some(({ key }) => key === old[index].item.key) && keep(old[index].item)
+    if (kept) items.splice(index, 0, kept)
+    rows = new Map(items.map((item) => {
+      const json = JSON.stringify(item)
+      const made = rows.get(json)?.made ?? row(item)
+      made.dataset.key = item.key
+      return [json, { item, made }]
+    }))
+    drawnTurn = turn
+    arrange(list, [...rows.values()].map(({ made }) => made))
+    note.replaceChildren(...(rows.size || hasGaps ? [] : [empty()]))
+    gaps.hidden = !hasGaps
+    more.hidden = !hasMore
+    lengths.set(kind, length)
+  }
+
+  /**
+   * Rows stay, unless they belong to another filter.
+   * @param {Error} problem
+   */
+  function showFailure({ message }) {
+    if (drawnTurn !== turn) {
+      rows.clear()
+      list.replaceChildren()
+    }
+    const action = { text: phrases.tryAgain, act: refresh }
+    note.replaceChildren(emptyState({ title: phrases.notLoaded, text: message, action }))
+    more.hidden = true
+  }
+
+  async function showMore() {
+    const shown = rows.size
+    length += step
+    await refresh()
+    const hasFocus = [more, document.body].includes(document.activeElement)
+    if (hasFocus) list.children[shown]?.querySelector("a")?.focus({ preventScroll: true })
+  }
+
+  /** Call it when the filter has changed. */
+  function restart() {
+    turn += 1
+    length = step
+    return refresh()
+  }
+
+  return { element: element("div.paged", {}, gaps, list, note, more), refresh, restart }
+}
