@@ -346,6 +346,12 @@ export default {
   inGroup: (reason, names) => `${reason} in the group with ${names}`,
   inChannel: (reason, name) => `${reason} in #${name}`,
   turnOn: "Turn on",
+  unreads: "Unreads",
+  draftsAndScheduled: "Drafts and scheduled",
+  markedRead: (name) => `${name} is marked as read.`,
+  markedManyRead: (number) =>
+    count(number, { one: "# conversation is marked as read.", other: "# conversations are marked as read." }),
+  unavailableStayUnread: "Channels that are unavailable stay unread.",
   markAsRead: "Mark as read",
   ownNotUnread: "Your own messages do not count as unread.",
   newMessages: (number) => count(number, { one: "# new message", other: "# new messages" }),

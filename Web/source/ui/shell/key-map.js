@@ -12,6 +12,8 @@ const keyMap = [
   ["Ctrl /", phrases.keyList],
   ["↑", phrases.keyEditLast],
   ["Esc", phrases.keyEscape],
+  ["J  K", phrases.keyListStep],
+  ["R  O  E", phrases.keyListActions],
   ["↑ ↓", phrases.keyMessages],
   ["R  T  E", phrases.keyMessage],
   ["1  2  3", phrases.keyQuickReaction],
