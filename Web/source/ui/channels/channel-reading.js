@@ -117,6 +117,6 @@ export class ChannelReading {
   }
 }
 
-export const isOnlyInThread = ({ thread_id, also_in_channel }) => Boolean(thread_id) && !also_in_channel
+export const isOnlyInThread = (message) => Boolean(message.thread_id) && !message.also_in_channel
 
 export const isFromOthers = ({ user_id, deleted_at }) => user_id !== me.id && !deleted_at

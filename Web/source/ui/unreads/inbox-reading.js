@@ -1,0 +1,79 @@
+// @ts-check
+// Marks entries of the Inbox as read, so that the sidebar's badges agree with it.
+//
+// A direct conversation or a thread is read with its entries. A mention is read alone, and its channel stays unread.
+
+import { channels } from "../../state/channel.js"
+import { inbox } from "../../state/inbox.js"
+import { readTo, release } from "../../state/reading.js"
+import { put } from "../../state/rest.js"
+import { threads } from "../../state/threads.js"
+import { attempt } from "../messages/actions.js"
+import { markAsRead } from "../messages/mark-read.js"
+
+/** @import { Notification } from "../../../types/api.js" */
+
+const idsMax = 100
+
+export const hasAnythingUnread = () => inbox.unread > 0 || [...channels.values()].some(({ calls }) => calls > 0)
+
+/**
+ * The view that has opened reads a thread or a direct conversation as far as the user sees it.
+ * @param {Notification[]} entries of one row, newest first
+ */
+export function readOpened(entries) {
+  const [{ channel_id, message }] = entries
+  const channel = channels.get(channel_id)
+  if (message?.thread_id || channel?.isDirect) return readEntries(entries.slice(-1))
+  // No other message is skipped.
+  if (message && channel?.unread === 1 && message.seq > channel.read_seq && entries[0].type !== "reminder") {
+    readTo(channel, message.seq)
+  }
+  return readEntries(entries)
+}
+
+/** @param {Notification[]} entries of one row, newest first */
+export function readRow(entries) {
+  const [{ type, channel_id, message }] = entries
+  const channel = channels.get(channel_id)
+  if (message && channel && ["thread", "direct"].includes(type)) {
+    if (message.thread_id) threads.read(message.thread_id, message.seq)
+    else {
+      release(channel.id)
+      readTo(channel, message.seq)
+    }
+  }
+  return readEntries(entries)
+}
+
+export async function readInbox() {
+  /** @type {[Notification[], { id: string, read_seq: number, unread: number }[]] | undefined} */
+  const found = await attempt(Promise.all([inbox.listUnread(), threads.listUnread()]))
+  if (!found) return
+  const [entries, unreadThreads] = found
+  /** @param {Notification} entry */
+  const placeOf = ({ type, message }) =>
+    message && !["reminder", "scheduled_failed"].includes(type) ? message.thread_id ?? message.channel_id : null
+  const places = new Set(entries.map(placeOf))
+  const threadList = unreadThreads.filter(({ id }) => places.has(id))
+  // An imported mention has no entry, so only the channel's marker can clear its badge.
+  const marked = [...channels.values()].filter(({ id, isDirect, calls }) =>
+    calls > (isDirect ? 0 : entries.filter(({ channel_id, type }) => channel_id === id && isCall(type)).length)
+  )
+  markAsRead(marked, { threadList })
+  // The markers settle their own entries, which an undo then brings back.
+  const settled = new Set([...marked, ...threadList].map(({ id }) => id))
+  await readEntries(entries.filter((entry) => !settled.has(placeOf(entry))))
+}
+
+/** @param {string} type */
+const isCall = (type) => type === "mention" || type === "keyword"
+
+/** @param {Notification[]} entries */
+async function readEntries(entries) {
+  for (let start = 0; start < entries.length; start += idsMax) {
+    const ids = entries.slice(start, start + idsMax).map(({ id }) => id)
+    if (!(await attempt(put("/v1/notifications/read", { ids })))) break
+  }
+  inbox.recount(0)
+}
