@@ -412,406 +412,406 @@ static const unsigned char file_135[] = {
 #embed "../../../Web/source/ui/channels/pins.js"
 };
 static const unsigned char file_136[] = {
-#embed "../../../Web/source/ui/channels/visited.js"
-};
-static const unsigned char file_137[] = {
 #embed "../../../Web/source/ui/emoji/custom-emoji.js"
 };
-static const unsigned char file_138[] = {
+static const unsigned char file_137[] = {
 #embed "../../../Web/source/ui/emoji/emoji-picker.js"
 };
-static const unsigned char file_139[] = {
+static const unsigned char file_138[] = {
 #embed "../../../Web/source/ui/emoji/emoji-sign.js"
 };
-static const unsigned char file_140[] = {
+static const unsigned char file_139[] = {
 #embed "../../../Web/source/ui/emoji/emoji.js"
 };
-static const unsigned char file_141[] = {
+static const unsigned char file_140[] = {
 #embed "../../../Web/source/ui/emoji/quick-reactions.js"
 };
-static const unsigned char file_142[] = {
+static const unsigned char file_141[] = {
 #embed "../../../Web/source/ui/factors/authenticator-app.js"
 };
-static const unsigned char file_143[] = {
+static const unsigned char file_142[] = {
 #embed "../../../Web/source/ui/factors/code-field.js"
 };
-static const unsigned char file_144[] = {
+static const unsigned char file_143[] = {
 #embed "../../../Web/source/ui/factors/passkeys.js"
 };
-static const unsigned char file_145[] = {
+static const unsigned char file_144[] = {
 #embed "../../../Web/source/ui/factors/qr-code.js"
 };
-static const unsigned char file_146[] = {
+static const unsigned char file_145[] = {
 #embed "../../../Web/source/ui/factors/recovery-codes.js"
 };
-static const unsigned char file_147[] = {
+static const unsigned char file_146[] = {
 #embed "../../../Web/source/ui/factors/required-page.js"
 };
-static const unsigned char file_148[] = {
+static const unsigned char file_147[] = {
 #embed "../../../Web/source/ui/factors/reset.js"
 };
-static const unsigned char file_149[] = {
+static const unsigned char file_148[] = {
 #embed "../../../Web/source/ui/factors/settings-section.js"
 };
-static const unsigned char file_150[] = {
+static const unsigned char file_149[] = {
 #embed "../../../Web/source/ui/factors/sign-in.js"
 };
-static const unsigned char file_151[] = {
+static const unsigned char file_150[] = {
 #embed "../../../Web/source/ui/factors/with-password.js"
 };
-static const unsigned char file_152[] = {
+static const unsigned char file_151[] = {
 #embed "../../../Web/source/ui/files/adding.js"
 };
-static const unsigned char file_153[] = {
+static const unsigned char file_152[] = {
 #embed "../../../Web/source/ui/files/arriving.js"
 };
-static const unsigned char file_154[] = {
+static const unsigned char file_153[] = {
 #embed "../../../Web/source/ui/files/attached.js"
 };
-static const unsigned char file_155[] = {
+static const unsigned char file_154[] = {
 #embed "../../../Web/source/ui/files/channel-files.js"
 };
-static const unsigned char file_156[] = {
+static const unsigned char file_155[] = {
 #embed "../../../Web/source/ui/files/deleting.js"
 };
-static const unsigned char file_157[] = {
+static const unsigned char file_156[] = {
 #embed "../../../Web/source/ui/files/emoji-picture.js"
 };
-static const unsigned char file_158[] = {
+static const unsigned char file_157[] = {
 #embed "../../../Web/source/ui/files/face.js"
 };
-static const unsigned char file_159[] = {
+static const unsigned char file_158[] = {
 #embed "../../../Web/source/ui/files/naming.js"
 };
-static const unsigned char file_160[] = {
+static const unsigned char file_159[] = {
 #embed "../../../Web/source/ui/files/shared-picture.js"
 };
-static const unsigned char file_161[] = {
+static const unsigned char file_160[] = {
 #embed "../../../Web/source/ui/files/text-viewer.js"
 };
-static const unsigned char file_162[] = {
+static const unsigned char file_161[] = {
 #embed "../../../Web/source/ui/files/tiles.js"
 };
-static const unsigned char file_163[] = {
+static const unsigned char file_162[] = {
 #embed "../../../Web/source/ui/files/viewer.js"
 };
-static const unsigned char file_164[] = {
+static const unsigned char file_163[] = {
 #embed "../../../Web/source/ui/hooks/channel-name.js"
 };
-static const unsigned char file_165[] = {
+static const unsigned char file_164[] = {
 #embed "../../../Web/source/ui/hooks/deliveries.js"
 };
-static const unsigned char file_166[] = {
+static const unsigned char file_165[] = {
 #embed "../../../Web/source/ui/hooks/incoming.js"
 };
-static const unsigned char file_167[] = {
+static const unsigned char file_166[] = {
 #embed "../../../Web/source/ui/hooks/outgoing-form.js"
 };
-static const unsigned char file_168[] = {
+static const unsigned char file_167[] = {
 #embed "../../../Web/source/ui/hooks/outgoing-part.js"
 };
-static const unsigned char file_169[] = {
+static const unsigned char file_168[] = {
 #embed "../../../Web/source/ui/hooks/outgoing.js"
 };
-static const unsigned char file_170[] = {
+static const unsigned char file_169[] = {
 #embed "../../../Web/source/ui/hooks/webhooks-page.js"
 };
-static const unsigned char file_171[] = {
+static const unsigned char file_170[] = {
 #embed "../../../Web/source/ui/messages/actions.js"
 };
-static const unsigned char file_172[] = {
+static const unsigned char file_171[] = {
 #embed "../../../Web/source/ui/messages/edit-history.js"
 };
-static const unsigned char file_173[] = {
+static const unsigned char file_172[] = {
 #embed "../../../Web/source/ui/messages/forward.js"
 };
-static const unsigned char file_174[] = {
+static const unsigned char file_173[] = {
 #embed "../../../Web/source/ui/messages/go-to-date.js"
 };
-static const unsigned char file_175[] = {
+static const unsigned char file_174[] = {
 #embed "../../../Web/source/ui/messages/mark-read.js"
 };
-static const unsigned char file_176[] = {
+static const unsigned char file_175[] = {
 #embed "../../../Web/source/ui/messages/message-actions.js"
 };
-static const unsigned char file_177[] = {
+static const unsigned char file_176[] = {
 #embed "../../../Web/source/ui/messages/message-list.js"
 };
-static const unsigned char file_178[] = {
+static const unsigned char file_177[] = {
 #embed "../../../Web/source/ui/messages/message-menu.js"
 };
-static const unsigned char file_179[] = {
+static const unsigned char file_178[] = {
 #embed "../../../Web/source/ui/messages/message-row.js"
 };
-static const unsigned char file_180[] = {
+static const unsigned char file_179[] = {
 #embed "../../../Web/source/ui/messages/message-tools.js"
 };
-static const unsigned char file_181[] = {
+static const unsigned char file_180[] = {
 #embed "../../../Web/source/ui/messages/notes.js"
 };
-static const unsigned char file_182[] = {
+static const unsigned char file_181[] = {
 #embed "../../../Web/source/ui/messages/rows.js"
 };
-static const unsigned char file_183[] = {
+static const unsigned char file_182[] = {
 #embed "../../../Web/source/ui/messages/saved-page.js"
 };
-static const unsigned char file_184[] = {
+static const unsigned char file_183[] = {
 #embed "../../../Web/source/ui/messages/sheets.js"
 };
-static const unsigned char file_185[] = {
+static const unsigned char file_184[] = {
 #embed "../../../Web/source/ui/messages/unread-bar.js"
 };
-static const unsigned char file_186[] = {
+static const unsigned char file_185[] = {
 #embed "../../../Web/source/ui/notifications/alert-turn.js"
 };
-static const unsigned char file_187[] = {
+static const unsigned char file_186[] = {
 #embed "../../../Web/source/ui/notifications/alerts.js"
 };
-static const unsigned char file_188[] = {
+static const unsigned char file_187[] = {
 #embed "../../../Web/source/ui/notifications/channel-notifications.js"
 };
-static const unsigned char file_189[] = {
+static const unsigned char file_188[] = {
 #embed "../../../Web/source/ui/notifications/chime.js"
 };
-static const unsigned char file_190[] = {
+static const unsigned char file_189[] = {
 #embed "../../../Web/source/ui/notifications/inbox-page.js"
 };
-static const unsigned char file_191[] = {
-#embed "../../../Web/source/ui/notifications/inbox-reading.js"
-};
-static const unsigned char file_192[] = {
+static const unsigned char file_190[] = {
 #embed "../../../Web/source/ui/notifications/keywords.js"
 };
-static const unsigned char file_193[] = {
+static const unsigned char file_191[] = {
 #embed "../../../Web/source/ui/notifications/pause.js"
 };
-static const unsigned char file_194[] = {
+static const unsigned char file_192[] = {
 #embed "../../../Web/source/ui/notifications/push-start.js"
 };
-static const unsigned char file_195[] = {
+static const unsigned char file_193[] = {
 #embed "../../../Web/source/ui/notifications/push.js"
 };
-static const unsigned char file_196[] = {
+static const unsigned char file_194[] = {
 #embed "../../../Web/source/ui/people/avatar.js"
 };
-static const unsigned char file_197[] = {
+static const unsigned char file_195[] = {
 #embed "../../../Web/source/ui/people/groups-page.js"
 };
-static const unsigned char file_198[] = {
+static const unsigned char file_196[] = {
 #embed "../../../Web/source/ui/people/own-status.js"
 };
-static const unsigned char file_199[] = {
+static const unsigned char file_197[] = {
 #embed "../../../Web/source/ui/people/people-frame.js"
 };
-static const unsigned char file_200[] = {
+static const unsigned char file_198[] = {
 #embed "../../../Web/source/ui/people/people-page.js"
 };
-static const unsigned char file_201[] = {
+static const unsigned char file_199[] = {
 #embed "../../../Web/source/ui/people/people-picker.js"
 };
-static const unsigned char file_202[] = {
+static const unsigned char file_200[] = {
 #embed "../../../Web/source/ui/people/person-facts.js"
 };
-static const unsigned char file_203[] = {
+static const unsigned char file_201[] = {
 #embed "../../../Web/source/ui/people/profile-form.js"
 };
-static const unsigned char file_204[] = {
+static const unsigned char file_202[] = {
 #embed "../../../Web/source/ui/people/profile.js"
 };
-static const unsigned char file_205[] = {
+static const unsigned char file_203[] = {
 #embed "../../../Web/source/ui/people/signed.js"
 };
-static const unsigned char file_206[] = {
+static const unsigned char file_204[] = {
 #embed "../../../Web/source/ui/people/status.js"
 };
-static const unsigned char file_207[] = {
+static const unsigned char file_205[] = {
 #embed "../../../Web/source/ui/people/user-menu.js"
 };
-static const unsigned char file_208[] = {
+static const unsigned char file_206[] = {
 #embed "../../../Web/source/ui/scheduling/moments.js"
 };
-static const unsigned char file_209[] = {
+static const unsigned char file_207[] = {
 #embed "../../../Web/source/ui/scheduling/scheduled-page.js"
 };
-static const unsigned char file_210[] = {
+static const unsigned char file_208[] = {
 #embed "../../../Web/source/ui/scheduling/scheduling.js"
 };
-static const unsigned char file_211[] = {
+static const unsigned char file_209[] = {
 #embed "../../../Web/source/ui/search/search-keys.js"
 };
-static const unsigned char file_212[] = {
+static const unsigned char file_210[] = {
 #embed "../../../Web/source/ui/search/search-page.js"
 };
-static const unsigned char file_213[] = {
+static const unsigned char file_211[] = {
 #embed "../../../Web/source/ui/search/search-query.js"
 };
-static const unsigned char file_214[] = {
+static const unsigned char file_212[] = {
 #embed "../../../Web/source/ui/settings/alerts.js"
 };
-static const unsigned char file_215[] = {
+static const unsigned char file_213[] = {
 #embed "../../../Web/source/ui/settings/devices.js"
 };
-static const unsigned char file_216[] = {
+static const unsigned char file_214[] = {
 #embed "../../../Web/source/ui/settings/email.js"
 };
-static const unsigned char file_217[] = {
+static const unsigned char file_215[] = {
 #embed "../../../Web/source/ui/settings/language.js"
 };
-static const unsigned char file_218[] = {
+static const unsigned char file_216[] = {
 #embed "../../../Web/source/ui/settings/notifications.js"
 };
-static const unsigned char file_219[] = {
+static const unsigned char file_217[] = {
 #embed "../../../Web/source/ui/settings/password.js"
 };
-static const unsigned char file_220[] = {
+static const unsigned char file_218[] = {
 #embed "../../../Web/source/ui/settings/sessions.js"
 };
-static const unsigned char file_221[] = {
+static const unsigned char file_219[] = {
 #embed "../../../Web/source/ui/settings/settings-page.js"
 };
-static const unsigned char file_222[] = {
+static const unsigned char file_220[] = {
 #embed "../../../Web/source/ui/shell/back-button.js"
 };
-static const unsigned char file_223[] = {
+static const unsigned char file_221[] = {
 #embed "../../../Web/source/ui/shell/detail.js"
 };
-static const unsigned char file_224[] = {
+static const unsigned char file_222[] = {
 #embed "../../../Web/source/ui/shell/frame.js"
 };
-static const unsigned char file_225[] = {
+static const unsigned char file_223[] = {
 #embed "../../../Web/source/ui/shell/install.js"
 };
-static const unsigned char file_226[] = {
+static const unsigned char file_224[] = {
 #embed "../../../Web/source/ui/shell/key-map.js"
 };
-static const unsigned char file_227[] = {
+static const unsigned char file_225[] = {
 #embed "../../../Web/source/ui/shell/keyboard.js"
 };
-static const unsigned char file_228[] = {
+static const unsigned char file_226[] = {
 #embed "../../../Web/source/ui/shell/landing.js"
 };
-static const unsigned char file_229[] = {
+static const unsigned char file_227[] = {
 #embed "../../../Web/source/ui/shell/later.js"
 };
-static const unsigned char file_230[] = {
+static const unsigned char file_228[] = {
 #embed "../../../Web/source/ui/shell/list-detail.js"
 };
-static const unsigned char file_231[] = {
+static const unsigned char file_229[] = {
 #embed "../../../Web/source/ui/shell/open-pages.js"
 };
-static const unsigned char file_232[] = {
+static const unsigned char file_230[] = {
 #embed "../../../Web/source/ui/shell/route-filter.js"
 };
-static const unsigned char file_233[] = {
+static const unsigned char file_231[] = {
 #embed "../../../Web/source/ui/shell/route.js"
 };
-static const unsigned char file_234[] = {
+static const unsigned char file_232[] = {
 #embed "../../../Web/source/ui/shell/switcher.js"
 };
-static const unsigned char file_235[] = {
+static const unsigned char file_233[] = {
 #embed "../../../Web/source/ui/shell/theme.js"
 };
-static const unsigned char file_236[] = {
+static const unsigned char file_234[] = {
 #embed "../../../Web/source/ui/shell/title.js"
 };
-static const unsigned char file_237[] = {
+static const unsigned char file_235[] = {
+#embed "../../../Web/source/ui/shell/visited.js"
+};
+static const unsigned char file_236[] = {
 #embed "../../../Web/source/ui/shell/workspace-icon.js"
 };
-static const unsigned char file_238[] = {
+static const unsigned char file_237[] = {
 #embed "../../../Web/source/ui/sidebar/channel-rows.js"
 };
-static const unsigned char file_239[] = {
+static const unsigned char file_238[] = {
 #embed "../../../Web/source/ui/sidebar/direct-dock.js"
 };
-static const unsigned char file_240[] = {
+static const unsigned char file_239[] = {
 #embed "../../../Web/source/ui/sidebar/perch.js"
 };
-static const unsigned char file_241[] = {
+static const unsigned char file_240[] = {
 #embed "../../../Web/source/ui/sidebar/section-menus.js"
 };
-static const unsigned char file_242[] = {
+static const unsigned char file_241[] = {
 #embed "../../../Web/source/ui/sidebar/sidebar-sections.js"
 };
-static const unsigned char file_243[] = {
+static const unsigned char file_242[] = {
 #embed "../../../Web/source/ui/sidebar/sidebar.js"
 };
-static const unsigned char file_244[] = {
+static const unsigned char file_243[] = {
 #embed "../../../Web/source/ui/sidebar/unread-markers.js"
 };
-static const unsigned char file_245[] = {
+static const unsigned char file_244[] = {
 #embed "../../../Web/source/ui/sidebar/workspace-links.js"
 };
-static const unsigned char file_246[] = {
+static const unsigned char file_245[] = {
 #embed "../../../Web/source/ui/sign-in/door.js"
 };
-static const unsigned char file_247[] = {
+static const unsigned char file_246[] = {
 #embed "../../../Web/source/ui/sign-in/forgot-password.js"
 };
-static const unsigned char file_248[] = {
+static const unsigned char file_247[] = {
 #embed "../../../Web/source/ui/sign-in/mail-links.js"
 };
-static const unsigned char file_249[] = {
+static const unsigned char file_248[] = {
 #embed "../../../Web/source/ui/sign-in/setup-page.js"
 };
-static const unsigned char file_250[] = {
+static const unsigned char file_249[] = {
 #embed "../../../Web/source/ui/sign-in/sign-in.js"
 };
-static const unsigned char file_251[] = {
+static const unsigned char file_250[] = {
 #embed "../../../Web/source/ui/sign-on/buttons.js"
 };
-static const unsigned char file_252[] = {
+static const unsigned char file_251[] = {
 #embed "../../../Web/source/ui/sign-on/link-choice.js"
 };
-static const unsigned char file_253[] = {
+static const unsigned char file_252[] = {
 #embed "../../../Web/source/ui/sign-on/return-page.js"
 };
-static const unsigned char file_254[] = {
+static const unsigned char file_253[] = {
 #embed "../../../Web/source/ui/sign-on/settings-section.js"
 };
-static const unsigned char file_255[] = {
+static const unsigned char file_254[] = {
 #embed "../../../Web/source/ui/sign-on/sign-in-again.js"
 };
-static const unsigned char file_256[] = {
+static const unsigned char file_255[] = {
 #embed "../../../Web/source/ui/sign-on/terminal.js"
 };
-static const unsigned char file_257[] = {
+static const unsigned char file_256[] = {
 #embed "../../../Web/source/ui/text/code-block.js"
 };
-static const unsigned char file_258[] = {
+static const unsigned char file_257[] = {
 #embed "../../../Web/source/ui/text/excerpt.js"
 };
-static const unsigned char file_259[] = {
+static const unsigned char file_258[] = {
 #embed "../../../Web/source/ui/text/foreign-picture.js"
 };
-static const unsigned char file_260[] = {
+static const unsigned char file_259[] = {
 #embed "../../../Web/source/ui/text/highlighting.js"
 };
-static const unsigned char file_261[] = {
+static const unsigned char file_260[] = {
 #embed "../../../Web/source/ui/text/link-previews.js"
 };
-static const unsigned char file_262[] = {
+static const unsigned char file_261[] = {
 #embed "../../../Web/source/ui/text/message-previews.js"
 };
-static const unsigned char file_263[] = {
+static const unsigned char file_262[] = {
 #embed "../../../Web/source/ui/text/plain-line.js"
 };
-static const unsigned char file_264[] = {
+static const unsigned char file_263[] = {
 #embed "../../../Web/source/ui/text/references.js"
 };
-static const unsigned char file_265[] = {
+static const unsigned char file_264[] = {
 #embed "../../../Web/source/ui/text/rich-text.js"
 };
-static const unsigned char file_266[] = {
+static const unsigned char file_265[] = {
 #embed "../../../Web/source/ui/text/text-blocks.js"
 };
-static const unsigned char file_267[] = {
+static const unsigned char file_266[] = {
 #embed "../../../Web/source/ui/threads/thread-panel.js"
 };
-static const unsigned char file_268[] = {
+static const unsigned char file_267[] = {
 #embed "../../../Web/source/ui/threads/thread-reading.js"
 };
-static const unsigned char file_269[] = {
+static const unsigned char file_268[] = {
 #embed "../../../Web/source/ui/threads/threads-page.js"
+};
+static const unsigned char file_269[] = {
+#embed "../../../Web/source/ui/unreads/inbox-reading.js"
 };
 static const unsigned char file_270[] = {
 #embed "../../../Web/source/ui/unreads/unread-group.js"
@@ -1220,140 +1220,140 @@ const struct page_file page_files[] = {
     {"source/ui/channels/members.js", file_133, sizeof file_133},
     {"source/ui/channels/new-message.js", file_134, sizeof file_134},
     {"source/ui/channels/pins.js", file_135, sizeof file_135},
-    {"source/ui/channels/visited.js", file_136, sizeof file_136},
-    {"source/ui/emoji/custom-emoji.js", file_137, sizeof file_137},
-    {"source/ui/emoji/emoji-picker.js", file_138, sizeof file_138},
-    {"source/ui/emoji/emoji-sign.js", file_139, sizeof file_139},
-    {"source/ui/emoji/emoji.js", file_140, sizeof file_140},
-    {"source/ui/emoji/quick-reactions.js", file_141, sizeof file_141},
-    {"source/ui/factors/authenticator-app.js", file_142, sizeof file_142},
-    {"source/ui/factors/code-field.js", file_143, sizeof file_143},
-    {"source/ui/factors/passkeys.js", file_144, sizeof file_144},
-    {"source/ui/factors/qr-code.js", file_145, sizeof file_145},
-    {"source/ui/factors/recovery-codes.js", file_146, sizeof file_146},
-    {"source/ui/factors/required-page.js", file_147, sizeof file_147},
-    {"source/ui/factors/reset.js", file_148, sizeof file_148},
-    {"source/ui/factors/settings-section.js", file_149, sizeof file_149},
-    {"source/ui/factors/sign-in.js", file_150, sizeof file_150},
-    {"source/ui/factors/with-password.js", file_151, sizeof file_151},
-    {"source/ui/files/adding.js", file_152, sizeof file_152},
-    {"source/ui/files/arriving.js", file_153, sizeof file_153},
-    {"source/ui/files/attached.js", file_154, sizeof file_154},
-    {"source/ui/files/channel-files.js", file_155, sizeof file_155},
-    {"source/ui/files/deleting.js", file_156, sizeof file_156},
-    {"source/ui/files/emoji-picture.js", file_157, sizeof file_157},
-    {"source/ui/files/face.js", file_158, sizeof file_158},
-    {"source/ui/files/naming.js", file_159, sizeof file_159},
-    {"source/ui/files/shared-picture.js", file_160, sizeof file_160},
-    {"source/ui/files/text-viewer.js", file_161, sizeof file_161},
-    {"source/ui/files/tiles.js", file_162, sizeof file_162},
-    {"source/ui/files/viewer.js", file_163, sizeof file_163},
-    {"source/ui/hooks/channel-name.js", file_164, sizeof file_164},
-    {"source/ui/hooks/deliveries.js", file_165, sizeof file_165},
-    {"source/ui/hooks/incoming.js", file_166, sizeof file_166},
-    {"source/ui/hooks/outgoing-form.js", file_167, sizeof file_167},
-    {"source/ui/hooks/outgoing-part.js", file_168, sizeof file_168},
-    {"source/ui/hooks/outgoing.js", file_169, sizeof file_169},
-    {"source/ui/hooks/webhooks-page.js", file_170, sizeof file_170},
-    {"source/ui/messages/actions.js", file_171, sizeof file_171},
-    {"source/ui/messages/edit-history.js", file_172, sizeof file_172},
-    {"source/ui/messages/forward.js", file_173, sizeof file_173},
-    {"source/ui/messages/go-to-date.js", file_174, sizeof file_174},
-    {"source/ui/messages/mark-read.js", file_175, sizeof file_175},
-    {"source/ui/messages/message-actions.js", file_176, sizeof file_176},
-    {"source/ui/messages/message-list.js", file_177, sizeof file_177},
-    {"source/ui/messages/message-menu.js", file_178, sizeof file_178},
-    {"source/ui/messages/message-row.js", file_179, sizeof file_179},
-    {"source/ui/messages/message-tools.js", file_180, sizeof file_180},
-    {"source/ui/messages/notes.js", file_181, sizeof file_181},
-    {"source/ui/messages/rows.js", file_182, sizeof file_182},
-    {"source/ui/messages/saved-page.js", file_183, sizeof file_183},
-    {"source/ui/messages/sheets.js", file_184, sizeof file_184},
-    {"source/ui/messages/unread-bar.js", file_185, sizeof file_185},
-    {"source/ui/notifications/alert-turn.js", file_186, sizeof file_186},
-    {"source/ui/notifications/alerts.js", file_187, sizeof file_187},
-    {"source/ui/notifications/channel-notifications.js", file_188, sizeof file_188},
-    {"source/ui/notifications/chime.js", file_189, sizeof file_189},
-    {"source/ui/notifications/inbox-page.js", file_190, sizeof file_190},
-    {"source/ui/notifications/inbox-reading.js", file_191, sizeof file_191},
-    {"source/ui/notifications/keywords.js", file_192, sizeof file_192},
-    {"source/ui/notifications/pause.js", file_193, sizeof file_193},
-    {"source/ui/notifications/push-start.js", file_194, sizeof file_194},
-    {"source/ui/notifications/push.js", file_195, sizeof file_195},
-    {"source/ui/people/avatar.js", file_196, sizeof file_196},
-    {"source/ui/people/groups-page.js", file_197, sizeof file_197},
-    {"source/ui/people/own-status.js", file_198, sizeof file_198},
-    {"source/ui/people/people-frame.js", file_199, sizeof file_199},
-    {"source/ui/people/people-page.js", file_200, sizeof file_200},
-    {"source/ui/people/people-picker.js", file_201, sizeof file_201},
-    {"source/ui/people/person-facts.js", file_202, sizeof file_202},
-    {"source/ui/people/profile-form.js", file_203, sizeof file_203},
-    {"source/ui/people/profile.js", file_204, sizeof file_204},
-    {"source/ui/people/signed.js", file_205, sizeof file_205},
-    {"source/ui/people/status.js", file_206, sizeof file_206},
-    {"source/ui/people/user-menu.js", file_207, sizeof file_207},
-    {"source/ui/scheduling/moments.js", file_208, sizeof file_208},
-    {"source/ui/scheduling/scheduled-page.js", file_209, sizeof file_209},
-    {"source/ui/scheduling/scheduling.js", file_210, sizeof file_210},
-    {"source/ui/search/search-keys.js", file_211, sizeof file_211},
-    {"source/ui/search/search-page.js", file_212, sizeof file_212},
-    {"source/ui/search/search-query.js", file_213, sizeof file_213},
-    {"source/ui/settings/alerts.js", file_214, sizeof file_214},
-    {"source/ui/settings/devices.js", file_215, sizeof file_215},
-    {"source/ui/settings/email.js", file_216, sizeof file_216},
-    {"source/ui/settings/language.js", file_217, sizeof file_217},
-    {"source/ui/settings/notifications.js", file_218, sizeof file_218},
-    {"source/ui/settings/password.js", file_219, sizeof file_219},
-    {"source/ui/settings/sessions.js", file_220, sizeof file_220},
-    {"source/ui/settings/settings-page.js", file_221, sizeof file_221},
-    {"source/ui/shell/back-button.js", file_222, sizeof file_222},
-    {"source/ui/shell/detail.js", file_223, sizeof file_223},
-    {"source/ui/shell/frame.js", file_224, sizeof file_224},
-    {"source/ui/shell/install.js", file_225, sizeof file_225},
-    {"source/ui/shell/key-map.js", file_226, sizeof file_226},
-    {"source/ui/shell/keyboard.js", file_227, sizeof file_227},
-    {"source/ui/shell/landing.js", file_228, sizeof file_228},
-    {"source/ui/shell/later.js", file_229, sizeof file_229},
-    {"source/ui/shell/list-detail.js", file_230, sizeof file_230},
-    {"source/ui/shell/open-pages.js", file_231, sizeof file_231},
-    {"source/ui/shell/route-filter.js", file_232, sizeof file_232},
-    {"source/ui/shell/route.js", file_233, sizeof file_233},
-    {"source/ui/shell/switcher.js", file_234, sizeof file_234},
-    {"source/ui/shell/theme.js", file_235, sizeof file_235},
-    {"source/ui/shell/title.js", file_236, sizeof file_236},
-    {"source/ui/shell/workspace-icon.js", file_237, sizeof file_237},
-    {"source/ui/sidebar/channel-rows.js", file_238, sizeof file_238},
-    {"source/ui/sidebar/direct-dock.js", file_239, sizeof file_239},
-    {"source/ui/sidebar/perch.js", file_240, sizeof file_240},
-    {"source/ui/sidebar/section-menus.js", file_241, sizeof file_241},
-    {"source/ui/sidebar/sidebar-sections.js", file_242, sizeof file_242},
-    {"source/ui/sidebar/sidebar.js", file_243, sizeof file_243},
-    {"source/ui/sidebar/unread-markers.js", file_244, sizeof file_244},
-    {"source/ui/sidebar/workspace-links.js", file_245, sizeof file_245},
-    {"source/ui/sign-in/door.js", file_246, sizeof file_246},
-    {"source/ui/sign-in/forgot-password.js", file_247, sizeof file_247},
-    {"source/ui/sign-in/mail-links.js", file_248, sizeof file_248},
-    {"source/ui/sign-in/setup-page.js", file_249, sizeof file_249},
-    {"source/ui/sign-in/sign-in.js", file_250, sizeof file_250},
-    {"source/ui/sign-on/buttons.js", file_251, sizeof file_251},
-    {"source/ui/sign-on/link-choice.js", file_252, sizeof file_252},
-    {"source/ui/sign-on/return-page.js", file_253, sizeof file_253},
-    {"source/ui/sign-on/settings-section.js", file_254, sizeof file_254},
-    {"source/ui/sign-on/sign-in-again.js", file_255, sizeof file_255},
-    {"source/ui/sign-on/terminal.js", file_256, sizeof file_256},
-    {"source/ui/text/code-block.js", file_257, sizeof file_257},
-    {"source/ui/text/excerpt.js", file_258, sizeof file_258},
-    {"source/ui/text/foreign-picture.js", file_259, sizeof file_259},
-    {"source/ui/text/highlighting.js", file_260, sizeof file_260},
-    {"source/ui/text/link-previews.js", file_261, sizeof file_261},
-    {"source/ui/text/message-previews.js", file_262, sizeof file_262},
-    {"source/ui/text/plain-line.js", file_263, sizeof file_263},
-    {"source/ui/text/references.js", file_264, sizeof file_264},
-    {"source/ui/text/rich-text.js", file_265, sizeof file_265},
-    {"source/ui/text/text-blocks.js", file_266, sizeof file_266},
-    {"source/ui/threads/thread-panel.js", file_267, sizeof file_267},
-    {"source/ui/threads/thread-reading.js", file_268, sizeof file_268},
-    {"source/ui/threads/threads-page.js", file_269, sizeof file_269},
+    {"source/ui/emoji/custom-emoji.js", file_136, sizeof file_136},
+    {"source/ui/emoji/emoji-picker.js", file_137, sizeof file_137},
+    {"source/ui/emoji/emoji-sign.js", file_138, sizeof file_138},
+    {"source/ui/emoji/emoji.js", file_139, sizeof file_139},
+    {"source/ui/emoji/quick-reactions.js", file_140, sizeof file_140},
+    {"source/ui/factors/authenticator-app.js", file_141, sizeof file_141},
+    {"source/ui/factors/code-field.js", file_142, sizeof file_142},
+    {"source/ui/factors/passkeys.js", file_143, sizeof file_143},
+    {"source/ui/factors/qr-code.js", file_144, sizeof file_144},
+    {"source/ui/factors/recovery-codes.js", file_145, sizeof file_145},
+    {"source/ui/factors/required-page.js", file_146, sizeof file_146},
+    {"source/ui/factors/reset.js", file_147, sizeof file_147},
+    {"source/ui/factors/settings-section.js", file_148, sizeof file_148},
+    {"source/ui/factors/sign-in.js", file_149, sizeof file_149},
+    {"source/ui/factors/with-password.js", file_150, sizeof file_150},
+    {"source/ui/files/adding.js", file_151, sizeof file_151},
+    {"source/ui/files/arriving.js", file_152, sizeof file_152},
+    {"source/ui/files/attached.js", file_153, sizeof file_153},
+    {"source/ui/files/channel-files.js", file_154, sizeof file_154},
+    {"source/ui/files/deleting.js", file_155, sizeof file_155},
+    {"source/ui/files/emoji-picture.js", file_156, sizeof file_156},
+    {"source/ui/files/face.js", file_157, sizeof file_157},
+    {"source/ui/files/naming.js", file_158, sizeof file_158},
+    {"source/ui/files/shared-picture.js", file_159, sizeof file_159},
+    {"source/ui/files/text-viewer.js", file_160, sizeof file_160},
+    {"source/ui/files/tiles.js", file_161, sizeof file_161},
+    {"source/ui/files/viewer.js", file_162, sizeof file_162},
+    {"source/ui/hooks/channel-name.js", file_163, sizeof file_163},
+    {"source/ui/hooks/deliveries.js", file_164, sizeof file_164},
+    {"source/ui/hooks/incoming.js", file_165, sizeof file_165},
+    {"source/ui/hooks/outgoing-form.js", file_166, sizeof file_166},
+    {"source/ui/hooks/outgoing-part.js", file_167, sizeof file_167},
+    {"source/ui/hooks/outgoing.js", file_168, sizeof file_168},
+    {"source/ui/hooks/webhooks-page.js", file_169, sizeof file_169},
+    {"source/ui/messages/actions.js", file_170, sizeof file_170},
+    {"source/ui/messages/edit-history.js", file_171, sizeof file_171},
+    {"source/ui/messages/forward.js", file_172, sizeof file_172},
+    {"source/ui/messages/go-to-date.js", file_173, sizeof file_173},
+    {"source/ui/messages/mark-read.js", file_174, sizeof file_174},
+    {"source/ui/messages/message-actions.js", file_175, sizeof file_175},
+    {"source/ui/messages/message-list.js", file_176, sizeof file_176},
+    {"source/ui/messages/message-menu.js", file_177, sizeof file_177},
+    {"source/ui/messages/message-row.js", file_178, sizeof file_178},
+    {"source/ui/messages/message-tools.js", file_179, sizeof file_179},
+    {"source/ui/messages/notes.js", file_180, sizeof file_180},
+    {"source/ui/messages/rows.js", file_181, sizeof file_181},
+    {"source/ui/messages/saved-page.js", file_182, sizeof file_182},
+    {"source/ui/messages/sheets.js", file_183, sizeof file_183},
+    {"source/ui/messages/unread-bar.js", file_184, sizeof file_184},
+    {"source/ui/notifications/alert-turn.js", file_185, sizeof file_185},
+    {"source/ui/notifications/alerts.js", file_186, sizeof file_186},
+    {"source/ui/notifications/channel-notifications.js", file_187, sizeof file_187},
+    {"source/ui/notifications/chime.js", file_188, sizeof file_188},
+    {"source/ui/notifications/inbox-page.js", file_189, sizeof file_189},
+    {"source/ui/notifications/keywords.js", file_190, sizeof file_190},
+    {"source/ui/notifications/pause.js", file_191, sizeof file_191},
+    {"source/ui/notifications/push-start.js", file_192, sizeof file_192},
+    {"source/ui/notifications/push.js", file_193, sizeof file_193},
+    {"source/ui/people/avatar.js", file_194, sizeof file_194},
+    {"source/ui/people/groups-page.js", file_195, sizeof file_195},
+    {"source/ui/people/own-status.js", file_196, sizeof file_196},
+    {"source/ui/people/people-frame.js", file_197, sizeof file_197},
+    {"source/ui/people/people-page.js", file_198, sizeof file_198},
+    {"source/ui/people/people-picker.js", file_199, sizeof file_199},
+    {"source/ui/people/person-facts.js", file_200, sizeof file_200},
+    {"source/ui/people/profile-form.js", file_201, sizeof file_201},
+    {"source/ui/people/profile.js", file_202, sizeof file_202},
+    {"source/ui/people/signed.js", file_203, sizeof file_203},
+    {"source/ui/people/status.js", file_204, sizeof file_204},
+    {"source/ui/people/user-menu.js", file_205, sizeof file_205},
+    {"source/ui/scheduling/moments.js", file_206, sizeof file_206},
+    {"source/ui/scheduling/scheduled-page.js", file_207, sizeof file_207},
+    {"source/ui/scheduling/scheduling.js", file_208, sizeof file_208},
+    {"source/ui/search/search-keys.js", file_209, sizeof file_209},
+    {"source/ui/search/search-page.js", file_210, sizeof file_210},
+    {"source/ui/search/search-query.js", file_211, sizeof file_211},
+    {"source/ui/settings/alerts.js", file_212, sizeof file_212},
+    {"source/ui/settings/devices.js", file_213, sizeof file_213},
+    {"source/ui/settings/email.js", file_214, sizeof file_214},
+    {"source/ui/settings/language.js", file_215, sizeof file_215},
+    {"source/ui/settings/notifications.js", file_216, sizeof file_216},
+    {"source/ui/settings/password.js", file_217, sizeof file_217},
+    {"source/ui/settings/sessions.js", file_218, sizeof file_218},
+    {"source/ui/settings/settings-page.js", file_219, sizeof file_219},
+    {"source/ui/shell/back-button.js", file_220, sizeof file_220},
+    {"source/ui/shell/detail.js", file_221, sizeof file_221},
+    {"source/ui/shell/frame.js", file_222, sizeof file_222},
+    {"source/ui/shell/install.js", file_223, sizeof file_223},
+    {"source/ui/shell/key-map.js", file_224, sizeof file_224},
+    {"source/ui/shell/keyboard.js", file_225, sizeof file_225},
+    {"source/ui/shell/landing.js", file_226, sizeof file_226},
+    {"source/ui/shell/later.js", file_227, sizeof file_227},
+    {"source/ui/shell/list-detail.js", file_228, sizeof file_228},
+    {"source/ui/shell/open-pages.js", file_229, sizeof file_229},
+    {"source/ui/shell/route-filter.js", file_230, sizeof file_230},
+    {"source/ui/shell/route.js", file_231, sizeof file_231},
+    {"source/ui/shell/switcher.js", file_232, sizeof file_232},
+    {"source/ui/shell/theme.js", file_233, sizeof file_233},
+    {"source/ui/shell/title.js", file_234, sizeof file_234},
+    {"source/ui/shell/visited.js", file_235, sizeof file_235},
+    {"source/ui/shell/workspace-icon.js", file_236, sizeof file_236},
+    {"source/ui/sidebar/channel-rows.js", file_237, sizeof file_237},
+    {"source/ui/sidebar/direct-dock.js", file_238, sizeof file_238},
+    {"source/ui/sidebar/perch.js", file_239, sizeof file_239},
+    {"source/ui/sidebar/section-menus.js", file_240, sizeof file_240},
+    {"source/ui/sidebar/sidebar-sections.js", file_241, sizeof file_241},
+    {"source/ui/sidebar/sidebar.js", file_242, sizeof file_242},
+    {"source/ui/sidebar/unread-markers.js", file_243, sizeof file_243},
+    {"source/ui/sidebar/workspace-links.js", file_244, sizeof file_244},
+    {"source/ui/sign-in/door.js", file_245, sizeof file_245},
+    {"source/ui/sign-in/forgot-password.js", file_246, sizeof file_246},
+    {"source/ui/sign-in/mail-links.js", file_247, sizeof file_247},
+    {"source/ui/sign-in/setup-page.js", file_248, sizeof file_248},
+    {"source/ui/sign-in/sign-in.js", file_249, sizeof file_249},
+    {"source/ui/sign-on/buttons.js", file_250, sizeof file_250},
+    {"source/ui/sign-on/link-choice.js", file_251, sizeof file_251},
+    {"source/ui/sign-on/return-page.js", file_252, sizeof file_252},
+    {"source/ui/sign-on/settings-section.js", file_253, sizeof file_253},
+    {"source/ui/sign-on/sign-in-again.js", file_254, sizeof file_254},
+    {"source/ui/sign-on/terminal.js", file_255, sizeof file_255},
+    {"source/ui/text/code-block.js", file_256, sizeof file_256},
+    {"source/ui/text/excerpt.js", file_257, sizeof file_257},
+    {"source/ui/text/foreign-picture.js", file_258, sizeof file_258},
+    {"source/ui/text/highlighting.js", file_259, sizeof file_259},
+    {"source/ui/text/link-previews.js", file_260, sizeof file_260},
+    {"source/ui/text/message-previews.js", file_261, sizeof file_261},
+    {"source/ui/text/plain-line.js", file_262, sizeof file_262},
+    {"source/ui/text/references.js", file_263, sizeof file_263},
+    {"source/ui/text/rich-text.js", file_264, sizeof file_264},
+    {"source/ui/text/text-blocks.js", file_265, sizeof file_265},
+    {"source/ui/threads/thread-panel.js", file_266, sizeof file_266},
+    {"source/ui/threads/thread-reading.js", file_267, sizeof file_267},
+    {"source/ui/threads/threads-page.js", file_268, sizeof file_268},
+    {"source/ui/unreads/inbox-reading.js", file_269, sizeof file_269},
     {"source/ui/unreads/unread-group.js", file_270, sizeof file_270},
     {"source/ui/unreads/unreads-page.js", file_271, sizeof file_271},
     {"source/ui/widgets/back-closes.js", file_272, sizeof file_272},
