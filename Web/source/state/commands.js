@@ -1,6 +1,6 @@
-// Commands with a slash, which bots carry out. What was asked here and what a bot answers to the asker alone are notes: they
-// are kept nowhere, and gone with the page. A note's `after` is the channel's seq when it came, which is its place among the
-// messages.
+// Slash commands. A bot's command comes before a built-in one of the same name. What was asked of a bot, and what it answers to
+// the asker alone, are notes: they are kept nowhere, and gone with the page. A note's `after` is the channel's seq when it came,
+// which is its place among the messages.
 
 import { phrases } from "../phrases.js"
 import { botRefusal, clientId } from "./apps.js"
@@ -12,8 +12,11 @@ import { get, post, put } from "./rest.js"
 
 const listLasts = 30_000
 const notesMax = 50
-const foreignCommand =
-  /^\/(active|archive|away|dm|dnd|giphy|join|kick|leave|me|msg|mute|remind|rename|search|shrug|status|topic|who)(?=\s|$)/i
+const foreignCommand = /^\/(active|archive|away|dnd|giphy|join|kick|mute|rename|search|who)(?=\s|$)/i
+const builtInCommand = /^\/(dm|invite|leave|me|msg|remind|shrug|status|topic)(?:\s+(.*))?$/is
+
+/** The built-in commands that stand for a message. Clients show a text that starts with "/me " as an action. */
+const messages = { me: (words) => words && `/me ${words}`, shrug: (words) => `${words} ¯\\_(ツ)_/¯`.trim() }
 
 /** Why a text that starts with a command of other chat products is not posted, or undefined. */
 export function commandRefusal(text) {
@@ -44,7 +47,29 @@ class Commands {
     return this.offered.find((command) => command.name === name)
   }
 
-  /** A text that begins with a path, or with a command that is known neither here nor elsewhere, is a message. */
+  /** `{ name, words }` of the built-in command that a text starts with, or null. */
+  #builtIn(text) {
+    const [, name, words = ""] = text.match(builtInCommand) ?? []
+    return name && !this.offers(text) ? { name: name.toLowerCase().replace("msg", "dm"), words: words.trim() } : null
+  }
+
+  /** The message that a text stands for, or null if it is a command that does something else. */
+  asMessage(text) {
+    if (!text.startsWith("/")) return text
+    const builtIn = this.#builtIn(text)
+    if (builtIn) return messages[builtIn.name]?.(builtIn.words) || null
+    return this.offers(text) || commandRefusal(text) ? null : text
+  }
+
+  /** Whether the text is a built-in command that adds nothing to the conversation. */
+  isSilent(text) {
+    return ["dm", "leave", "remind", "status", "topic"].includes(this.#builtIn(text)?.name)
+  }
+
+  /**
+   * A text that begins with a path, or with a command that is known neither here nor elsewhere, is a message.
+   * Resolves with `{ name, words }` for a built-in command that the caller must carry out.
+   */
   async send(channelId, text, threadId = null, isAlsoInChannel = false) {
     const typed = { channel_id: channelId, text, ...(threadId && { thread_id: threadId }) }
     const note = { ...typed, user_id: me.id, ...this.#place(channelId) }
@@ -52,14 +77,15 @@ class Commands {
       await this.read()
     } catch (problem) {
       // What may be a command is not shown to the channel. Older nodes have none.
-      if (problem.passes) return this.#add({ ...note, refusal: problem.message })
+      const isMessage = this.#builtIn(text) && this.asMessage(text)
+      if (problem.passes && !isMessage) return this.#add({ ...note, refusal: problem.message })
     }
+    const message = this.asMessage(text)
+    if (message) return outbox.send(channelId, message, threadId, [], isAlsoInChannel)
+    const builtIn = this.#builtIn(text)
+    if (builtIn) return builtIn.name === "invite" ? this.#invite(note) : builtIn
     const botId = this.offers(text)?.bot_id
-    if (!botId) {
-      if (/^\/invite(\s|$)/i.test(text)) return this.#invite(note)
-      const refusal = commandRefusal(text)
-      return refusal ? this.#add({ ...note, refusal }) : outbox.send(channelId, text, threadId, [], isAlsoInChannel)
-    }
+    if (!botId) return this.#add({ ...note, refusal: commandRefusal(text) })
     this.#add(note)
     try {
       const { bot_sees_channel } = await post("/v1/commands", { ...typed, client_id: clientId })

@@ -21,6 +21,7 @@ export async function invite(channelId, text) {
   for (const word of words) {
     try {
       const person = await personNamed(word.slice(1))
+      if (!person) throw new Error(texts.unknown)
       await put(`/v1/channels/${channelId}/members/${person.id}`, {})
       added.push(person.display_name)
     } catch (problem) {
@@ -31,9 +32,8 @@ export async function invite(channelId, text) {
   return { remark, refusal: refusals.join(" ") }
 }
 
-async function personNamed(name) {
+/** The person with this username, or undefined. */
+export async function personNamed(name) {
   const isNamed = ({ username }) => username === name
-  const person = people.accounts.find(isNamed) ?? (await people.search(name)).find(isNamed)
-  if (!person) throw new Error(texts.unknown)
-  return person
+  return people.accounts.find(isNamed) ?? (await people.search(name)).find(isNamed)
 }

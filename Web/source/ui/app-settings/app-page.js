@@ -26,9 +26,9 @@ export function appSettingsPage() {
     element(
       "header.head",
       {},
-      iconButton("back", phrases.back, () => go("settings"), { class: "icon-button back" }),
+      iconButton("back", phrases.back, () => go("settings/integrations"), { class: "icon-button back" }),
       element("h1", {}, texts.app),
-      element("p.way", {}, element("a", { href: "#/settings" }, phrases.settings)),
+      element("p.way", {}, element("a", { href: "#/settings/integrations" }, phrases.settings)),
     ),
     element("div.column", {}, appPart(route.part)),
   )

@@ -1,13 +1,14 @@
 // The bots of a person: accounts for programs, which sign in with a token. An administrator sees everybody's.
 
 import { me, people } from "../../state/people.js"
-import { get, post, remove } from "../../state/rest.js"
+import { post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
 import { pagedList } from "../admin/paged-list.js"
 import { avatar } from "../people/avatar.js"
 import { confirm } from "../widgets/confirm.js"
 import { element, named } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { openForm } from "../widgets/form-dialog.js"
 import { field } from "../widgets/form.js"
 import { showOnce } from "../widgets/once.js"
@@ -17,40 +18,33 @@ import { dateOf } from "../widgets/times.js"
 const path = "/v1/bots"
 const scopes = { read: phrases.mayRead, write: phrases.mayWrite, manage: phrases.mayManage }
 
-/** Empty for guests, who have none, and where the node has none, as before an upgrade. */
 export function botsSection() {
-  const section = element("section.hooks", { hidden: true })
-  get(path, { limit: 1 }).then(() => {
-    section.append(...content())
-    section.hidden = false
-  }, () => {})
-  return section
-}
-
-function content() {
   const list = pagedList(path, {
     row(bot) {
       people.learn(bot.user)
       return row(bot, () => list.reload())
     },
     peopleOf: ({ user }) => [user.owner_id],
-    empty: phrases.noBots,
+    empty: () => emptyState({ title: phrases.noBots, text: phrases.settingsTexts.botsHow, level: 3 }),
   })
-  return [
-    element("h2", {}, phrases.bots),
-    element("p.quiet", {}, phrases.botsAbout),
+  const reload = () => list.reload()
+  return element(
+    "section.bots",
+    {},
     element(
-      "div.actions",
+      "header",
       {},
-      element("button.primary", { type: "button", onclick: () => create(() => list.reload()) }, phrases.askForBot),
+      element("h2", {}, phrases.bots),
       element(
         "button.secondary",
-        { type: "button", "data-action": "new-app", onclick: () => attempt(createApp(() => list.reload())) },
+        { type: "button", "data-action": "new-app", onclick: () => attempt(createApp(reload)) },
         phrases.appSettings.askForApp,
       ),
+      element("button.primary", { type: "button", onclick: () => create(reload) }, phrases.askForBot),
     ),
+    element("p.quiet", {}, phrases.botsAbout),
     list,
-  ]
+  )
 }
 
 function showToken({ user, token }) {

@@ -14,7 +14,7 @@ import { sharePicture } from "./shared-picture.js"
 const side = 512 // Pixels of what is uploaded.
 const zoomMax = 4
 
-export function faceButton(close) {
+export function faceButton() {
   const choose = element("input", {
     type: "file",
     accept: "image/*,.heic,.heif",
@@ -25,18 +25,17 @@ export function faceButton(close) {
       choose.value = ""
       if (picture === undefined) return // The upload has said why.
       if (!picture) return say(phrases.notShown, { isRefusal: true })
-      close()
       cut(picture)
     },
   })
   return element(
-    "div.face-button",
+    "div.controls",
     {},
     choose,
     element("button.secondary", { type: "button", onclick: () => choose.click() }, phrases.choosePicture),
     me.avatar_url && element(
-      "button.link",
-      { type: "button", onclick: async () => (await askToRemove()) && (await setFace(null)) && close() },
+      "button.secondary",
+      { type: "button", onclick: async () => (await askToRemove()) && setFace(null) },
       phrases.removePicture,
     ),
   )

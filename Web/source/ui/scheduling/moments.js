@@ -18,6 +18,24 @@ export function nextMondayAt(hour) {
 }
 
 /**
+ * When it is next this hour in a time zone, or null for a zone that this browser does not know.
+ * @param {number} hour
+ * @param {string} timeZone
+ */
+export function nextInZone(hour, timeZone) {
+  const quarter = 15 * 60_000 // Every zone is a whole number of these from UTC.
+  const first = Math.ceil((Date.now() + 60_000) / quarter) * quarter
+  try {
+    const format = new Intl.DateTimeFormat("en-GB", { timeZone, timeStyle: "short" })
+    const times = Array.from({ length: 25 * 4 }, (_, index) => new Date(first + index * quarter))
+    return times.find((time) => format.format(time) === `${String(hour).padStart(2, "0")}:00`) ?? null
+  } catch (error) {
+    if (error instanceof RangeError) return null
+    throw error
+  }
+}
+
+/**
  * "3:00 PM", "tomorrow, 9:00 AM", "Monday, 9:00 AM", or a date and a time.
  * @param {Date | string} when
  */

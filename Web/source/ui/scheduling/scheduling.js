@@ -1,32 +1,64 @@
-// The dialogs that set a time: for a message that is sent later, and for a reminder.
+// The menu and the dialogs that set a time: for a message that is sent later, and for a reminder.
 
 import { drafts } from "../../state/drafts.js"
+import { people } from "../../state/people.js"
 import { patch, post } from "../../state/rest.js"
 import { uploads } from "../../state/uploads.js"
 import { phrases } from "../../all-phrases.js"
+import { locale } from "../../phrases.js"
+import { attempt } from "../messages/actions.js"
+import { go } from "../shell/route.js"
 import { element } from "../widgets/element.js"
 import { labelled, openForm } from "../widgets/form-dialog.js"
 import { say } from "../widgets/notice.js"
-import { fullTime, minuteOf, tomorrowAt } from "../widgets/times.js"
+import { openMenu } from "../widgets/popover.js"
+import { clockTime, fullTime, minuteOf, tomorrowAt } from "../widgets/times.js"
 import { writingField } from "../writing/writing.js"
+import { inMinutes, moment, nextInZone, nextMondayAt } from "./moments.js"
 
 const messageDaysMax = 120
 const reminderDaysMax = 5 * 365
 
+const morning = 9
+const texts = phrases.sendLaterMenu
+
 /** Takes the uploads that wait in that channel or thread along. */
-export function scheduleMessage(channel_id, thread_id, text, onscheduled) {
-  const place = thread_id ?? channel_id
-  openForm(phrases.sendLater, timeField(messageDaysMax), phrases.schedule, async ({ at }) => {
+export function scheduleMessage(anchor, channel, thread_id, text, onscheduled) {
+  const place = thread_id ?? channel.id
+  async function schedule(send_at) {
     const files = uploads.of(place)
     if (files.some(({ problem }) => problem)) throw new Error(phrases.fileFailed)
     if (files.some(({ file }) => !file)) throw new Error(phrases.stillUploading)
     const file_ids = files.map(({ file }) => file.id)
     const also_in_channel = drafts.isAlsoInChannel(place) || undefined
-    await post("/v1/scheduled", { channel_id, thread_id, also_in_channel, text, file_ids, send_at: new Date(at) })
+    await post("/v1/scheduled", { channel_id: channel.id, thread_id, also_in_channel, text, file_ids, send_at })
     uploads.take(place)
     onscheduled()
-    say(phrases.scheduledFor(fullTime(at)))
-  })
+    say(phrases.scheduledFor(fullTime(send_at)), { action: { text: texts.view, act: () => go("drafts") } })
+  }
+  const choose = () =>
+    openForm(phrases.sendLater, timeField(messageDaysMax), phrases.schedule, ({ at }) => schedule(new Date(at)))
+  const items = presetsFor(channel).map(({ text, at, note = clockTime(at) }) => ({
+    text,
+    note,
+    act: () => attempt(schedule(at)),
+  }))
+  openMenu(anchor, phrases.sendLater, [...items, "-", { text: texts.custom, act: choose }])
+}
+
+function presetsFor({ type, others }) {
+  const today = new Date(new Date().setHours(morning, 0, 0, 0))
+  const [tomorrow, monday] = [tomorrowAt(morning), nextMondayAt(morning)]
+  const partner = type === "direct" && others.length === 1 && people.get(others[0])
+  const theirs = partner?.time_zone && nextInZone(morning, partner.time_zone)
+  const isElsewhere = theirs && clockTime(theirs) !== clockTime(tomorrow)
+  return [
+    { text: phrases.inHours(1), at: inMinutes(60) },
+    today > inMinutes(60) && { text: texts.thisMorning, at: today },
+    { text: texts.tomorrow, at: tomorrow },
+    monday > tomorrow && { text: monday.toLocaleDateString(locale, { weekday: "long" }), at: monday },
+    isElsewhere && { text: texts.theirTime(clockTime(tomorrow)), at: theirs, note: moment(theirs) },
+  ].filter(Boolean)
 }
 
 export function changeScheduled({ id, text, send_at }, onchanged) {
@@ -40,10 +72,12 @@ export function changeScheduled({ id, text, send_at }, onchanged) {
   })
 }
 
-/** Of a message, or without one of a note. */
-export function newReminder(message, onmade) {
-  const note = element("input", { name: "text", required: !message, maxlength: 250, dir: "auto", autofocus: !message })
-  const fields = [labelled(phrases.note, note), timeField(reminderDaysMax)]
+/** Of a message, or without one of a note. `known` is what the user has said already: `{ note, at }`. */
+export function newReminder(message, onmade, known = {}) {
+  const needsNote = !message && !known.note
+  const properties = { name: "text", value: known.note, required: !message, maxlength: 250, dir: "auto" }
+  const note = element("input", { ...properties, autofocus: needsNote })
+  const fields = [labelled(phrases.note, note), timeField(reminderDaysMax, known.at ?? undefined)]
   openForm(phrases.newReminder, fields, phrases.save, async ({ text, at }) => {
     await post("/v1/reminders", { message_id: message?.id, text: text || undefined, at: new Date(at) })
     onmade?.()
@@ -51,7 +85,7 @@ export function newReminder(message, onmade) {
   })
 }
 
-function timeField(daysMax, time = tomorrowAt(9)) {
+function timeField(daysMax, time = tomorrowAt(morning)) {
   const range = { min: minuteOf(Date.now() + 60_000), max: minuteOf(Date.now() + daysMax * 86_400_000) }
   const input = { type: "datetime-local", name: "at", value: minuteOf(time), required: true, autofocus: true }
   return labelled(phrases.when, element("input", { ...input, ...range }))

@@ -13,46 +13,33 @@ import {
 import { chime } from "../notifications/chime.js"
 import { element } from "../widgets/element.js"
 import { say } from "../widgets/notice.js"
+import { actionRow, button, controlRow, group, toggle } from "./rows.js"
 
 export function alertsSection() {
-  const hint = element("p.field-hint", { id: "desktop-hint", role: "status" })
-  const desktop = element("input", {
-    type: "checkbox",
-    name: "desktop",
-    "aria-describedby": hint.id,
-    onchange: () => {
-      desktopAlerts.isOn = desktop.checked
-      if (desktop.checked) askForNotifications()
-      else changed(permission) // Push follows this switch.
-    },
-  })
-  const sound = element("input", {
-    type: "checkbox",
-    name: "sound",
-    checked: soundAlerts.isOn,
-    onchange: () => {
-      soundAlerts.isOn = sound.checked
-      if (sound.checked) chime()
-    },
-  })
+  const hint = element("p.quiet", { role: "status" })
+  const desktop = toggle("desktop")
+  desktop.onchange = () => {
+    desktopAlerts.isOn = desktop.checked
+    if (desktop.checked) askForNotifications()
+    else changed(permission) // Push follows this switch.
+  }
+  const sound = toggle("sound")
+  sound.checked = soundAlerts.isOn
+  sound.onchange = () => {
+    soundAlerts.isOn = sound.checked
+    if (sound.checked) chime()
+  }
   watch(permission, desktop, () => {
     desktop.checked = showsNotifications()
     desktop.disabled = ["denied", "unavailable"].includes(permission.state)
     hint.textContent = obstacle() ?? ""
     hint.hidden = !obstacle()
   })
-  return element(
-    "section.fields.settings",
-    {},
-    element("h2", {}, phrases.alertsHere),
-    element("label.check", {}, desktop, phrases.desktopNotifications),
-    hint,
-    element("label.check", {}, sound, phrases.playSound),
-    element(
-      "div.controls",
-      {},
-      element("button.secondary", { type: "button", onclick: test }, phrases.testNotification),
-    ),
+  return group(
+    phrases.alertsHere,
+    controlRow({ label: phrases.desktopNotifications, hint, control: desktop }),
+    controlRow({ label: phrases.playSound, control: sound }),
+    actionRow(phrases.settingsTexts.testAlerts, null, button(phrases.testNotification, test)),
   )
 }
 
@@ -67,6 +54,6 @@ async function test() {
   if (soundAlerts.isOn) chime()
   if (desktopAlerts.isOn) await askForNotifications()
   if (!showsNotifications()) return say(obstacle() ?? phrases.alertsOff)
-  const notification = { tag: `roost-test-${Date.now()}`, title: "Roost", body: phrases.testBody, hash: "#/settings" }
+  const notification = { tag: `roost-test-${Date.now()}`, title: "Roost", body: phrases.testBody, hash: location.hash }
   await attempt(showNotification(notification), phrases.testShown)
 }

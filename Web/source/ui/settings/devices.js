@@ -8,27 +8,27 @@ import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
 import { notLoaded } from "../admin/paged-list.js"
 import { permission } from "../notifications/alerts.js"
-import { element, named } from "../widgets/element.js"
+import { arrange, element, named } from "../widgets/element.js"
 import { say } from "../widgets/notice.js"
 import { push } from "../notifications/push.js"
 import { briefTime, dateOf } from "../widgets/times.js"
+import { notifySetting } from "./notifications.js"
+import { actionRow, button, group, toggle } from "./rows.js"
 import { deviceOf } from "./sessions.js"
 
 export function devicesSection() {
-  const list = element("ul.rows")
-  const hint = element("p.field-hint", { role: "status" })
-  const turnOn = element("button.secondary", { type: "button", onclick: () => push.turnOn() }, phrases.pushTurnOn)
-  const controls = element("div.controls", {}, turnOn)
-  const wanted = element("input", {
-    type: "checkbox",
-    name: "push",
-    onchange: async () => {
-      if ((await attempt(notifySettings.change({ push: wanted.checked }))) === undefined) {
-        wanted.checked = !wanted.checked
-      }
-    },
+  const hint = element("span", { role: "status" })
+  const turnOn = button(phrases.pushTurnOn, () => push.turnOn())
+  const thisDevice = actionRow(phrases.settingsTexts.thisDevice, hint, turnOn)
+  const wanted = notifySetting("push", {
+    label: phrases.pushWanted,
+    control: toggle("push"),
+    read: () => notifySettings.current?.push ?? true,
   })
-  const heading = element("h2", { tabindex: -1 }, phrases.pushNotifications)
+  const section = group(phrases.pushNotifications, wanted, thisDevice)
+  const [heading, list] = section.children
+  section.classList.add("push")
+  heading.tabIndex = -1
   let turn = 0
 
   async function load() {
@@ -38,29 +38,20 @@ export function devicesSection() {
     if (asked !== turn) return
     const hadFocus = list.contains(document.activeElement)
     const rows = answers?.[0].items.map((device) => row(device, answers[1].items, load)) ?? [notLoaded(load)]
-    list.replaceChildren(...(rows.length ? rows : [element("li.empty", {}, phrases.pushNoDevices)]))
-    if (hadFocus) heading.focus()
+    arrange(list, [wanted, thisDevice, ...rows])
+    if (hadFocus && !list.contains(document.activeElement)) heading.focus()
   }
 
-  watch(notifySettings, wanted, () => (wanted.checked = notifySettings.current?.push ?? true))
   let shownDevice
   watch([push, permission], list, () => {
     const text = obstacle() ?? (push.isBusy && !push.deviceId ? phrases.pushTurningOn : push.problem)
-    hint.textContent = text ?? ""
-    hint.hidden = !text
-    controls.hidden = Boolean(obstacle() || push.deviceId)
+    hint.textContent = text ?? phrases.settingsTexts.pushOffHere
+    thisDevice.hidden = Boolean(push.deviceId && !text)
+    turnOn.hidden = Boolean(obstacle() || push.deviceId)
     if (shownDevice !== push.deviceId) load()
     shownDevice = push.deviceId
   })
-  return element(
-    "section.fields.settings.push",
-    {},
-    heading,
-    element("label.check", {}, wanted, phrases.pushWanted),
-    list,
-    hint,
-    controls,
-  )
+  return section
 }
 
 // An iPad calls itself a Mac. Only iOS has `navigator.standalone`.
@@ -87,11 +78,11 @@ function row({ id, platform, session_id, created_at, last_success_at, last_error
   const drop = async () => {
     if ((await attempt(isThis ? push.turnOff() : remove(`/v1/push/devices/${id}`))) !== undefined) reload()
   }
-  const button = (text, onclick) =>
+  const action = (text, onclick) =>
     element("button.secondary", { type: "button", "aria-label": `${text}: ${name}`, onclick }, text)
   const times = [phrases.since(dateOf(created_at)), last_success_at && phrases.pushLastSent(briefTime(last_success_at))]
   return element(
-    "li",
+    "li.device",
     {},
     element(
       "div.what",
@@ -101,6 +92,6 @@ function row({ id, platform, session_id, created_at, last_success_at, last_error
       element("p.quiet", {}, times.filter(Boolean).join(" · ")),
       last_error && element("p.refusal.field-error", { lang: "en" }, last_error),
     ),
-    element("div.controls", {}, button(phrases.pushTest, test), button(phrases.remove, drop)),
+    element("div.controls", {}, action(phrases.pushTest, test), action(phrases.remove, drop)),
   )
 }

@@ -3,7 +3,6 @@
 import { about, refreshAbout } from "../../state/about.js"
 import { watch } from "../../state/changes.js"
 import { hasPassword } from "../../state/identities.js"
-import { notifySettings } from "../../state/notify-settings.js"
 import { me, people } from "../../state/people.js"
 import { get, patch, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
@@ -16,12 +15,15 @@ import { withPassword } from "../factors/with-password.js"
 import { openForm } from "../widgets/form-dialog.js"
 import { field } from "../widgets/form.js"
 import { say } from "../widgets/notice.js"
+import { notifySetting } from "./notifications.js"
+import { actionRow, button, group, toggle } from "./rows.js"
 
 const texts = phrases.mail
 
 export function emailSection() {
-  const place = element("div.fields")
-  const section = element("section.fields.settings.email", {}, element("h2", {}, texts.title), place)
+  const section = group(texts.title)
+  const place = section.lastChild
+  section.classList.add("email")
   let isLoaded = false
   let usesPassword = true
   let shown = null
@@ -31,12 +33,12 @@ export function emailSection() {
     if (!isLoaded || now === shown) return
     shown = now
     const hadFocus = place.contains(document.activeElement)
-    place.replaceChildren(...content(usesPassword).filter(Boolean))
+    place.replaceChildren(addressRow(usesPassword))
     if (hadFocus) place.querySelector("button").focus()
   }
   const load = async () => {
     const answers = await attempt(Promise.all([get("/v1/users/me"), hasPassword(), refreshAbout()]))
-    if (!answers) return place.replaceChildren(element("ul.rows", {}, notLoaded(load)))
+    if (!answers) return place.replaceChildren(notLoaded(load))
     people.learn(answers[0])
     usesPassword = answers[1]
     isLoaded = true
@@ -47,14 +49,21 @@ export function emailSection() {
   return section
 }
 
-function content(usesPassword) {
+function addressRow(usesPassword) {
   const { email, email_verified: isVerified } = me
-  const button = (text, onclick) => element("button.secondary", { type: "button", onclick }, text)
   const state = element("span.quiet", {}, isVerified ? texts.verified : texts.unverified)
-  return [
-    email && element("p.email-address", {}, element("strong", { dir: "ltr" }, email), " · ", state),
-    !(about.sendsMail && isVerified) && element("p.quiet", {}, about.sendsMail ? texts.why : texts.off),
-    !usesPassword && element("p.quiet", {}, phrases.identities.addressFromProvider),
+  return element(
+    "li",
+    {},
+    element(
+      "div.what",
+      {},
+      email
+        ? element("div.email-address", {}, element("strong", { dir: "ltr" }, email), " · ", state)
+        : element("strong", {}, texts.address),
+      !(about.sendsMail && isVerified) && element("p.quiet", {}, about.sendsMail ? texts.why : texts.off),
+      !usesPassword && element("p.quiet", {}, phrases.identities.addressFromProvider),
+    ),
     element(
       "div.controls",
       {},
@@ -62,8 +71,7 @@ function content(usesPassword) {
       button(email ? texts.change : texts.add, () => edit(texts.address, usesPassword)),
       email && button(texts.askToRemove, askToRemove),
     ),
-    about.sendsMail && digestSwitch(),
-  ]
+  )
 }
 
 function edit(title, usesPassword) {
@@ -117,21 +125,20 @@ const askToRemove = () =>
     act: async () => people.learn(await patch("/v1/users/me", { email: null })),
   })
 
-function digestSwitch() {
-  const box = element("input", { type: "checkbox", name: "mail", "aria-describedby": "digest-hint" })
-  const draw = () => {
-    box.disabled = !notifySettings.current
-    box.checked = notifySettings.current?.mail ?? false
-  }
-  box.addEventListener("change", async () => {
-    await attempt(notifySettings.change({ mail: box.checked }), phrases.saved)
-    draw()
-  })
-  watch(notifySettings, box, draw)
-  return element(
-    "div.field",
-    {},
-    element("label.check", {}, box, texts.digests),
-    element("p.field-hint", { id: "digest-hint" }, texts.digestsAbout),
+/** Hidden in a workspace that sends no mail. */
+export function digestSection() {
+  const toProfile = element("a.secondary", { href: "#/settings/profile" }, phrases.settingsTexts.toProfile)
+  const unverified = actionRow(texts.address, texts.why, toProfile)
+  const section = group(
+    texts.title,
+    notifySetting("mail", { label: texts.digests, hint: texts.digestsAbout, control: toggle("mail") }),
+    unverified,
   )
+  section.classList.add("digests")
+  watch([about, people], section, () => {
+    section.hidden = !about.sendsMail
+    unverified.hidden = Boolean(me.email_verified)
+  })
+  attempt(refreshAbout())
+  return section
 }

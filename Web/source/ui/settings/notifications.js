@@ -8,116 +8,112 @@ import { attempt } from "../messages/actions.js"
 import { notLoaded } from "../admin/paged-list.js"
 import { select } from "../admin/select.js"
 import { element } from "../widgets/element.js"
-import { field, form, showFieldError } from "../widgets/form.js"
-import { say } from "../widgets/notice.js"
 import { pauseControl } from "../notifications/pause.js"
-import { route } from "../shell/route.js"
 import { timeZone } from "../widgets/times.js"
+import { actionRow, group, setting, toggle } from "./rows.js"
 
+const texts = phrases.settingsTexts
 const levels = { all: phrases.notifyAll, mentions: phrases.notifyMentions, none: phrases.notifyNothing }
 const weekdays = new Intl.DateTimeFormat(locale, { weekday: "short" })
 const monday = new Date(2024, 0, 1)
+const usualHours = { from: "18:00", to: "08:00", days: [1, 2, 3, 4, 5, 6, 7] }
 const keywordsMax = 50
 const keywordBytesMax = 100
 
-let editedForm = null
-const hasChanges = () => editedForm?.dataset.changed !== undefined
-
-// Leaving the page saves the form. A request may not outlive a closing tab, so then the browser asks.
-watch(route, document.body, () => route.page !== "settings" && hasChanges() && saveOnLeaving())
-addEventListener("beforeunload", (event) => hasChanges() && editedForm.isConnected && event.preventDefault())
-
-async function saveOnLeaving() {
-  const made = editedForm
-  editedForm = null
-  const values = Object.fromEntries(new FormData(made))
-  const refuse = (reason) => say(phrases.notificationsNotSaved(reason), { isRefusal: true })
-  const complaint = complaintAbout(keywordsIn(values.keywords))
-  if (complaint) refuse(complaint)
-  else await save(values, made).catch((problem) => refuse(problem.message))
-}
+/** A row for one field of the account's notification settings. */
+export const notifySetting = (name, parts) =>
+  setting({
+    source: notifySettings,
+    read: () => notifySettings.current?.[name],
+    store: (value) => notifySettings.change({ [name]: value }),
+    ...parts,
+  })
 
 export function notificationsSection() {
-  const place = element("div")
+  const section = group(phrases.notifications)
+  const list = section.lastChild
   const load = async () => {
     const isLoaded = (await attempt(notifySettings.fetch())) !== undefined
-    if (!isLoaded && !notifySettings.current) place.replaceChildren(element("ul.rows", {}, notLoaded(load)))
+    if (!isLoaded && !notifySettings.current) list.replaceChildren(notLoaded(load))
   }
-  let shown = null
-  // Another device's change is shown, unless the user is in the middle of one.
-  watch(notifySettings, place, () => {
-    const { current } = notifySettings
-    const now = current && JSON.stringify([current.level, current.keywords, current.quiet_hours])
-    if (now === shown || place.querySelector("form[data-changed], form:focus-within")) return
-    shown = now
-    place.replaceChildren(settingsForm(current))
+  watch(notifySettings, list, () => {
+    if (notifySettings.current && !list.querySelector("select")) list.replaceChildren(...rows())
   })
   load()
-  return element("section.fields.settings", {}, element("h2", {}, phrases.notifications), pauseControl(), place)
+  return section
 }
 
-function settingsForm({ level, keywords = [], quiet_hours: hours }) {
-  const words = element("input", { name: "keywords", value: keywords.join(", "), autocomplete: "off", dir: "auto" })
-  const times = element(
-    "fieldset.choice",
-    { disabled: !hours },
-    timeField(phrases.from, "from", hours?.from ?? "18:00"),
-    timeField(phrases.to, "to", hours?.to ?? "08:00"),
+const rows = () => [
+  notifySetting("level", { label: phrases.notifyAbout, control: select(levels, "", { name: "level" }) }),
+  notifySetting("keywords", {
+    label: phrases.keywords,
+    hint: phrases.keywordsHint,
+    control: element("input", { name: "keywords", autocomplete: "off", dir: "auto", enterkeyhint: "done" }),
+    read: () => (notifySettings.current.keywords ?? []).join(", "),
+    store: (typed) => notifySettings.change({ keywords: keywordsIn(typed) }),
+  }),
+  actionRow(texts.pause, texts.pauseAbout, pauseControl()),
+  notifySetting("quiet_hours", {
+    label: phrases.quietHours,
+    hint: texts.quietHoursAbout,
+    control: toggle("isQuiet"),
+    read: () => Boolean(notifySettings.current.quiet_hours),
+    store: (isOn) => storeHours(isOn && usualHours),
+  }),
+  scheduleRow(),
+]
+
+const storeHours = (hours) => notifySettings.change({ quiet_hours: hours ? { ...hours, time_zone: timeZone() } : null })
+
+function keywordsIn(typed) {
+  const keywords = typed.split(/[,，、]/).map((each) => each.trim()).filter(Boolean)
+  if (keywords.length > keywordsMax) throw new Error(phrases.tooManyKeywords(keywordsMax))
+  if (keywords.some((each) => new Blob([each]).size > keywordBytesMax)) throw new Error(phrases.keywordTooLong)
+  if (keywords.some((each) => !/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(each))) {
+    throw new Error(phrases.keywordWithoutWord)
+  }
+  return keywords
+}
+
+/** The times and the days are one control, whose value is their JSON. */
+function scheduleRow() {
+  const [from, to] = ["from", "to"].map((name) => element("input", { type: "time", name }))
+  const days = usualHours.days.map((value) => element("input", { type: "checkbox", name: "day", value }))
+  const control = element(
+    "fieldset.schedule",
+    { "aria-label": phrases.quietHours },
+    element("label", {}, phrases.from, from),
+    element("label", {}, phrases.to, to),
     element(
-      "div.choice.days",
+      "div.weekdays",
       {},
-      [1, 2, 3, 4, 5, 6, 7].map((day) => dayChoice(day, hours?.days.includes(day) ?? true)),
+      days.map((box) => element("label.filter", {}, box, weekdays.format(new Date(monday).setDate(box.value)))),
     ),
   )
-  const isQuiet = element("input", {
-    type: "checkbox",
-    name: "isQuiet",
-    checked: Boolean(hours),
-    onchange: () => (times.disabled = !isQuiet.checked),
+  Object.defineProperty(control, "value", {
+    get: () =>
+      JSON.stringify({ from: from.value, to: to.value, days: usualHours.days.filter((day) => days[day - 1].checked) }),
+    set(json) {
+      const hours = JSON.parse(json)
+      from.value = hours.from
+      to.value = hours.to
+      for (const box of days) box.checked = hours.days.includes(Number(box.value))
+    },
   })
-  const made = form(
-    [
-      field(phrases.notifyAbout, select(levels, level, { name: "level" })),
-      field(phrases.keywords, words, phrases.keywordsHint),
-      element("label.check", {}, isQuiet, phrases.quietHours),
-      times,
-    ],
-    element("button.primary", {}, phrases.save),
-    save,
-  )
-  made.addEventListener("input", () => {
-    made.dataset.changed = ""
-    editedForm = made
+  const row = notifySetting("quiet_hours", {
+    label: phrases.quietHours,
+    control,
+    read() {
+      const { from, to, days } = notifySettings.current.quiet_hours ?? usualHours
+      return JSON.stringify({ from, to, days })
+    },
+    store(json) {
+      const hours = JSON.parse(json)
+      if (!hours.from || !hours.to || !hours.days.length) throw new Error(texts.quietHoursIncomplete)
+      return storeHours(hours)
+    },
   })
-  return made
+  row.firstChild.remove() // The switch above is its label.
+  watch(notifySettings, row, () => (row.hidden = !notifySettings.current.quiet_hours))
+  return row
 }
-
-async function save({ level, keywords: typed, isQuiet, from, to }, made) {
-  const keywords = keywordsIn(typed)
-  const complaint = complaintAbout(keywords)
-  if (complaint) return showFieldError(made.elements.keywords, complaint)
-  const days = new FormData(made).getAll("day").map(Number)
-  const quiet_hours = isQuiet ? { from, to, days, time_zone: timeZone() } : null
-  await notifySettings.change({ level, keywords, quiet_hours })
-  delete made.dataset.changed
-  say(phrases.saved)
-}
-
-const keywordsIn = (typed) => typed.split(/[,，、]/).map((each) => each.trim()).filter(Boolean)
-
-function complaintAbout(keywords) {
-  if (keywords.length > keywordsMax) return phrases.tooManyKeywords(keywordsMax)
-  if (keywords.some((each) => new Blob([each]).size > keywordBytesMax)) return phrases.keywordTooLong
-  if (keywords.some((each) => !/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(each))) return phrases.keywordWithoutWord
-}
-
-const timeField = (label, name, value) =>
-  element("label", {}, label, element("input", { type: "time", name, value, required: true }))
-
-const dayChoice = (day, checked) =>
-  element(
-    "label",
-    {},
-    element("input", { type: "checkbox", name: "day", value: day, checked }),
-    weekdays.format(new Date(monday).setDate(day)),
-  )

@@ -6,26 +6,35 @@ import { put } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { element } from "../widgets/element.js"
 import { openForm } from "../widgets/form-dialog.js"
-import { field, form } from "../widgets/form.js"
+import { field } from "../widgets/form.js"
 import { say } from "../widgets/notice.js"
+import { actionRow, button, group } from "./rows.js"
 
 const lengthMin = 8
 
-export function passwordForm() {
-  const save = async (values, made) => {
+export function passwordSection() {
+  const change = button(phrases.settingsTexts.changePassword, askForPassword)
+  const section = group(
+    phrases.settingsTexts.signingIn,
+    actionRow(phrases.password, phrases.settingsTexts.passwordAbout, change),
+  )
+  section.classList.add("password")
+  hasPassword().then((has) => has || section.remove())
+  return section
+}
+
+function askForPassword() {
+  const save = async (values) => {
     await put("/v1/users/me/password", values)
-    made.reset()
     say(phrases.passwordChanged)
   }
+  const current = input({ name: "current_password", autocomplete: "current-password", autofocus: true })
   const fields = [
-    element("h2", {}, phrases.password),
-    field(phrases.currentPassword, input({ name: "current_password", autocomplete: "current-password" })),
+    field(phrases.currentPassword, current),
     newPasswordField({ autocomplete: "new-password" }),
     element("p.quiet", {}, phrases.passwordEndsSessions),
   ]
-  const section = form(fields, element("button.primary", {}, phrases.changePassword), save, "settings")
-  hasPassword().then((has) => has || section.remove())
-  return section
+  openForm(phrases.changePassword, fields, phrases.changePassword, save)
 }
 
 /** The administrator reads the password that was made, and tells it to the person. */

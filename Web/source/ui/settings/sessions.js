@@ -19,9 +19,13 @@ export function sessionsSection() {
   return element(
     "section.devices",
     {},
-    element("h2", {}, phrases.whereSignedIn),
+    element(
+      "header",
+      {},
+      element("h2", {}, phrases.whereSignedIn),
+      element("button.secondary", { type: "button", onclick: endOthers }, phrases.signOutElsewhere),
+    ),
     list,
-    element("button.secondary", { type: "button", onclick: endOthers }, phrases.signOutElsewhere),
   )
 }
 

@@ -1,46 +1,63 @@
-// The user's own settings. Each section is a module.
+// The user's own settings, one part at a time: `#/settings/security`.
 
-import { phrases } from "../../phrases.js"
-import { backButton } from "../shell/back-button.js"
+import { me } from "../../state/people.js"
+import { phrases } from "../../all-phrases.js"
 import { botsSection } from "../apps/bots.js"
-import { element } from "../widgets/element.js"
 import { secondFactorSection } from "../factors/settings-section.js"
-import { passwordForm } from "./password.js"
-import { alertsSection } from "./alerts.js"
-import { devicesSection } from "./devices.js"
-import { emailSection } from "./email.js"
-import { languageSection } from "./language.js"
-import { notificationsSection } from "./notifications.js"
-import { sessionsSection } from "./sessions.js"
+import { backButton } from "../shell/back-button.js"
+import { go, route } from "../shell/route.js"
 import { identitiesSection } from "../sign-on/settings-section.js"
+import { element, iconButton } from "../widgets/element.js"
+import { icon } from "../widgets/icons.js"
+import { alertsSection } from "./alerts.js"
+import { displaySection, languageSection } from "./appearance.js"
+import { devicesSection } from "./devices.js"
+import { digestSection, emailSection } from "./email.js"
+import { privacySection, writingSection } from "./messages.js"
+import { notificationsSection } from "./notifications.js"
+import { passwordSection } from "./password.js"
+import { profileSection } from "./profile.js"
+import { sessionsSection } from "./sessions.js"
 
-/** Functions that return a section's element, or nothing where the section does not apply. */
-const sections = [
-  notificationsSection,
-  alertsSection,
-  devicesSection,
-  // Display
-  languageSection,
-  // Account
-  emailSection,
-  passwordForm,
-  identitiesSection,
-  secondFactorSection,
-  // Access
-  botsSection,
-  sessionsSection,
-]
+const parts = {
+  profile: { drawing: "person", sections: [profileSection, emailSection] },
+  notifications: { drawing: "bell", sections: [notificationsSection, alertsSection, devicesSection, digestSection] },
+  appearance: { drawing: "eye", sections: [displaySection, languageSection] },
+  messages: { drawing: "reply", sections: [writingSection, privacySection] },
+  security: { drawing: "lock", sections: [passwordSection, secondFactorSection, identitiesSection, sessionsSection] },
+  integrations: { drawing: "bolt", sections: [botsSection], isForMembers: true },
+}
+
+/** Mails and push notifications link to `#/settings`. A phone shows only the list of parts there. */
+const defaultPart = "notifications"
 
 export function settingsPage() {
+  const names = Object.keys(parts).filter((name) => !parts[name].isForMembers || me.role !== "guest")
+  const here = route.part || defaultPart
+  if (!names.includes(here)) return null
+  const hadFocus = Boolean(document.activeElement.closest(".settings-nav"))
+  const link = (name) =>
+    element(
+      "a",
+      { href: `#/settings/${name}`, "aria-current": name === here && "page", autofocus: hadFocus && name === here },
+      icon(parts[name].drawing),
+      phrases.settingsParts[name],
+      icon("forward"),
+    )
   return element(
-    "main.plain",
+    route.part ? "main.plain.settings-page" : "main.plain.settings-page.overview",
     { "aria-label": phrases.settings },
     element(
       "header.head",
       {},
-      backButton(),
+      route.part ? iconButton("back", phrases.back, () => go("settings"), { class: "icon-button back" }) : backButton(),
       element("h1", {}, phrases.settings),
     ),
-    element("div.column", {}, sections.map((section) => section())),
+    element(
+      "div.column",
+      {},
+      element("nav.settings-nav", { "aria-label": phrases.settings }, names.map(link)),
+      element("div.settings-part", {}, parts[here].sections.map((section) => section())),
+    ),
   )
 }

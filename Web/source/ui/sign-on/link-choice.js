@@ -7,7 +7,7 @@ import { element } from "../widgets/element.js"
 const texts = phrases.signOn
 
 /** The settings offer the link when they open at this place, after the sign-in. */
-export const linkingPlace = ({ name }) => `settings?link=${name}`
+export const linkingPlace = ({ name }) => `settings/security?link=${name}`
 
 /** `separate` is the control that creates another account. */
 export const linkChoice = ({ password_login }, { label }, { onlink, separate }) => [

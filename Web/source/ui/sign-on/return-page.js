@@ -45,7 +45,7 @@ async function showError(door, { code, provider: name, message }) {
     const back = (kind, autofocus) =>
       element(
         `button.${kind}`,
-        { type: "button", autofocus, onclick: () => leave(isSignedIn() ? "settings" : "") },
+        { type: "button", autofocus, onclick: () => leave(isSignedIn() ? "settings/security" : "") },
         isSignedIn() ? phrases.back : phrases.forgotPassword.backToSignIn,
       )
     const show = (title, ...parts) => door.show(element("h2", {}, title), element("div.fields", {}, ...parts))

@@ -49,7 +49,7 @@ export function identitiesSection() {
     if (focused) list.querySelector(`[data-provider="${focused}"]`)?.focus()
     const wanted = unlinked.find(({ name }) => name === route.query.link)
     if (!wanted) return
-    replaceWith("settings")
+    replaceWith("settings/security")
     askToLink(options, wanted, draw)
   }
 
@@ -83,7 +83,7 @@ function askToLink({ public_url }, { name, type, label }, draw) {
       throw new Error(texts.linkAtPublicURL(public_url))
     }
     const response = await withPassword((body) =>
-      startLinking({ ...body, ...values, provider: name, next: "#/settings" })
+      startLinking({ ...body, ...values, provider: name, next: "#/settings/security" })
     )
     if (!response) return false
     forgetFlow()

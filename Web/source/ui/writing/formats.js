@@ -1,9 +1,8 @@
 // What the formatting buttons and keys do. Each format toggles, and is one step for undo.
 
 import { phrases } from "../../phrases.js"
+import { hasCommand, keyOf, keysText } from "../widgets/keys.js"
 import { isUrl, lineEnd, lineStart, openFence, replaceRange } from "./text.js"
-
-const isMac = /Mac|iPhone|iPad/.test(navigator.platform)
 
 /** The keys are pressed with Ctrl, or with ⌘ on a Mac. */
 export const formats = [
@@ -18,13 +17,12 @@ export const formats = [
   { icon: "codeBlock", label: phrases.codeBlock, keys: "Alt Shift C", toggle: codeBlock },
 ]
 
-export const shortcutOf = ({ keys }) => `${isMac ? "⌘" : "Ctrl"} ${keys}`
+export const shortcutOf = ({ keys }) => keysText(`Ctrl ${keys}`)
 
 export function formatOfKey(event) {
-  const { key, code, altKey, shiftKey } = event
-  // Some layouts have the slash of Ctrl+/ on Shift+7.
-  if (!(isMac ? event.metaKey : event.ctrlKey) || key === "/" || (!isMac && event.getModifierState("AltGraph"))) return
-  const name = /^[a-z]$/i.test(key) ? key.toUpperCase() : code.replace(/^(Key|Digit)/, "")
+  if (!hasCommand(event)) return
+  const { altKey, shiftKey } = event
+  const name = keyOf(event).toUpperCase()
   return formats.find(({ keys }) => keys === `${altKey ? "Alt " : ""}${shiftKey ? "Shift " : ""}${name}`)
 }
 

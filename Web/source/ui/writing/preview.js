@@ -8,6 +8,7 @@ import { element } from "../widgets/element.js"
 import { richText } from "../text/rich-text.js"
 import { formats, shortcutOf } from "./formats.js"
 import { isTooLong } from "./text.js"
+import { enterSends } from "./writing.js"
 
 /** The server parses the text, so the preview cannot differ from the message. */
 export async function drawPreview(pane, channel_id, text) {
@@ -45,8 +46,8 @@ export function openFormattingHelp() {
         row(phrases.formatHeading, "## …"),
         row(phrases.formatTable, "| … | … |\n| --- | --- |"),
         row(phrases.formatLiteral, "\\*"),
-        row(phrases.newLine, "", "Shift Enter"),
-        row(phrases.sendFromCodeBlock, "", shortcutOf({ keys: "Enter" })),
+        row(phrases.newLine, "", enterSends() ? "Shift Enter" : "Enter"),
+        row(enterSends() ? phrases.sendFromCodeBlock : phrases.send, "", shortcutOf({ keys: "Enter" })),
       ),
     ))
 }

@@ -8,7 +8,7 @@ import { fold } from "../../state/name-match.js"
 import { me, people } from "../../state/people.js"
 import { get } from "../../state/rest.js"
 import { standardEmoji } from "../../state/standard-emoji.js"
-import { phrases } from "../../phrases.js"
+import { phrases } from "../../all-phrases.js"
 import { avatar } from "../people/avatar.js"
 import { element } from "../widgets/element.js"
 import { emojiText, findEmoji } from "../emoji/emoji.js"
@@ -90,6 +90,34 @@ function mentions(part, channel) {
   return [...[...exact, ...named].slice(0, shownMax - partial.length), ...partial]
 }
 
+const builtInIcons = {
+  dm: "pencil",
+  invite: "personAdd",
+  leave: "leave",
+  me: "person",
+  remind: "clock",
+  shrug: "smile",
+  status: "smile",
+  topic: "hash",
+}
+
+/** Bots' commands come first, and replace built-in ones of the same name. */
+function slashCommands(part, channel) {
+  const option = (name, note, picture, isBuiltIn) => {
+    const match = fit(part, name)
+    return { fit: match, rank: [match, isBuiltIn], picture, name: `/${name}`, note, insert: `/${name}` }
+  }
+  const isOfUse = (name) => !commands.offers(`/${name}`) && !(channel?.isDirect && ["invite", "topic"].includes(name))
+  return best([
+    ...commands.offered.map(({ name, hint, about, bot_id }) =>
+      option(name, [hint, about].filter(Boolean).join(" · "), () => avatar(bot_id), false)
+    ),
+    ...Object.keys(builtInIcons).filter(isOfUse).map((name) =>
+      option(name, phrases.builtInAbout[name], () => icon(builtInIcons[name]), true)
+    ),
+  ])
+}
+
 /** The name of a private channel stays out of the text, because not every reader may know it. */
 const isResolved = ({ type, name }) => type === "public" && /^[\p{L}\p{N}][\p{L}\p{M}\p{N}._-]*$/u.test(name)
 
@@ -142,15 +170,7 @@ export const sources = {
     lookUp: () => [standardEmoji.state !== "loaded" && standardEmoji.load()],
   },
   "/": {
-    find: (part) =>
-      best(commands.offered.map(({ name, hint, about, bot_id }) => ({
-        fit: fit(part, name),
-        rank: [fit(part, name)],
-        picture: () => avatar(bot_id),
-        name: `/${name}`,
-        note: [hint, about].filter(Boolean).join(" · "),
-        insert: `/${name}`,
-      }))),
+    find: slashCommands,
     lookUp: () => [ask("/", () => commands.read())],
   },
 }

@@ -1,0 +1,59 @@
+import assert from "node:assert/strict"
+import { readReminder } from "../../Web/source/state/reminder-text.js"
+
+const now = new Date(2026, 2, 4, 10, 30) // A Wednesday.
+const read = (text) => readReminder(text, now)
+
+Deno.test("the time may follow the note or precede it", () => {
+  const cases = {
+    "me to call Ben in 20 minutes": "2026-03-04T10:50",
+    "me in 2h to call Ben": "2026-03-04T12:30",
+    "me to call Ben in half an hour": "2026-03-04T11:00",
+    "me to call Ben in a week": "2026-03-11T10:30",
+    "me to call Ben in 2 days at 8am": "2026-03-06T08:00",
+    "me to call Ben tomorrow": "2026-03-05T09:00",
+    "me Tomorrow at 3PM to call Ben": "2026-03-05T15:00",
+    "me to call Ben at 3pm tomorrow": "2026-03-05T15:00",
+    "me to call Ben tomorrow afternoon": "2026-03-05T15:00",
+    "me to call Ben at 3": "2026-03-04T15:00",
+    "me to call Ben at 07:15": "2026-03-05T07:15",
+    "me to call Ben at 12am": "2026-03-05T00:00",
+    "me to call Ben at noon.": "2026-03-04T12:00",
+    "me to call Ben on Friday at 16:45": "2026-03-06T16:45",
+    "me to call Ben on wed": "2026-03-11T09:00",
+    "me to call Ben next week": "2026-03-09T09:00",
+    "me to call Ben on March 20th": "2026-03-20T09:00",
+    "me to call Ben on 1 Feb": "2027-02-01T09:00",
+    "me to call Ben on May 3, 2028 at 5 pm": "2028-05-03T17:00",
+    '"call Ben" 2026-04-01 10:00': "2026-04-01T10:00",
+  }
+  for (const [text, time] of Object.entries(cases)) {
+    const { note, at } = read(text)
+    assert.deepEqual([note, at], ["call Ben", new Date(time)], text)
+  }
+})
+
+Deno.test("a time that is unclear, impossible or past is not guessed, and the note keeps all words", () => {
+  const notes = [
+    "call Ben",
+    "call Ben someday",
+    "enjoy the sun",
+    "call Ben the day after tomorrow",
+    "on Friday to call Ben at 3pm",
+    "call Ben on Monday or Tuesday",
+    "call Ben on February 30",
+    "call Ben at 25:00",
+    "call Ben today at 9am",
+    "call Ben on 2020-01-01",
+    "Ben morgen anrufen",
+  ]
+  for (const note of notes) assert.deepEqual(read(`me ${note}`), { note, at: null, isForOthers: false, repeats: false })
+})
+
+Deno.test("reminders for others and repeating ones are recognized", () => {
+  assert.equal(read("@ben to call me tomorrow").isForOthers, true)
+  assert.equal(read("#general lunch at noon").isForOthers, true)
+  assert.equal(read("@me lunch at noon").isForOthers, false)
+  assert.equal(read("me to stretch every weekday at 9am").repeats, true)
+  assert.equal(read("me to read every report tomorrow").repeats, false)
+})

@@ -1,0 +1,115 @@
+// @ts-check
+// Reads the English after `/remind`: "me to call Ben tomorrow at 3pm", or "me in 20 minutes to stretch".
+
+const usualHour = 9
+const weekdays = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]
+const months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"]
+
+const month =
+  "(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sept?(?:ember)?|oct(?:ober)?" +
+  "|nov(?:ember)?|dec(?:ember)?)"
+const weekday = "(?:sun|mon|tues|wednes|thurs|fri|satur)day|(?<=(?:on|next|this) )(?:sun|mon|tue|wed|thu|fri|sat)"
+const ordinal = "\\d{1,2}(?:st|nd|rd|th)?"
+const date = `\\d{4}-\\d\\d-\\d\\d|(?:${month} ${ordinal}|${ordinal} ${month})(?:,? \\d{4})?`
+const span = "in (?:half an|an?|\\d{1,4}) ?(?:minutes?|mins?|m|hours?|hrs?|h|days?|d|weeks?|w)"
+const day = `today|tomorrow|next week|(?:(?:on|next|this) )?(?:${weekday})|(?:on )?(?:${date})`
+const clock =
+  "(?:at )?(?:\\d{1,2}(?::\\d\\d)? ?[ap]m|\\d{1,2}:\\d\\d|noon|midnight)|at \\d{1,2}|morning|afternoon|evening"
+const time = `(?:${span}|${day})(?:,? (?:${clock}))?|(?:${clock})(?: (?:${day}))?`
+
+const timeLast = new RegExp(`(?:^|\\s)(${time})[.!]?$`, "i")
+const timeFirst = new RegExp(`^(${time})(?:[,:]?\\s|$)`, "i")
+/** @param {string} pattern */
+const whole = (pattern) => new RegExp(`(?:^| )(${pattern})(?=[ ,]|$)`)
+
+/** @type {Record<string, number>} */
+const namedHours = { morning: usualHour, noon: 12, afternoon: 15, evening: 18, midnight: 24 }
+
+/**
+ * `at` is null unless the text names exactly one time, in the future. The note is then the whole text.
+ * @param {string} text
+ * @param {Date} now
+ * @returns {{ note: string, at: Date | null, isForOthers: boolean, repeats: boolean }}
+ */
+export function readReminder(text, now = new Date()) {
+  const words = text.trim().replace(/^@?me\b\s*/i, "")
+  const match = words.match(timeLast) ?? words.match(timeFirst)
+  const rest = match
+    ? `${words.slice(0, match.index)} ${words.slice((match.index ?? 0) + match[0].length)}`.trim()
+    : words
+  // In "on Friday to call Ben at 3pm", or "the day after tomorrow", the time is only partly understood.
+  const isPartial = timeFirst.test(rest) || timeLast.test(rest) || /\b(after|before|every|and|or|last)$/i.test(rest)
+  const at = match && !isPartial ? timeOf(match[1].toLowerCase(), now) : null
+  const isValid = at !== null && at > now
+  return {
+    note: (isValid ? rest : words).replace(/^(?:to|about|that)\s+/i, "").replace(/^["“](.*)["”]$/s, "$1"),
+    at: isValid ? at : null,
+    isForOthers: /^(?:@(?!me\b)|#|<#)/i.test(text.trim()),
+    repeats: /\bevery (?:other |\d+ )?(?:\w*days?|weeks?|months?|years?|hours?|minutes?|morning|evening)\b/i.test(
+      words,
+    ),
+  }
+}
+
+/**
+ * @param {string} text
+ * @param {Date} now
+ */
+function timeOf(text, now) {
+  const spanText = text.match(whole(span))?.[1]
+  const dayText = text.match(whole(day))?.[1]
+  const clockText = text.replace(spanText ?? dayText ?? "", "").replace(",", "").trim()
+  const at = spanText ? after(spanText, now) : dayText ? dayOf(dayText, now) : new Date(now)
+  if (!at || (spanText && !clockText)) return at
+  const minute = clockText ? minuteOf(clockText) : usualHour * 60
+  if (minute === null) return null
+  at.setHours(0, minute, 0, 0)
+  if (at <= now && !spanText && !dayText) at.setDate(at.getDate() + 1)
+  return at
+}
+
+/**
+ * @param {string} text
+ * @param {Date} now
+ */
+function after(text, now) {
+  const [, amount, unit] = text.match(/^in (half an|an?|\d+) ?([mhdw])/) ?? []
+  const count = amount === "half an" ? 0.5 : /\d/.test(amount) ? Number(amount) : 1
+  if (unit === "m" || unit === "h") return new Date(now.getTime() + count * (unit === "h" ? 3_600_000 : 60_000))
+  // A day keeps the time on the clock, also when summer time begins.
+  return new Date(new Date(now).setDate(now.getDate() + count * (unit === "w" ? 7 : 1)))
+}
+
+/**
+ * @param {string} text
+ * @param {Date} now
+ */
+function dayOf(text, now) {
+  const name = text === "next week" ? "monday" : text.replace(/^(?:on|next|this) /, "")
+  const named = weekdays.indexOf(name.slice(0, 3))
+  const days = named >= 0 ? (named - now.getDay() + 6) % 7 + 1 : ["today", "tomorrow"].indexOf(name)
+  if (days >= 0) return new Date(now.getFullYear(), now.getMonth(), now.getDate() + days)
+
+  const numbers = (name.match(/\d+/g) ?? []).map(Number)
+  const namedMonth = months.findIndex((each) => name.includes(each))
+  const [year, month, date] = namedMonth < 0
+    ? [numbers[0], numbers[1] - 1, numbers[2]]
+    : [numbers[1], namedMonth, numbers[0]]
+  const hasPassed = new Date(now.getFullYear(), month, date + 1) <= now
+  const at = new Date(year ?? now.getFullYear() + Number(hasPassed), month, date)
+  return at.getMonth() === month ? at : null
+}
+
+/**
+ * The minute of the day. Without am or pm, 1 to 7 o'clock are in the afternoon, unless written as 07:00.
+ * @param {string} text
+ */
+function minuteOf(text) {
+  const name = text.replace(/^at /, "")
+  if (name in namedHours) return namedHours[name] * 60
+  const [, digits, minutes = "0", half] = name.match(/^(\d+)(?::(\d+))? ?([ap])?/) ?? []
+  const hour = Number(digits)
+  if (!(hour <= (half ? 12 : 23)) || Number(minutes) > 59) return null
+  const isAfternoon = half ? half === "p" : /^[1-7]$/.test(digits)
+  return ((half ? hour % 12 : hour) + (isAfternoon ? 12 : 0)) * 60 + Number(minutes)
+}

@@ -1,0 +1,140 @@
+// @ts-check
+// The groups and rows of Settings. A row saves each change at once, and follows changes from other devices.
+
+import { watch } from "../../state/changes.js"
+import { preferences, setPreference } from "../../state/preferences.js"
+import { phrases } from "../../all-phrases.js"
+import { element } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+
+/** @import { Preferences } from "../../state/preferences.js" */
+/** @typedef {{ label: string, hint?: string | HTMLElement, control: HTMLInputElement }} Parts */
+
+let lastId = 0
+
+/**
+ * The text field whose input is not saved yet. Browsers send no `change` for a field that leaves the page with the focus.
+ * @type {HTMLElement | null}
+ */
+let edited = null
+const saveEdited = () => edited?.dispatchEvent(new Event("change"))
+
+addEventListener("hashchange", saveEdited)
+document.addEventListener("visibilitychange", saveEdited)
+// A request may not outlive a closing tab, so the browser asks.
+addEventListener("beforeunload", (event) => {
+  if (edited) event.preventDefault()
+  saveEdited()
+})
+
+/**
+ * @param {string} title
+ * @param {(HTMLElement | false | null)[]} rows
+ */
+export const group = (title, ...rows) => element("section", {}, element("h2", {}, title), element("ul.rows", {}, rows))
+
+/**
+ * A row that has buttons in place of a value.
+ * @param {string} label
+ * @param {string | Node | (string | Node)[] | null} hint
+ * @param {(HTMLElement | false)[]} actions
+ */
+export const actionRow = (label, hint, ...actions) =>
+  element(
+    "li",
+    {},
+    element("div.what", {}, element("strong", {}, label), hint && element("p.quiet", {}, hint)),
+    actions,
+  )
+
+/**
+ * @param {string} text
+ * @param {() => unknown} onclick
+ */
+export const button = (text, onclick) => element("button.secondary", { type: "button", onclick }, text)
+
+/** @param {string} name */
+export const toggle = (name) => element("input.switch", { type: "checkbox", role: "switch", name })
+
+/**
+ * A labelled control that handles its changes itself.
+ * @param {Parts} parts
+ */
+export function controlRow({ label, hint, control }) {
+  control.id = `setting-${++lastId}`
+  const note = typeof hint === "string" ? element("p.quiet", {}, hint) : hint
+  if (note) control.setAttribute("aria-describedby", note.id = `${control.id}-hint`)
+  return element("li", {}, element("div.what", {}, element("label", { for: control.id }, label), note), control)
+}
+
+/**
+ * `read` gives the stored value, and is called again when `source` changes. What `store` throws is shown in the row. A refused
+ * text stays, so that it can be corrected; any other control goes back.
+ * @template {string | boolean} Value
+ * @param {Parts & { source?: object, read: () => Value, store: (value: Value) => unknown }} parts
+ */
+export function setting({ source = {}, read, store, ...parts }) {
+  const { label, control } = parts
+  const row = controlRow(parts)
+  const error = element("p.field-error.refusal", { id: `${control.id}-error`, role: "alert" })
+  const property = control.type === "checkbox" ? "checked" : "value"
+  const keepsInput = control.type === "text" || control.type === "fieldset"
+  let saving = Promise.resolve()
+  let unsaved = 0
+
+  function draw() {
+    if (unsaved || edited === control || (keepsInput && error.isConnected)) return
+    if (control[property] !== read()) Object.assign(control, { [property]: read() })
+  }
+
+  /** @param {string | null} problem */
+  function showProblem(problem) {
+    control.ariaInvalid = problem && "true"
+    if (!problem) return error.remove()
+    if (!row.isConnected) return say(phrases.settingNotSaved(label, problem), { isRefusal: true })
+    error.textContent = problem
+    control.setAttribute("aria-errormessage", error.id)
+    row.append(error)
+  }
+
+  /** @param {Value} value */
+  async function save(value) {
+    try {
+      await store(value)
+      showProblem(null)
+      say(phrases.saved)
+    } catch (problem) {
+      showProblem(reasonOf(problem))
+    }
+    unsaved -= 1
+    draw()
+  }
+
+  if (control.type === "text") control.addEventListener("input", () => (edited = control))
+  control.addEventListener("change", () => {
+    if (control.type === "text" && edited !== control) return // It was saved when the tab was hidden.
+    if (edited === control) edited = null
+    const value = Reflect.get(control, property)
+    unsaved += 1
+    saving = saving.then(() => save(value))
+  })
+  // Typing and taking it back causes no `change`.
+  control.addEventListener("blur", () => edited === control && saveEdited())
+  watch(source, row, draw)
+  return row
+}
+
+/** @param {any} problem */
+const reasonOf = (problem) => problem.errors?.[0]?.message ?? problem.message
+
+/**
+ * @param {keyof Preferences} name
+ * @param {Parts} parts
+ */
+export const preference = (name, parts) =>
+  setting({
+    ...parts,
+    source: preferences,
+    read: () => preferences[name],
+    store: (value) => setPreference(name, value),
+  })

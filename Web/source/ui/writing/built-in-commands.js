@@ -1,0 +1,94 @@
+// @ts-check
+// The slash commands that do something other than post a message. Each rejects with a text for the user.
+
+import { channels } from "../../state/channel.js"
+import { personNamed } from "../../state/invite-command.js"
+import { outbox } from "../../state/outbox.js"
+import { readReminder } from "../../state/reminder-text.js"
+import { patch, post, remove } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { leaveChannel } from "../channels/channel-actions.js"
+import { closeConversation, conversationWith, openChannel } from "../channels/conversations.js"
+import { attempt } from "../messages/actions.js"
+import { openStatusDialog, setStatus } from "../people/own-status.js"
+import { moment } from "../scheduling/moments.js"
+import { newReminder } from "../scheduling/scheduling.js"
+import { go } from "../shell/route.js"
+import { say } from "../widgets/notice.js"
+
+/** @import { Channel } from "../../state/channel.js" */
+
+const texts = phrases.builtIn
+
+/** @type {Record<string, (words: string, channel: Channel & { id: string, topic: string }) => unknown>} */
+const handlers = { dm, leave, me, remind, status, topic }
+
+/**
+ * @param {string} name
+ * @param {string} words
+ * @param {string} channelId
+ */
+export const runBuiltIn = (name, words, channelId) => handlers[name](words, channels.get(channelId))
+
+/** With words it is a message, and does not come here. */
+function me() {
+  throw new Error(texts.meUsage)
+}
+
+/** @param {string} words */
+async function remind(words) {
+  if (/^list$/i.test(words)) return go("drafts")
+  const { note, at, isForOthers, repeats } = readReminder(words)
+  if (isForOthers) throw new Error(texts.remindsOnlyYou)
+  if (repeats) throw new Error(texts.noRepeating)
+  if (!at || !note) return newReminder(null, null, { note, at })
+  const { id } = await post("/v1/reminders", { text: note, at })
+  say(texts.reminderSet(moment(at)), { undo: () => attempt(remove(`/v1/reminders/${id}`)) })
+}
+
+/** @param {string} words */
+function status(words) {
+  return words ? setStatus(/^clear$/i.test(words) ? "" : words) : openStatusDialog()
+}
+
+/**
+ * @param {string} words
+ * @param {Channel & { id: string, topic: string }} channel
+ */
+async function topic(words, { id, isDirect, topic: before }) {
+  if (isDirect) throw new Error(texts.topicInChannels)
+  if (!words) return say(before ? texts.topicIs(before) : texts.noTopic, { isLong: true })
+  const path = `/v1/channels/${id}`
+  await patch(path, { topic: words })
+  say(texts.topicChanged, { undo: () => attempt(patch(path, { topic: before })) })
+}
+
+/**
+ * @param {string} words
+ * @param {Channel} channel
+ */
+function leave(words, channel) {
+  // "/leave #other" must not leave this one.
+  if (words) throw new Error(texts.leaveUsage)
+  return channel.isDirect ? closeConversation(channel) : leaveChannel(channel)
+}
+
+/**
+ * Only a comma adds a person. In "/dm @ada @ben is late", Ben must not get the message.
+ * @param {string} words
+ */
+async function dm(words) {
+  const [, names, text] = words.match(/^(@[\w.-]+(?: *, *@[\w.-]+)*)(?:[,:]?\s+(.*))?$/s) ?? []
+  if (!names) throw new Error(texts.dmUsage)
+  const ids = await Promise.all([...new Set(names.toLowerCase().match(/[\w.-]+/g))].map(recipient))
+  const conversation = conversationWith(ids) ?? await post("/v1/dms", { user_ids: ids })
+  if (text) outbox.send(conversation.id, text)
+  openChannel(conversation)
+}
+
+/** @param {string} username */
+async function recipient(username) {
+  const person = await personNamed(username)
+  if (!person || person.deactivated_at) throw new Error(texts.nobodyNamed(`@${username}`))
+  return person.id
+}
