@@ -302,6 +302,7 @@ export default {
   // Scheduled messages and reminders
   scheduled: "Scheduled",
   sendLater: "Send later",
+  commandNotScheduled: "A command cannot be sent later.",
 
   // Sections of the sidebar
   sortSidebar: "Sort the sidebar",
