@@ -710,6 +710,11 @@ export default {
   inboxAll: "Alle",
   inboxUnread: "Ungelesen",
   inboxMentions: "Erwähnungen",
+  reactionsToYou: {
+    title: "Reaktionen",
+    none: "Noch keine Reaktionen",
+    about: "Reaktionen auf deine Nachrichten erscheinen hier. Sie lösen keine Benachrichtigung aus.",
+  },
   messageGone: "Diese Nachricht ist nicht mehr verfügbar.",
   unreads: "Ungelesen",
   draftsAndScheduled: "Entwürfe und Geplantes",

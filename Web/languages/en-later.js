@@ -380,6 +380,11 @@ export default {
   inboxAll: "All",
   inboxUnread: "Unread",
   inboxMentions: "Mentions",
+  reactionsToYou: {
+    title: "Reactions",
+    none: "No reactions yet",
+    about: "Reactions to your messages appear here. They do not notify you.",
+  },
   messageGone: "This message is no longer available.",
   notifyAll: "All messages",
   notifyOnlyMentions: "Mentions and keywords",

@@ -688,6 +688,11 @@ export default {
   inboxAll: "すべて",
   inboxUnread: "未読",
   inboxMentions: "メンション",
+  reactionsToYou: {
+    title: "リアクション",
+    none: "リアクションはまだありません",
+    about: "自分のメッセージへのリアクションがここに表示されます。通知はされません。",
+  },
   messageGone: "このメッセージは表示できません。",
   unreads: "未読",
   draftsAndScheduled: "下書きと送信予約",
