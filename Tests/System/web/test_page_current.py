@@ -160,7 +160,7 @@ def test_saved_threads_and_pins_follow_edits(scene):
     page.go("#/saved")
     follows("draft", "second", ".saved")
     page.go("#/threads")
-    follows("second", "third", ".inbox.threads")
+    follows("second", "third", ".threads")
     page.enter(room)
     page.find(".channel .head > button:last-child").click()
     page.click("Pinned messages", ".menu button")

@@ -78,8 +78,8 @@ def test_several_tabs_make_one_notification_and_one_sound(quiet_scene):
 def test_the_inbox_follows_the_server_and_pages(quiet_scene):
     page, ada, ben, room = quiet_scene
     page.go("#/inbox")
-    page.find("[name=filter]").send_keys("Unread")
-    page.sees("You are all caught up.")
+    page.find(".filter[data-value=unread]").click()
+    page.sees("You are all caught up")
     said = [ben.say(room, f"call {number}. @{ada.name}") for number in range(33)]
     page.sees("call 32.", ".inbox .unread")
     page.click("Show more")

@@ -1,0 +1,141 @@
+"""Only what a person came to read becomes read: beside a thread, in the Inbox, in Threads and in Unreads."""
+import time
+
+import pytest
+from roostkit.desk import SETTLE, reload
+from roostkit.inbox import counts, joined, reply
+from selenium.webdriver.common.keys import Keys
+
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
+
+
+def thread_state(person, root):
+    return person.get(f"/v1/threads/{root['id']}").json()
+
+
+def badges(page, *channels):
+    rows = ", ".join(f".sidebar a[href='#/c/{each}'] .badge.calls" for each in channels)
+    return [each.text for each in page.all(rows) if each.is_displayed()]
+
+
+def test_a_link_to_a_thread_leaves_its_channel_unread_until_the_user_turns_to_it(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    root = ada.say(room, "root")
+    answer = reply(ben, root, "answer")
+    for number in range(3):
+        ben.say(room, f"unrelated {number}")
+    page.go(f"#/c/{room}/{answer['seq']}")
+    page.until(lambda: thread_state(ada, root)["unread"] == 0)
+    page.sees("unrelated 2", ".channel .message")
+    time.sleep(SETTLE)
+    assert counts(ada, room) == (3, 0)
+    page.find(".channel .text", "unrelated 2").click()
+    page.until(lambda: counts(ada, room) == (0, 0))
+
+
+def test_the_inbox_and_the_red_badges_agree(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    direct = ben.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"]
+    ben.say(direct, "directly")
+    for text in ("unrelated", f"first @{ada.name}", f"second @{ada.name}"):
+        ben.say(room, text)
+    page.go("#/inbox")
+    page.until(lambda: badges(page, room) == ["2"])
+    page.find(".inbox a", "first").click()
+    page.until(lambda: badges(page, room) == ["1"])
+    page.click("Mark all as read")
+    page.until(lambda: page.inbox_badge() == 0 and badges(page, room, direct) == [])
+    page.until(lambda: counts(ada, direct) == (0, 0))
+    reload(page)
+    page.sees("first", ".detail .message")
+    page.until(lambda: badges(page, room, direct) == [])
+    assert counts(ada, room)[0] == 3
+
+
+def test_a_direct_message_is_read_beside_the_inbox_but_not_beside_saved(quiet_scene):
+    page, ada, ben, _ = quiet_scene
+    direct = ben.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"]
+    ada.put(f"/v1/saved/{ben.say(direct, 'keep this')['id']}")
+    page.go("#/saved")
+    page.find(".saved a", "keep this").click()
+    page.sees("keep this", ".detail .message")
+    time.sleep(SETTLE)
+    assert counts(ada, direct)[0] == 1
+    page.go("#/inbox?filter=unread")
+    page.find(".inbox a", "keep this").click()
+    page.until(lambda: counts(ada, direct)[0] == 0)
+    page.find(".inbox li:not(.unread) a[aria-current]:focus", "keep this")
+
+
+def test_threads_shows_new_replies_and_keeps_its_order_while_one_replies(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    roots = [ada.say(room, f"topic {number}") for number in range(3)]
+    for number, root in enumerate(roots):
+        for text in ("early", "late"):
+            reply(ben, root, f"{text} {number}")
+    page.go("#/threads")
+    row = page.find(".threads .unread", "topic 2").text
+    assert all(part in row for part in ("early 2", "late 2", "2 new", ben.name))
+    page.type("j", "j", "r", "mine", Keys.ENTER)
+    page.sees("mine", ".threads li:nth-child(2) .reply-line")
+    page.type(Keys.ESCAPE, "j")
+    page.sees("topic 0", ".detail .thread-root")
+    page.type("u")
+    page.until(lambda: len(page.all(".threads > li")) == 2)
+    assert not thread_state(ada, roots[0])["following"]
+    page.click("Follow", ".detail button")
+    page.until(lambda: len(page.all(".threads > li")) == 3)
+
+
+def test_a_thread_has_a_date_announces_replies_and_returns_the_focus(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    root = ben.say(room, "root")
+    ben.say(room, "later")
+    page.enter(room)
+    page.find(".channel .text", "later").click()
+    page.type(Keys.ARROW_UP, "t")
+    page.sees("Today", ".thread .rule")
+    page.click("Follow", ".thread button")
+    page.sees("Unfollow", ".thread .follow")
+    reply(ben, root, "heard")
+    page.until(lambda: f"{ben.name} replied: heard" in page.find("body > .unseen").get_property("textContent"))
+    page.find(".thread textarea").send_keys(Keys.ESCAPE)
+    page.find(f".channel .message[data-seq='{root['seq']}']:focus")
+
+
+def test_unreads_follows_events_and_never_marks_what_is_out_of_sight(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    other = joined(ben, ada)
+    for number in range(90):
+        ben.say(room, f"line {number}." + (f" @{ada.name}" if number == 0 else ""))
+    page.go("#/unreads")
+    page.sees("line 0.", ".unread-group.current")
+    page.find(".group-foot button", "more").click()
+    page.sees("line 89.", ".unread-group")
+    for number in range(30):
+        last = ben.say(other, f"other {number}.")
+    assert ben.patch(f"/v1/messages/{last['id']}", {"text": "corrected"}).is_success
+    page.execute_script("arguments[0].scrollIntoView()", page.find(".unread-group .message", "corrected"))
+    page.find(f".unread-group.current[data-id={other}]")
+    page.type(Keys.ESCAPE)
+    page.until(lambda: counts(ada, other) == (0, 0))
+    assert counts(ada, room) == (90, 1)
+
+    page.find(f".unread-group.current[data-id={room}]")
+    page.type(Keys.ARROW_DOWN, "t")
+    page.write("in a thread", ".detail")
+    page.type(Keys.ESCAPE)
+    page.until(lambda: not page.all(".detail .thread"))
+    assert page.driver.current_url.endswith("#/unreads") and counts(ada, room) == (90, 1)
+
+
+def test_a_draft_in_a_thread_is_found_again(quiet_scene):
+    page, _, ben, room = quiet_scene
+    page.go(f"#/c/{room}/t/{ben.say(room, 'root')['seq']}")
+    page.find(".thread textarea").send_keys("half a reply")
+    page.go("#/drafts")
+    page.click("Discard", ".drafts button")
+    page.sees("You have no drafts")
+    page.click("Undo")
+    page.click("Continue")
+    page.until(lambda: page.find(".thread textarea").get_property("value") == "half a reply")
