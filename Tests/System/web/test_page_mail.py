@@ -42,7 +42,7 @@ def test_verify_an_address_and_reset_the_password(boss, smtp):
     ada, address = register(boss.node), f"{unique('ada')}@example.org"
     with Browser(boss.node.http + "/#/settings") as page:
         sign_in(page, ada.name)
-        page.go("#/settings")
+        page.go("#/settings/profile")
         page.click("Add address…")
         page.fill("email", address)
         page.fill("password", PASSWORD)
@@ -108,11 +108,12 @@ def test_unsubscribe_and_subscribe_again(boss, smtp):
         page.driver.get(mail.link("c"))
         sign_in(page, ada.name)
         page.sees("high tide at six", ".message")
-        page.go("#/settings")
-        page.click("Email me notifications that stay unread", ".email label")
+        page.go("#/settings/notifications")
+        page.click("Email me notifications that stay unread", ".digests label")
         page.until(wants_mail)
         look(page, "page-settings-phone")
 
+        page.go("#/settings/profile")
         page.click("Change address…")
         page.fill("email", "other@example.org")
         page.fill("password", "a typing error\n")
@@ -155,7 +156,7 @@ def test_an_administrator_invites_by_address_and_sends_a_test_mail(boss, smtp):
         look(page, "page-admin-mail-delayed")
     with Browser(smtp.wait("ben@example.org").link("join")) as page:
         page.sign_up("ben")
-        page.go("#/settings")
+        page.go("#/settings/profile")
         page.sees("ben@example.org · Verified", ".email")
     assert len(smtp.to("ben@example.org")) == 1
 

@@ -129,12 +129,12 @@ def test_a_browser_subscribes_shows_opens_and_unsubscribes(ada, service):
         page.driver.refresh()
         offer(first)
         page.sign_in("ben")
-        page.go("/settings")
-        page.sees("No device gets push notifications yet.")
+        page.go("/settings/notifications")
+        page.sees("It gets no push notifications yet.")
         assert not is_subscribed()
         page.driver.execute_cdp_cmd("Browser.grantPermissions", {"origin": origin, "permissions": ["notifications"]})
         page.click("Turn on for this device")
-        page.sees("this device", ".push li")
+        page.sees("this device", ".push .device")
         page.find(".push li button", "Test").click()
         first.wait_for("Push notifications work")
         page.find(".push [name=push]").click()
@@ -192,16 +192,16 @@ def test_a_browser_subscribes_shows_opens_and_unsubscribes(ada, service):
         until(lambda: devices(ben))
 
         # A removed device stays removed.
-        page.sees("this device", ".push li")
+        page.sees("this device", ".push .device")
         page.find(".push li button", "Remove").click()
         until(lambda: not devices(ben) and not is_subscribed())
         page.driver.refresh()
         page.sees("No device gets push notifications yet.")
         page.click("Turn on for this device")
-        page.sees("this device", ".push li")
+        page.sees("this device", ".push .device")
 
-        page.go("/people/me")
-        page.click("Sign out", "dialog button")
+        page.find(".self").click()
+        page.click("Sign out", ".menu button")
         page.find(".door")
         assert not devices(ben) and not is_subscribed() and not shown()
         tools.stack.close()
@@ -218,7 +218,7 @@ def test_safari_on_an_iphone_is_told_to_install_the_app(ada):
         page.sign_in("ada")
         page.go("/settings")
         page.sees("Add to Home Screen", ".push")
-        assert not page.find(".push .controls button").is_displayed()
+        assert not page.find(".push .secondary").is_displayed()
         assert page.driver.execute_cdp_cmd("Page.getAppManifest", {})["errors"] == []
         assert page.driver.execute_cdp_cmd("Page.getInstallabilityErrors", {})["installabilityErrors"] == []
 

@@ -102,7 +102,7 @@ def secret(path, text):
 
 def test_a_person_signs_in_at_a_real_provider_and_returns_to_their_link(boss, page):
     boss.real.add_user("grace", name="Grace Hopper", email="grace@example.org")
-    page.driver.get(boss.url + "/#/settings")
+    page.driver.get(boss.url + "/#/settings/security")
     page.driver.refresh()
     page.find("a.provider")
     inspect(page, "buttons")
@@ -111,10 +111,11 @@ def test_a_person_signs_in_at_a_real_provider_and_returns_to_their_link(boss, pa
     page.find("#password").send_keys(glewlwyd.PASSWORD + "\n")
     page.click("Continue")
     page.sees("Your only way to sign in", ".identities li")
-    assert page.driver.current_url == boss.url + "/#/settings"
-    page.sees("grace@example.org", ".email")
-    page.until(lambda: not page.all("[name=current_password]"), "no password is asked for")
+    assert page.driver.current_url == boss.url + "/#/settings/security"
+    page.until(lambda: not page.all("section.password"), "no password is asked for")
     inspect(page, "linked")
+    page.go("#/settings/profile")
+    page.sees("grace@example.org", ".email")
     page.driver.refresh()
     signed_in_as(page, "grace")
 
@@ -182,7 +183,7 @@ def test_the_owner_of_a_local_account_links_it_and_unlinks_it(boss, page):
     sign_out(page)
     page.click("Sign in with Acme")
     page.find(".perch[data-state=live]")
-    page.go("#/settings")
+    page.go("#/settings/security")
     page.click("Unlink Acme")
     page.click("Unlink", "dialog button")
     page.find(".identities [aria-label='Link Acme']")
@@ -232,7 +233,7 @@ def test_a_directory_uses_the_password_form_and_can_be_linked(boss, page):
     sign_out(page)
     local = register(boss.node, unique("eva"))
     page.sign_in(local.name)
-    page.go("#/settings")
+    page.go("#/settings/security")
     page.click("Link Directory")
     page.fill("provider_username", other)
     page.fill("provider_password", "not this one\n")
@@ -298,7 +299,7 @@ def test_a_workspace_without_passwords_never_asks_for_one(boss, page, tmp_path):
         url = f"http://localhost:{cluster.nodes[0].http_port}"
         ok(cluster.admin.put("/v1/admin/settings", {"public_url": url, "password_login": "admins"}))
         next_at_acme(boss)
-        page.driver.get(url + "/#/settings")
+        page.driver.get(url + "/#/settings/profile")
         page.sees("Sign in as an administrator")
         assert not page.all("[name=password]")
         inspect(page, "providers-only")
@@ -307,6 +308,7 @@ def test_a_workspace_without_passwords_never_asks_for_one(boss, page, tmp_path):
         page.fill("email", "ada@example.org\n")
         assert mailbox.wait("ada@example.org").link("verify")
         page.until(lambda: not page.all("dialog"))
+        page.go("#/settings/security")
         page.execute_script(DEMAND_A_RECENT_SIGN_IN)
         page.click("Set up", ".factors button")
         page.sees("sign in again", "dialog")

@@ -635,15 +635,16 @@ def test_without_a_node_a_link_is_not_called_wrong_and_signing_out_warns_of_unse
         room, other = ada.channel(), register(node, "sam").channel()
         with Browser(node.http) as page:
             page.sign_in("ada")
-            page.go("#/people/me")  # Loads the dialog's modules.
-            page.click("Close", "dialog button")
+            page.find(".self").click()  # Loads the menu's modules.
+            page.find(".menu")
+            page.type(Keys.ESCAPE)
             enter(page, room)
             node.kill()
             press(page, "waiting", ENTER)
             page.sees("waiting", ".letters")
             page.go(f"#/c/{other['id']}")
             page.sees("could not be loaded", "main")
-            page.go("#/people/me")
+            page.find(".self").click()
             page.click("Sign out")
             page.sees("have not been sent", "dialog")
             page.click("Cancel")

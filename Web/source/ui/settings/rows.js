@@ -114,6 +114,7 @@ export function setting({ source = {}, read, store, ...parts }) {
   control.addEventListener("change", () => {
     if (control.type === "text" && edited !== control) return // It was saved when the tab was hidden.
     if (edited === control) edited = null
+    /** @type {any} */
     const value = Reflect.get(control, property)
     unsaved += 1
     saving = saving.then(() => save(value))

@@ -17,7 +17,7 @@ export function sessionsSection() {
       act: () => remove("/auth/sessions").then(() => list.reload()),
     })
   return element(
-    "section.devices",
+    "section.sessions",
     {},
     element(
       "header",

@@ -16,11 +16,11 @@ import { newReminder } from "../scheduling/scheduling.js"
 import { go } from "../shell/route.js"
 import { say } from "../widgets/notice.js"
 
-/** @import { Channel } from "../../state/channel.js" */
+/** @typedef {import("../../state/channel.js").Channel & import("../../../types/api.js").Channel} Channel */
 
 const texts = phrases.builtIn
 
-/** @type {Record<string, (words: string, channel: Channel & { id: string, topic: string }) => unknown>} */
+/** @type {Record<string, (words: string, channel: Channel) => unknown>} */
 const handlers = { dm, leave, me, remind, status, topic }
 
 /**
@@ -53,7 +53,7 @@ function status(words) {
 
 /**
  * @param {string} words
- * @param {Channel & { id: string, topic: string }} channel
+ * @param {Channel} channel
  */
 async function topic(words, { id, isDirect, topic: before }) {
   if (isDirect) throw new Error(texts.topicInChannels)
