@@ -135,7 +135,7 @@ def test_a_draft_in_a_thread_is_found_again(quiet_scene):
     page.find(".thread textarea").send_keys("half a reply")
     page.go("#/drafts")
     page.click("Discard", ".drafts button")
-    page.sees("You have no drafts")
+    page.sees("Nothing is waiting")
     page.click("Undo")
     page.click("Continue")
     page.until(lambda: page.find(".thread textarea").get_property("value") == "half a reply")

@@ -26,12 +26,12 @@ export class ChannelReading {
     if (this.#isDestination) reopen(channel.id)
   }
 
-  /** Beside a list, only a direct conversation that is unread in its own right is what the user came for. */
+  /** Beside a list, the user came for one message. Only a row of the Inbox stands for a whole direct conversation. */
   get #isDestination() {
     const { id, isDirect } = this.channel
     const { open, page } = route
     if (!open) return route.channelId === id
-    return open.channelId === id && !open.threadSeq && isDirect && ["inbox", "unreads"].includes(page)
+    return open.channelId === id && !open.threadSeq && isDirect && page === "inbox"
   }
 
   /** True while the list may be drawn, but is not what the user reads. */

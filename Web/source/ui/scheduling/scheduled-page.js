@@ -8,9 +8,12 @@ import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
 import { backButton } from "../shell/back-button.js"
 import { confirm } from "../widgets/confirm.js"
-import { element, named } from "../widgets/element.js"
+import { element, iconButton, named } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
+import { icon } from "../widgets/icons.js"
 import { say } from "../widgets/notice.js"
 import { plainLine, plainText } from "../text/rich-text.js"
+import { openNewMessage } from "../shell/later.js"
 import { addressOf } from "../shell/route.js"
 import { changeScheduled, newReminder } from "./scheduling.js"
 import { fullTime } from "../widgets/times.js"
@@ -38,6 +41,11 @@ export function scheduledPage() {
       messages,
       element("h2", {}, phrases.reminders),
       reminders,
+      emptyState({
+        title: phrases.nothingUnsent,
+        text: phrases.nothingUnsentAbout,
+        action: { text: phrases.newMessage, act: () => openNewMessage() },
+      }),
     ),
   )
 }
@@ -65,8 +73,12 @@ function draftRow({ channelId, threadId, text }) {
     "li",
     {},
     element("div.what", {}, placeLink(href, channelId, threadId), words(text)),
-    element("a.secondary", { href }, phrases.continueDraft),
-    button(phrases.discard, discard),
+    element(
+      "a.icon-button",
+      { href, "aria-label": phrases.continueDraft, title: phrases.continueDraft },
+      icon("pencil"),
+    ),
+    iconButton("trash", phrases.discard, discard),
   )
 }
 
@@ -81,7 +93,7 @@ function waitingList(path, empty, partsOf) {
         // It may have been sent meanwhile, so the list is read again after an error too.
         act: () => remove(`${path}/${item.id}`).finally(() => list.reload()),
       })
-    const made = element("li", {}, partsOf(item, list.reload), button(phrases.discard, discard))
+    const made = element("li", {}, partsOf(item, list.reload), iconButton("trash", phrases.discard, discard))
     // The server needs up to two seconds. Timers overflow after 24 days.
     const wait = new Date(item.send_at ?? item.at) - Date.now() + 3_000
     if (wait > 0 && wait < 2 ** 31) setTimeout(() => made.isConnected && list.reload(), wait)
@@ -90,7 +102,6 @@ function waitingList(path, empty, partsOf) {
   return list
 }
 
-const button = (text, onclick) => element("button.secondary", { type: "button", onclick }, text)
 const time = (at) => element("time", { datetime: at }, fullTime(at))
 const signOf = (id) => channels.get(id)?.sign ?? phrases.anotherChannel
 const placeLink = (href, channelId, threadId) =>
@@ -109,7 +120,7 @@ function messageParts(message, reload) {
       files.map(({ name }) => element("p", {}, named(name))),
       element("p.quiet", {}, time(send_at)),
     ),
-    button(phrases.askToChange, () => changeScheduled(message, reload)),
+    iconButton("pencil", phrases.askToChange, () => changeScheduled(message, reload)),
   ]
 }
 

@@ -11,6 +11,7 @@ import { channelLabel } from "../people/signed.js"
 import { ThreadPanel } from "../threads/thread-panel.js"
 import { element, iconButton } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
+import { icon } from "../widgets/icons.js"
 import { typeAhead } from "../widgets/type-ahead.js"
 import { isTouch } from "../writing/writing.js"
 import { beside, catchUp, go, isFromList, replaceWith, route } from "./route.js"
@@ -123,7 +124,7 @@ export class Detail {
   #conversation(channel) {
     /** @type {any} */
     const made = channelPage(channel, { tag: "section" })
-    const link = this.#replaceHead(made, [channelSign(channel), ...channelLabel(channel)])
+    const link = this.#replaceHead(made, [channelSign(channel), element("span.label", {}, channelLabel(channel))])
     const seek = () => (route.open?.seq ? made.list.seek(route.open.seq) : made.list.toFirstNew())
     return { element: made, link, seek, start: () => made.list.open(route.open?.seq) }
   }
@@ -147,8 +148,12 @@ export class Detail {
    * @param {HTMLElement[]} tools
    */
   #replaceHead(part, title, topic = element("p.topic"), ...tools) {
-    const link = element("a.secondary.open-place", { href: `#/c/${this.#path}` }, phrases.openInChannel)
-    part.querySelector(":scope > .head")?.replaceWith(this.#head(element("h2", {}, title), topic, ...tools, link))
+    const link = element(
+      "a.icon-button",
+      { href: `#/c/${this.#path}`, "aria-label": phrases.openInChannel, title: phrases.openInChannel },
+      icon("openOut"),
+    )
+    part.querySelector(":scope > .head")?.replaceWith(this.#head(element("h1", {}, title), topic, ...tools, link))
     return link
   }
 

@@ -56,8 +56,8 @@ export class UnreadGroup {
         this.#count,
         iconButton("reply", phrases.reply, reply, { "aria-keyshortcuts": "R" }),
         element(
-          "button.secondary",
-          { type: "button", onclick: markRead, "aria-keyshortcuts": "Escape" },
+          "button.secondary.with-icon",
+          { type: "button", onclick: markRead, "aria-label": phrases.markAsRead, "aria-keyshortcuts": "Escape" },
           icon("check"),
           element("span", {}, phrases.markAsRead),
         ),
@@ -82,7 +82,7 @@ export class UnreadGroup {
     const { channel } = this
     if (channel.unread === 0) return // The page removes it.
     const { messages, missing, isComplete } = this.#collect()
-    this.link.replaceChildren(channelSign(channel), ...channelLabel(channel))
+    this.link.replaceChildren(channelSign(channel), element("span.label", {}, channelLabel(channel)))
     this.#count.textContent = phrases.newCount(channel.unread)
     this.#calls.hidden = channel.isDirect || !channel.calls
     this.#calls.textContent = phrases.mentionCount(channel.calls)

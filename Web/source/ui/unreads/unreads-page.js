@@ -36,13 +36,16 @@ class Unreads {
   #current
   /** The channel that an undo is about to bring back. */
   #returning = null
+  /** @type {EventTarget | null} */
+  #focused = null
   #list = element("div.unread-groups")
   #end = element("div.unreads-end")
   #total = element("span.quiet.total")
   #readAll = element(
-    "button.secondary",
-    { type: "button", onclick: markAllAsRead, "aria-keyshortcuts": "Shift+Escape" },
-    phrases.markAllRead,
+    "button.secondary.with-icon",
+    { type: "button", onclick: markAllAsRead, "aria-label": phrases.markAllRead, "aria-keyshortcuts": "Shift+Escape" },
+    icon("checkAll"),
+    element("span", {}, phrases.markAllRead),
   )
   /** @type {HTMLElement} */
   #scroller = element(
@@ -66,11 +69,11 @@ class Unreads {
     /** @type {HTMLElement} */
     const pane = listPane(phrases.unreads, [this.#total, this.#readAll], this.#scroller, this.#hints)
     this.element = element("main.list-detail.unreads", { "aria-label": phrases.unreads }, pane)
-    const toList = () => (this.#current?.link ?? this.#scroller).focus({ preventScroll: true })
-    this.#detail = new Detail(this.element, { toList })
+    this.#detail = new Detail(this.element, { toList: () => this.#returnFocus() })
     this.element.append(this.#detail.element)
     pane.addEventListener("keydown", (event) => this.#press(event))
     this.#scroller.addEventListener("focusin", ({ target }) => {
+      this.#focused = target
       this.#choose(this.#all.find(({ section }) => target instanceof Node && section.contains(target)) ?? this.#current)
     })
     this.#scroller.addEventListener("scroll", () => this.#scrolled(), { passive: true })
@@ -162,6 +165,12 @@ class Unreads {
     group?.section.scrollIntoView({ block: "start" })
     const target = group?.link ?? this.#end.querySelector("a") ?? this.#scroller
     target.focus({ preventScroll: true })
+  }
+
+  #returnFocus() {
+    const row = this.#focused
+    if (row instanceof HTMLElement && row.isConnected && row.matches(".message")) reach(row)
+    else (this.#current?.link ?? this.#scroller).focus({ preventScroll: true })
   }
 
   /** Esc must never mark a conversation that has been scrolled out of sight. */
