@@ -599,6 +599,8 @@ export default {
   noDrafts: "Du hast keine Entwürfe. Was du schreibst und nicht sendest, wartet hier.",
   continueDraft: "Weiterschreiben",
   draftDiscarded: "Entwurf verworfen",
+  nothingUnsent: "Nichts wartet",
+  nothingUnsentAbout: "Deine Entwürfe, geplanten Nachrichten und Erinnerungen erscheinen hier.",
   noScheduled: "Keine Nachrichten geplant. Schreibe eine und wähle die Uhr daneben.",
   reminders: "Erinnerungen",
   newReminder: "Neue Erinnerung",

@@ -308,6 +308,8 @@ export default {
   noDrafts: "You have no drafts. What you write and do not send waits here.",
   continueDraft: "Continue",
   draftDiscarded: "Draft discarded",
+  nothingUnsent: "Nothing is waiting",
+  nothingUnsentAbout: "Your drafts, scheduled messages and reminders appear here.",
   noScheduled: "No messages are scheduled. Write one, then choose the clock beside it.",
   reminders: "Reminders",
   newReminder: "New reminder",

@@ -578,6 +578,8 @@ export default {
   noDrafts: "下書きはありません。書きかけのメッセージはここに残ります。",
   continueDraft: "続きを書く",
   draftDiscarded: "下書きを破棄しました",
+  nothingUnsent: "待機中のものはありません",
+  nothingUnsentAbout: "下書き、送信予約、リマインダーがここに表示されます。",
   noScheduled: "予約したメッセージはありません。メッセージを入力して、横の時計を選んでください。",
   reminders: "リマインダー",
   newReminder: "新しいリマインダー",
