@@ -48,7 +48,7 @@ def picture_of_readme(folder):
             page.driver.get(cluster.nodes[1].http)
             page.sign_in("ada")
             page.sees("Northwind", ".channel .message")
-            page.find(".brand strong").click()  # The pointer leaves the messages.
+            page.find(".brand").click()  # The pointer leaves the messages.
             time.sleep(2)   # until faces, pictures, presence and the caret are where they stay
             page.picture(folder / "page.png")
 

@@ -130,6 +130,15 @@ class Sections {
     })
   }
 
+  /** Whether this browser hides the conversations that are read. */
+  get isUnreadOnly() {
+    return Boolean(this.#saved.isUnreadOnly)
+  }
+
+  toggleUnreadOnly() {
+    this.#update((saved) => (saved.isUnreadOnly = !saved.isUnreadOnly))
+  }
+
   #change(change) {
     this.#update((saved) => saved.pending.push(withKey(change)))
     this.#send()

@@ -1,6 +1,6 @@
-// On a phone, the way back to the sidebar. Its badge counts what is unread there.
+// On a phone, the way back to the sidebar or to the list that led here. Its badge counts what is unread elsewhere.
 
-import { watch } from "../../state/changes.js"
+import { listen, watch } from "../../state/changes.js"
 import { channels, counts } from "../../state/channel.js"
 import { inbox, inboxCalls } from "../../state/inbox.js"
 import { phrases } from "../../phrases.js"
@@ -8,8 +8,36 @@ import { upTo99 } from "../sidebar/channel-rows.js"
 import { element, iconButton } from "../widgets/element.js"
 import { go, route } from "./route.js"
 
+// Each history entry notes the one before it, so that this button and the system's back gesture take the same way.
+let here = { hash: location.hash, cameFrom: history.state?.cameFrom ?? null }
+
+function noteEntry(cameFrom) {
+  if (history.state?.cameFrom === undefined) history.replaceState({ ...history.state, cameFrom }, "")
+  here = { hash: location.hash, cameFrom: history.state.cameFrom }
+}
+
+addEventListener("popstate", () => noteEntry(here.hash))
+listen((thing) => thing === route && noteEntry(here.cameFrom)) // `replaceWith` keeps the entry, but not its state.
+
+// In the installed app, Back from a notification's conversation leads to the sidebar, and does not leave the app.
+if (route.channelId && history.length === 1 && matchMedia("(display-mode: standalone) and (width < 48rem)").matches) {
+  const { state } = history
+  history.replaceState({ cameFrom: null }, "", "#/")
+  history.pushState({ ...state, cameFrom: "#/" }, "", here.hash)
+}
+noteEntry(null)
+
+const isAbove = (hash) =>
+  /^(#\/?)?$/.test(hash) ||
+  (route.channelId && /^#\/(inbox|unreads|threads|saved|drafts|search|browse|directory)\b/.test(hash))
+
+function goBack() {
+  if (here.cameFrom !== null && isAbove(here.cameFrom)) history.back()
+  else go("")
+}
+
 export function backButton() {
-  const button = iconButton("back", phrases.back, () => go(""), { class: "icon-button back" })
+  const button = iconButton("back", phrases.back, goBack, { class: "icon-button back" })
   const badge = button.appendChild(element("span.badge.calls", { "aria-hidden": "true" }))
   watch([counts, channels, inboxCalls], button, () => {
     const others = [...channels.values()].filter(({ id, archived_at }) => id !== route.channelId && !archived_at)

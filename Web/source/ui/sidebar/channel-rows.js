@@ -8,12 +8,13 @@ import { people, presence } from "../../state/people.js"
 import { numeral, phrases } from "../../phrases.js"
 import { channelSign } from "../channels/channel-sign.js"
 import { closeConversation } from "../channels/conversations.js"
-import { arrange, element, iconButton, named } from "../widgets/element.js"
+import { channelLabel } from "../people/signed.js"
+import { arrange, element, iconButton } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
 import { route } from "../shell/route.js"
 
 const atOnce = 40
-const rowHeight = 30
+const rowHeight = 26
 const whenIdle = globalThis.requestIdleCallback ?? ((work) => setTimeout(work, 50)) // Safari has none.
 
 export class ChannelRows {
@@ -28,7 +29,11 @@ export class ChannelRows {
   constructor(admits, compare) {
     this.admits = admits
     this.compare = compare
-    watch(route, this.element, () => this.#markHere())
+    watch(route, this.element, () => this.#markHere() || (this.#room < this.#order.length && this.#fill()))
+  }
+
+  get isEmpty() {
+    return this.#order.length === 0
   }
 
   draw() {
@@ -46,7 +51,9 @@ export class ChannelRows {
   }
 
   #fill() {
+    this.#room = Math.max(this.#room, this.#order.indexOf(channels.get(route.channelId)) + atOnce / 2)
     arrange(this.element, this.#order.slice(0, this.#room).map((channel) => this.#row(channel).item))
+    this.#markHere()
     if (this.#room >= this.#order.length || this.#isFilling) return
     this.#isFilling = true
     whenIdle(() => {
@@ -57,20 +64,26 @@ export class ChannelRows {
   }
 
   #row(channel) {
-    if (!this.#rows.has(channel)) {
-      this.#rows.set(channel, makeRow(channel))
-      if (channel.id === route.channelId) this.#markHere()
-    }
+    if (!this.#rows.has(channel)) this.#rows.set(channel, makeRow(channel))
     return this.#rows.get(channel)
   }
 
+  /** Returns the row of the open channel, if this list has it. */
   #markHere() {
     const link = this.#rows.get(channels.get(route.channelId))?.link
-    if (link === this.#here) return
+    if (link === this.#here) return link
     this.#here?.removeAttribute("aria-current")
     link?.setAttribute("aria-current", "page")
-    this.#here = link
+    if (link) requestAnimationFrame(() => reveal(link)) // The other sections are drawn by then.
+    return (this.#here = link)
   }
+}
+
+/** A row in view stays under the pointer. Any other goes to the middle, clear of the "More unread" pills. */
+function reveal(link) {
+  const box = link.closest(".places-scroller")?.getBoundingClientRect()
+  const { top, bottom } = link.getBoundingClientRect()
+  if (box && (top < box.top || bottom > box.bottom + 1)) link.scrollIntoView({ block: "center" })
 }
 
 function makeRow(channel) {
@@ -78,36 +91,38 @@ function makeRow(channel) {
   let shown = null
   const draw = () => {
     const { type, title, unread, muted, calls, others } = channel
-    const hasDraft = Boolean(drafts.of(channel.id))
+    const hasDraft = drafts.hasIn(channel.id)
     const faces = others.map((id) => [presence.status.get(id), people.get(id).avatar_url])
     const isDown = unavailable.has(channel.id)
-    const state = [type, title, unread, muted, calls, hasDraft, isDown, faces].join("\n")
+    const label = channel.isDirect ? element("span", {}, channelLabel(channel)).textContent : title
+    const isUnread = calls > 0 || (unread > 0 && !muted)
+    const state = [type, label, isUnread, muted, calls, hasDraft, isDown, faces].join("\n")
     if (state === shown) return // Most changes of a channel are none for its row.
     shown = state
-    link.classList.toggle("unread", unread > 0 && !muted)
+    link.classList.toggle("unread", isUnread)
     link.classList.toggle("unavailable", isDown)
     link.replaceChildren(
       channelSign(channel),
-      element("span.title", {}, named(title)),
-      hasDraft ? element("span.state.draft", { title: phrases.draft }, icon("pencil")) : "",
-      muted ? element("span.state", { title: phrases.muted }, icon("silent")) : "",
+      element(others.length === 1 ? "span.title.person" : "span.title", {}, channelLabel(channel)),
+      hasDraft ? element("span.state.draft", { title: phrases.draft }, icon("pencil"), unseen(phrases.draft)) : "",
+      muted ? element("span.state", { title: phrases.muted }, icon("silent"), unseen(phrases.muted)) : "",
       isDown ? element("span.state", { title: phrases.notAvailable }, icon("clock"), unseen(phrases.notAvailable)) : "",
-      badge(channel),
+      calls > 0 ? badge(channel) : isUnread ? unseen(phrases.unread) : "",
     )
   }
   watch(channel, link, draw)
   // Keyboards and phones close a conversation in its menu.
   const close = channel.isDirect &&
-    iconButton("close", phrases.closeConversation, () => closeConversation(channel), { tabindex: -1 })
+    iconButton("close", phrases.closeConversation, () => closeConversation(channel), {
+      tabindex: -1,
+      class: "icon-button close-row",
+    })
   return { item: element("li", {}, link, close), link, draw }
 }
 
-function badge({ calls, unread, muted, isDirect }) {
-  if (calls > 0) {
-    return element("span.badge.calls", {}, upTo99(calls), unseen(isDirect ? phrases.unread : phrases.mentions(calls)))
-  }
-  return unread > 0 && !muted ? element("span.badge", {}, upTo99(unread), unseen(phrases.unread)) : ""
-}
+/** Only what calls for the user has a number. Bold is enough for the rest. */
+const badge = ({ calls, isDirect }) =>
+  element("span.badge.calls", {}, upTo99(calls), unseen(isDirect ? phrases.unread : phrases.mentions(calls)))
 
 export const upTo99 = (count) => (count > 99 ? "99+" : numeral(count))
 export const unseen = (text) => element("span.unseen", {}, ` ${text}`)

@@ -1,5 +1,5 @@
 // Which node answers: a wire with a knot for each node, and a bird on one of them. When a node dies the bird goes to the
-// next.
+// next. The sidebar shows it only while the connection is not well.
 
 import { watch } from "../../state/changes.js"
 import { nodes } from "../../state/nodes.js"
@@ -8,13 +8,24 @@ import { phrases } from "../../phrases.js"
 import { element } from "../widgets/element.js"
 import { mark } from "../widgets/icons.js"
 
+const showDelay = 1_000 // Most connections are back sooner.
+const hideDelay = 2_000 // Time to see the bird land.
+
 export function perch() {
   const bird = mark()
   const knots = element("span.knots")
   const wire = element("span.wire", { "aria-hidden": "true" }, knots, bird)
   const words = element("span.words", { role: "status" })
   const made = element("div.perch", {}, wire, words)
+  let wasWell = true
+  let timer = null
   watch(connection, made, () => {
+    const isWell = connection.state === "live"
+    if (isWell !== wasWell) {
+      clearTimeout(timer)
+      timer = setTimeout(() => made.classList.toggle("troubled", !isWell), isWell ? hideDelay : showDelay)
+    }
+    wasWell = isWell
     const count = Math.max(nodes.members.length, 1)
     if (knots.childElementCount !== count) knots.replaceChildren(...Array.from({ length: count }, () => element("i")))
     made.dataset.state = connection.state

@@ -1,31 +1,64 @@
 // Arranging the sidebar.
 
 import { channels } from "../../state/channel.js"
+import { me } from "../../state/people.js"
 import { favorites, sections } from "../../state/sections.js"
 import { phrases } from "../../all-phrases.js"
+import { markAsRead } from "../messages/mark-read.js"
+import { go } from "../shell/route.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
 import { labelled, openForm } from "../widgets/form-dialog.js"
 import { openMenu } from "../widgets/popover.js"
 
-export function openOrderMenu(button) {
+export function openAddMenu(button, newChannel) {
+  openMenu(button, phrases.addChannels, [
+    { text: phrases.allChannels, icon: "compass", act: () => go("browse") },
+    me.role !== "guest" && { text: phrases.newChannel, icon: "plus", act: () => newChannel() },
+    newSectionItem(),
+  ])
+}
+
+export function openSectionMenu(anchor, { id, name, channels: members }) {
   const orders = { default: phrases.orderUsual, name: phrases.orderByName, activity: phrases.orderByActivity }
-  const items = Object.entries(orders).map(([order, text]) => ({
+  const sorting = Object.entries(orders).map(([order, text]) => ({
     text,
     isChosen: order === sections.order,
     act: () => sections.sortBy(order),
   }))
-  openMenu(button, phrases.sortSidebar, items)
-}
-
-export function openSectionMenu(button, id, name) {
-  openMenu(button, phrases.changeSection(name), [
-    { text: phrases.renameSection, act: () => askName(phrases.renameSection, name, (to) => sections.rename(id, to)) },
-    sections.own[0].id !== id && { text: phrases.moveUp, act: () => sections.shift(id, -1) },
-    sections.own.at(-1).id !== id && { text: phrases.moveDown, act: () => sections.shift(id, 1) },
-    { text: phrases.removeSection, isGrave: true, act: () => removeSection(id, name) },
+  const unread = members.filter((channel) => channel.unread > 0)
+  openMenu(anchor, phrases.changeSection(name), [
+    unread.length > 0 && { text: phrases.markAsRead, icon: "checkAll", act: () => markAsRead(unread) },
+    "-",
+    { text: phrases.sortSidebar, icon: "sort", items: sorting },
+    {
+      text: phrases.unreadConversationsOnly,
+      icon: "filter",
+      isChecked: sections.isUnreadOnly,
+      act: () => sections.toggleUnreadOnly(),
+    },
+    newSectionItem(),
+    ...(sections.own.some((each) => each.id === id) ? ownItems(id, name) : []),
   ])
 }
+
+const newSectionItem = (act = (name) => sections.add(name)) => ({
+  text: phrases.newSection,
+  icon: "folder",
+  act: () => askName(phrases.newSection, "", act),
+})
+
+const ownItems = (id, name) => [
+  "-",
+  {
+    text: phrases.renameSection,
+    icon: "pencil",
+    act: () => askName(phrases.renameSection, name, (to) => sections.rename(id, to)),
+  },
+  sections.own[0].id !== id && { text: phrases.moveUp, icon: "send", act: () => sections.shift(id, -1) },
+  sections.own.at(-1).id !== id && { text: phrases.moveDown, icon: "down", act: () => sections.shift(id, 1) },
+  { text: phrases.removeSection, icon: "trash", isGrave: true, act: () => removeSection(id, name) },
+]
 
 async function removeSection(id, name) {
   const isEmpty = ![...channels.values()].some((channel) => sections.of(channel) === id)
@@ -33,22 +66,25 @@ async function removeSection(id, name) {
   if (isEmpty || await confirm(question)) sections.remove(id)
 }
 
-export function openMoveMenu(button, channel) {
+/** The submenu of "Move to section". */
+export function moveItems(channel) {
   const homes = [
     { id: favorites, name: phrases.favorites },
     ...sections.own,
     { name: channel.isDirect ? phrases.directMessages : phrases.channels },
   ]
-  const intoNew = (name) => sections.put(channel, sections.add(name))
-  openMenu(button, phrases.moveToSection, [
+  return [
     ...homes.map(({ id, name }) => ({
       text: name,
       isChosen: id === sections.of(channel),
       act: () => sections.put(channel, id),
     })),
-    { text: phrases.newSection, act: () => askName(phrases.newSection, "", intoNew) },
-  ])
+    "-",
+    { ...newSectionItem((name) => sections.put(channel, sections.add(name))), icon: null },
+  ]
 }
+
+export const openMoveMenu = (button, channel) => openMenu(button, phrases.moveToSection, moveItems(channel))
 
 function askName(title, value, act) {
   const rules = { required: true, pattern: ".*\\S.*", maxlength: 64 }

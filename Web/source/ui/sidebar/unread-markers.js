@@ -1,7 +1,6 @@
-// Markers at the edges of the sidebar for unread conversations that are scrolled out of view.
+// Pills at the edges of the sidebar for unread conversations that are scrolled out of view.
 
 import { phrases } from "../../phrases.js"
-import { revealInSidebar } from "./direct-dock.js"
 import { element } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
 
@@ -10,25 +9,19 @@ const delay = 100 // Measuring forces a layout, so a burst of messages is measur
 /** Returns the scroller in a frame with both markers. A click scrolls to the nearest mention, or else unread row. */
 export function withUnreadMarkers(scroller) {
   const markers = ["above", "below"].map((side) => {
-    const reveal = () => {
-      const row = nearest(outOfView(scroller)[side], side)
-      if (row) revealInSidebar(row, "center")
-    }
+    const reveal = () => nearest(outOfView(scroller)[side], side)?.scrollIntoView({ block: "center" })
     const label = side === "above" ? phrases.unreadAbove : phrases.unreadBelow
-    const properties = { type: "button", hidden: true, onclick: reveal }
+    const properties = { type: "button", hidden: true, tabindex: -1, onclick: reveal }
     return { side, button: element(`button.more-unread.${side}`, properties, icon("down"), label) }
   })
   let timer = null
   const draw = () => {
     timer = null
     const rows = outOfView(scroller)
-    const { offsetTop, scrollTop } = scroller
     for (const { side, button } of markers) {
       button.hidden = !rows[side].length
       button.classList.toggle("urgent", rows[side].some(hasMention))
     }
-    // The upper marker takes its own space, and the rows stay where they are under the pointer.
-    if (scroller.offsetTop !== offsetTop) scroller.scrollTop = scrollTop + scroller.offsetTop - offsetTop
   }
   const drawSoon = () => (timer ??= setTimeout(draw, delay))
   scroller.addEventListener("scroll", drawSoon, { passive: true })
@@ -48,14 +41,11 @@ function outOfView(scroller) {
   const found = { above: [], below: [] }
   const { top, bottom, height } = scroller.getBoundingClientRect()
   if (!height) return found
-  const dock = scroller.querySelector(".direct-section")
-  const dockTop = Math.min(dock.getBoundingClientRect().top, bottom)
-  for (const badge of scroller.querySelectorAll("a[href^='#/c/'] > .badge")) {
-    const row = badge.parentElement
+  for (const row of scroller.querySelectorAll("a.unread")) {
     const box = row.getBoundingClientRect()
     const middle = box.top + box.height / 2
     if (middle < top) found.above.push(row)
-    else if (middle > (dock.contains(row) ? bottom : dockTop)) found.below.push(row)
+    else if (middle > bottom) found.below.push(row)
   }
   return found
 }

@@ -1,39 +1,34 @@
-// The sidebar's parts that belong to the workspace: its name, the settings, and an administrator's first steps.
+// The sidebar's parts that belong to the workspace: its name with its menu, and the way back to an unfinished set-up.
 
 import { about, workspaceName } from "../../state/about.js"
 import { watch } from "../../state/changes.js"
-import { me, people } from "../../state/people.js"
+import { people } from "../../state/people.js"
+import { openReports } from "../../state/reports.js"
 import { phrases } from "../../phrases.js"
+import { canSetUp } from "../shell/landing.js"
+import { openWorkspaceMenu } from "../shell/later.js"
+import { workspaceIcon } from "../shell/workspace-icon.js"
 import { element, named } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
-import { canSetUp } from "../shell/landing.js"
-import { openInviteDialog } from "../shell/later.js"
+import { unseen, upTo99 } from "./channel-rows.js"
 
 export function workspaceHeading() {
-  const heading = element("strong.title", { role: "heading", "aria-level": 1 })
-  watch(about, heading, () => heading.replaceChildren(named(workspaceName())))
-  return heading
+  const name = element("strong.title")
+  const badge = element("span.badge.reports")
+  const properties = { type: "button", "aria-haspopup": "menu", onclick: () => openWorkspaceMenu(button) }
+  const button = element("button.workspace", properties, workspaceIcon(), name, icon("expand"), badge)
+  watch(about, name, () => name.replaceChildren(named(workspaceName())))
+  watch(openReports, badge, () => {
+    const { count } = openReports
+    badge.hidden = count === 0
+    badge.replaceChildren(...(count ? [upTo99(count), unseen(phrases.reportsWaiting(count))] : []))
+  })
+  return element("div", { role: "heading", "aria-level": 1 }, button)
 }
 
-export const settingsLink = () =>
-  element(
-    "a.icon-button",
-    { href: "#/settings", "aria-label": phrases.settings, title: phrases.settings },
-    icon("gear"),
-  )
-
-export function firstSteps() {
-  const row = (drawing, text, properties) =>
-    element("li", {}, element("a", properties, icon(drawing), element("span.title", {}, text)))
-  const onclick = (event) => {
-    event.preventDefault()
-    openInviteDialog()
-  }
-  const invite = row("plus", phrases.invitePeople, { href: "#/admin/invites", "aria-haspopup": "dialog", onclick })
-  const setUp = row("pencil", phrases.setUpWorkspace, { href: "#/setup" })
-  watch([about, people], invite, () => {
-    invite.hidden = me.role !== "admin"
-    setUp.hidden = !canSetUp()
-  })
-  return [invite, setUp]
+export function setUpLink() {
+  const link = element("a", { href: "#/setup" }, icon("sliders"), element("span.title", {}, phrases.setUpWorkspace))
+  const made = element("ul.places", {}, element("li", {}, link))
+  watch([about, people], made, () => (made.hidden = !canSetUp()))
+  return made
 }

@@ -14,7 +14,7 @@ function position() {
 }
 
 export function closeOnBack(dialog) {
-  if (location.hash.startsWith("#/people/")) return // A profile has an entry of its own.
+  if (location.hash.startsWith("#/people/") && dialog.matches(".profile")) return // It has an entry of its own.
   dialogs.add(dialog)
   for (const type of ["close", "toggle"]) dialog.addEventListener(type, () => isOpen(dialog) || dialogs.delete(dialog))
   addEntry()

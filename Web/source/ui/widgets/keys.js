@@ -36,7 +36,8 @@ export function keyOf({ key = "", code = "" }) {
 export const hasCommand = (event) => (isMac ? event.metaKey : event.ctrlKey && !event.getModifierState("AltGraph"))
 
 /**
- * "Ctrl K" is "⌘ K" on a Mac.
+ * "Ctrl K" is "⌘ K" on a Mac. "Control" is the Ctrl key there too.
  * @param {string} keys
  */
-export const keysText = (keys) => (isMac ? keys.replace("Ctrl", "⌘").replace("Alt", "⌥") : keys)
+export const keysText = (keys) =>
+  isMac ? keys.replace("Ctrl", "⌘").replace("Alt", "⌥").replace("Control", "⌃") : keys.replace("Control", "Ctrl")

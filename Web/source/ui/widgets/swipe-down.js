@@ -6,14 +6,16 @@ const closingDistance = 80
 /**
  * @param {HTMLElement} sheet
  * @param {() => unknown} close
+ * @param {Element} handle Where the finger must begin.
  */
-export function closeOnSwipe(sheet, close) {
+export function closeOnSwipe(sheet, close, handle = sheet) {
   /** @type {number | null} */
   let start = null
   let distance = 0
   sheet.addEventListener("touchstart", (event) => {
-    const isScrolled = event.composedPath().some((part) => part instanceof Element && part.scrollTop > 0)
-    start = isScrolled || event.touches.length > 1 ? null : event.touches[0].clientY
+    const path = event.composedPath()
+    const isScrolled = path.some((part) => part instanceof Element && part.scrollTop > 0)
+    start = isScrolled || !path.includes(handle) || event.touches.length > 1 ? null : event.touches[0].clientY
     distance = 0
   }, { passive: true })
   sheet.addEventListener("touchmove", ({ touches }) => {
