@@ -111,9 +111,18 @@ export default {
 
   // The sidebar
   channelsAndPeople: "Channels and people",
+  reportsWaiting: (number) => form(number, { one: "open report", other: "open reports" }),
+  mainViews: "Main views",
+  homeTab: "Home",
+  addChannels: "Add channels",
+  unreadDirectMessages: "New direct messages",
+  showAllConversations: "Show all conversations",
+  unreadConversationsOnly: "Show unread only",
+  threadWidth: "Width of the thread",
+  sidebarWidth: "Width of the sidebar",
+  search: "Search",
   newMessage: "New message",
   newConversation: "New conversation",
-  jumpToPlace: "Jump to…",
   inbox: "Inbox",
   threads: "Threads",
   channels: "Channels",
@@ -305,7 +314,6 @@ export default {
   commandNotScheduled: "A command cannot be sent later.",
 
   // Sections of the sidebar
-  sortSidebar: "Sort the sidebar",
   changeSection: (name) => `Change section ${name}`,
 
   // Files

@@ -529,181 +529,181 @@ static const unsigned char file_174[] = {
 #embed "../../../Web/source/ui/messages/go-to-date.js"
 };
 static const unsigned char file_175[] = {
-#embed "../../../Web/source/ui/messages/mark-read.js"
-};
-static const unsigned char file_176[] = {
 #embed "../../../Web/source/ui/messages/message-actions.js"
 };
-static const unsigned char file_177[] = {
+static const unsigned char file_176[] = {
 #embed "../../../Web/source/ui/messages/message-list.js"
 };
-static const unsigned char file_178[] = {
+static const unsigned char file_177[] = {
 #embed "../../../Web/source/ui/messages/message-menu.js"
 };
-static const unsigned char file_179[] = {
+static const unsigned char file_178[] = {
 #embed "../../../Web/source/ui/messages/message-row.js"
 };
-static const unsigned char file_180[] = {
+static const unsigned char file_179[] = {
 #embed "../../../Web/source/ui/messages/message-tools.js"
 };
-static const unsigned char file_181[] = {
+static const unsigned char file_180[] = {
 #embed "../../../Web/source/ui/messages/notes.js"
 };
-static const unsigned char file_182[] = {
+static const unsigned char file_181[] = {
 #embed "../../../Web/source/ui/messages/rows.js"
 };
-static const unsigned char file_183[] = {
+static const unsigned char file_182[] = {
 #embed "../../../Web/source/ui/messages/saved-page.js"
 };
-static const unsigned char file_184[] = {
+static const unsigned char file_183[] = {
 #embed "../../../Web/source/ui/messages/sheets.js"
 };
-static const unsigned char file_185[] = {
+static const unsigned char file_184[] = {
 #embed "../../../Web/source/ui/messages/unread-bar.js"
 };
-static const unsigned char file_186[] = {
+static const unsigned char file_185[] = {
 #embed "../../../Web/source/ui/notifications/alert-turn.js"
 };
-static const unsigned char file_187[] = {
+static const unsigned char file_186[] = {
 #embed "../../../Web/source/ui/notifications/alerts.js"
 };
-static const unsigned char file_188[] = {
+static const unsigned char file_187[] = {
 #embed "../../../Web/source/ui/notifications/channel-notifications.js"
 };
-static const unsigned char file_189[] = {
+static const unsigned char file_188[] = {
 #embed "../../../Web/source/ui/notifications/chime.js"
 };
-static const unsigned char file_190[] = {
+static const unsigned char file_189[] = {
 #embed "../../../Web/source/ui/notifications/inbox-page.js"
 };
-static const unsigned char file_191[] = {
+static const unsigned char file_190[] = {
 #embed "../../../Web/source/ui/notifications/keywords.js"
 };
-static const unsigned char file_192[] = {
+static const unsigned char file_191[] = {
 #embed "../../../Web/source/ui/notifications/pause.js"
 };
-static const unsigned char file_193[] = {
+static const unsigned char file_192[] = {
 #embed "../../../Web/source/ui/notifications/push-start.js"
 };
-static const unsigned char file_194[] = {
+static const unsigned char file_193[] = {
 #embed "../../../Web/source/ui/notifications/push.js"
 };
-static const unsigned char file_195[] = {
+static const unsigned char file_194[] = {
 #embed "../../../Web/source/ui/notifications/reactions.js"
 };
-static const unsigned char file_196[] = {
+static const unsigned char file_195[] = {
 #embed "../../../Web/source/ui/people/avatar.js"
 };
-static const unsigned char file_197[] = {
+static const unsigned char file_196[] = {
 #embed "../../../Web/source/ui/people/groups-page.js"
 };
-static const unsigned char file_198[] = {
+static const unsigned char file_197[] = {
 #embed "../../../Web/source/ui/people/own-status.js"
 };
-static const unsigned char file_199[] = {
+static const unsigned char file_198[] = {
 #embed "../../../Web/source/ui/people/people-frame.js"
 };
-static const unsigned char file_200[] = {
+static const unsigned char file_199[] = {
 #embed "../../../Web/source/ui/people/people-page.js"
 };
-static const unsigned char file_201[] = {
+static const unsigned char file_200[] = {
 #embed "../../../Web/source/ui/people/people-picker.js"
 };
-static const unsigned char file_202[] = {
+static const unsigned char file_201[] = {
 #embed "../../../Web/source/ui/people/person-facts.js"
 };
-static const unsigned char file_203[] = {
+static const unsigned char file_202[] = {
 #embed "../../../Web/source/ui/people/profile.js"
 };
-static const unsigned char file_204[] = {
+static const unsigned char file_203[] = {
 #embed "../../../Web/source/ui/people/signed.js"
 };
-static const unsigned char file_205[] = {
+static const unsigned char file_204[] = {
 #embed "../../../Web/source/ui/people/status.js"
 };
-static const unsigned char file_206[] = {
+static const unsigned char file_205[] = {
 #embed "../../../Web/source/ui/people/user-menu.js"
 };
-static const unsigned char file_207[] = {
+static const unsigned char file_206[] = {
 #embed "../../../Web/source/ui/scheduling/moments.js"
 };
-static const unsigned char file_208[] = {
+static const unsigned char file_207[] = {
 #embed "../../../Web/source/ui/scheduling/scheduled-page.js"
 };
-static const unsigned char file_209[] = {
+static const unsigned char file_208[] = {
 #embed "../../../Web/source/ui/scheduling/scheduling.js"
 };
-static const unsigned char file_210[] = {
+static const unsigned char file_209[] = {
 #embed "../../../Web/source/ui/search/search-keys.js"
 };
-static const unsigned char file_211[] = {
+static const unsigned char file_210[] = {
 #embed "../../../Web/source/ui/search/search-page.js"
 };
-static const unsigned char file_212[] = {
+static const unsigned char file_211[] = {
 #embed "../../../Web/source/ui/search/search-query.js"
 };
-static const unsigned char file_213[] = {
+static const unsigned char file_212[] = {
 #embed "../../../Web/source/ui/settings/alerts.js"
 };
-static const unsigned char file_214[] = {
+static const unsigned char file_213[] = {
 #embed "../../../Web/source/ui/settings/appearance.js"
 };
-static const unsigned char file_215[] = {
+static const unsigned char file_214[] = {
 #embed "../../../Web/source/ui/settings/devices.js"
 };
-static const unsigned char file_216[] = {
+static const unsigned char file_215[] = {
 #embed "../../../Web/source/ui/settings/email.js"
 };
-static const unsigned char file_217[] = {
+static const unsigned char file_216[] = {
 #embed "../../../Web/source/ui/settings/messages.js"
 };
-static const unsigned char file_218[] = {
+static const unsigned char file_217[] = {
 #embed "../../../Web/source/ui/settings/notifications.js"
 };
-static const unsigned char file_219[] = {
+static const unsigned char file_218[] = {
 #embed "../../../Web/source/ui/settings/password.js"
 };
-static const unsigned char file_220[] = {
+static const unsigned char file_219[] = {
 #embed "../../../Web/source/ui/settings/profile.js"
 };
-static const unsigned char file_221[] = {
+static const unsigned char file_220[] = {
 #embed "../../../Web/source/ui/settings/rows.js"
 };
-static const unsigned char file_222[] = {
+static const unsigned char file_221[] = {
 #embed "../../../Web/source/ui/settings/sessions.js"
 };
-static const unsigned char file_223[] = {
+static const unsigned char file_222[] = {
 #embed "../../../Web/source/ui/settings/settings-page.js"
 };
-static const unsigned char file_224[] = {
+static const unsigned char file_223[] = {
 #embed "../../../Web/source/ui/shell/back-button.js"
 };
-static const unsigned char file_225[] = {
+static const unsigned char file_224[] = {
 #embed "../../../Web/source/ui/shell/detail.js"
 };
-static const unsigned char file_226[] = {
+static const unsigned char file_225[] = {
 #embed "../../../Web/source/ui/shell/frame.js"
 };
-static const unsigned char file_227[] = {
+static const unsigned char file_226[] = {
 #embed "../../../Web/source/ui/shell/install.js"
 };
-static const unsigned char file_228[] = {
+static const unsigned char file_227[] = {
 #embed "../../../Web/source/ui/shell/key-map.js"
 };
-static const unsigned char file_229[] = {
+static const unsigned char file_228[] = {
 #embed "../../../Web/source/ui/shell/keyboard.js"
 };
-static const unsigned char file_230[] = {
+static const unsigned char file_229[] = {
 #embed "../../../Web/source/ui/shell/landing.js"
 };
-static const unsigned char file_231[] = {
+static const unsigned char file_230[] = {
 #embed "../../../Web/source/ui/shell/later.js"
 };
-static const unsigned char file_232[] = {
+static const unsigned char file_231[] = {
 #embed "../../../Web/source/ui/shell/list-detail.js"
 };
-static const unsigned char file_233[] = {
+static const unsigned char file_232[] = {
 #embed "../../../Web/source/ui/shell/open-pages.js"
+};
+static const unsigned char file_233[] = {
+#embed "../../../Web/source/ui/shell/resizer.js"
 };
 static const unsigned char file_234[] = {
 #embed "../../../Web/source/ui/shell/route-filter.js"
@@ -730,327 +730,339 @@ static const unsigned char file_241[] = {
 #embed "../../../Web/source/ui/sidebar/channel-rows.js"
 };
 static const unsigned char file_242[] = {
-#embed "../../../Web/source/ui/sidebar/direct-dock.js"
+#embed "../../../Web/source/ui/sidebar/dragging.js"
 };
 static const unsigned char file_243[] = {
 #embed "../../../Web/source/ui/sidebar/perch.js"
 };
 static const unsigned char file_244[] = {
-#embed "../../../Web/source/ui/sidebar/section-menus.js"
+#embed "../../../Web/source/ui/sidebar/row-menu.js"
 };
 static const unsigned char file_245[] = {
-#embed "../../../Web/source/ui/sidebar/sidebar-sections.js"
+#embed "../../../Web/source/ui/sidebar/section-menus.js"
 };
 static const unsigned char file_246[] = {
-#embed "../../../Web/source/ui/sidebar/sidebar.js"
+#embed "../../../Web/source/ui/sidebar/sidebar-keys.js"
 };
 static const unsigned char file_247[] = {
-#embed "../../../Web/source/ui/sidebar/unread-markers.js"
+#embed "../../../Web/source/ui/sidebar/sidebar-sections.js"
 };
 static const unsigned char file_248[] = {
-#embed "../../../Web/source/ui/sidebar/workspace-links.js"
+#embed "../../../Web/source/ui/sidebar/sidebar.js"
 };
 static const unsigned char file_249[] = {
-#embed "../../../Web/source/ui/sign-in/door.js"
+#embed "../../../Web/source/ui/sidebar/unread-markers.js"
 };
 static const unsigned char file_250[] = {
-#embed "../../../Web/source/ui/sign-in/forgot-password.js"
+#embed "../../../Web/source/ui/sidebar/view-links.js"
 };
 static const unsigned char file_251[] = {
-#embed "../../../Web/source/ui/sign-in/mail-links.js"
+#embed "../../../Web/source/ui/sidebar/workspace-links.js"
 };
 static const unsigned char file_252[] = {
-#embed "../../../Web/source/ui/sign-in/setup-page.js"
+#embed "../../../Web/source/ui/sidebar/workspace-menu.js"
 };
 static const unsigned char file_253[] = {
-#embed "../../../Web/source/ui/sign-in/sign-in.js"
+#embed "../../../Web/source/ui/sign-in/door.js"
 };
 static const unsigned char file_254[] = {
-#embed "../../../Web/source/ui/sign-on/buttons.js"
+#embed "../../../Web/source/ui/sign-in/forgot-password.js"
 };
 static const unsigned char file_255[] = {
-#embed "../../../Web/source/ui/sign-on/link-choice.js"
+#embed "../../../Web/source/ui/sign-in/mail-links.js"
 };
 static const unsigned char file_256[] = {
-#embed "../../../Web/source/ui/sign-on/return-page.js"
+#embed "../../../Web/source/ui/sign-in/setup-page.js"
 };
 static const unsigned char file_257[] = {
-#embed "../../../Web/source/ui/sign-on/settings-section.js"
+#embed "../../../Web/source/ui/sign-in/sign-in.js"
 };
 static const unsigned char file_258[] = {
-#embed "../../../Web/source/ui/sign-on/sign-in-again.js"
+#embed "../../../Web/source/ui/sign-on/buttons.js"
 };
 static const unsigned char file_259[] = {
-#embed "../../../Web/source/ui/sign-on/terminal.js"
+#embed "../../../Web/source/ui/sign-on/link-choice.js"
 };
 static const unsigned char file_260[] = {
-#embed "../../../Web/source/ui/text/code-block.js"
+#embed "../../../Web/source/ui/sign-on/return-page.js"
 };
 static const unsigned char file_261[] = {
-#embed "../../../Web/source/ui/text/excerpt.js"
+#embed "../../../Web/source/ui/sign-on/settings-section.js"
 };
 static const unsigned char file_262[] = {
-#embed "../../../Web/source/ui/text/foreign-picture.js"
+#embed "../../../Web/source/ui/sign-on/sign-in-again.js"
 };
 static const unsigned char file_263[] = {
-#embed "../../../Web/source/ui/text/highlighting.js"
+#embed "../../../Web/source/ui/sign-on/terminal.js"
 };
 static const unsigned char file_264[] = {
-#embed "../../../Web/source/ui/text/link-previews.js"
+#embed "../../../Web/source/ui/text/code-block.js"
 };
 static const unsigned char file_265[] = {
-#embed "../../../Web/source/ui/text/message-previews.js"
+#embed "../../../Web/source/ui/text/excerpt.js"
 };
 static const unsigned char file_266[] = {
-#embed "../../../Web/source/ui/text/plain-line.js"
+#embed "../../../Web/source/ui/text/foreign-picture.js"
 };
 static const unsigned char file_267[] = {
-#embed "../../../Web/source/ui/text/references.js"
+#embed "../../../Web/source/ui/text/highlighting.js"
 };
 static const unsigned char file_268[] = {
-#embed "../../../Web/source/ui/text/rich-text.js"
+#embed "../../../Web/source/ui/text/link-previews.js"
 };
 static const unsigned char file_269[] = {
-#embed "../../../Web/source/ui/text/text-blocks.js"
+#embed "../../../Web/source/ui/text/message-previews.js"
 };
 static const unsigned char file_270[] = {
-#embed "../../../Web/source/ui/threads/thread-panel.js"
+#embed "../../../Web/source/ui/text/plain-line.js"
 };
 static const unsigned char file_271[] = {
-#embed "../../../Web/source/ui/threads/thread-reading.js"
+#embed "../../../Web/source/ui/text/references.js"
 };
 static const unsigned char file_272[] = {
-#embed "../../../Web/source/ui/threads/threads-page.js"
+#embed "../../../Web/source/ui/text/rich-text.js"
 };
 static const unsigned char file_273[] = {
-#embed "../../../Web/source/ui/unreads/inbox-reading.js"
+#embed "../../../Web/source/ui/text/text-blocks.js"
 };
 static const unsigned char file_274[] = {
-#embed "../../../Web/source/ui/unreads/unread-group.js"
+#embed "../../../Web/source/ui/threads/thread-panel.js"
 };
 static const unsigned char file_275[] = {
-#embed "../../../Web/source/ui/unreads/unreads-page.js"
+#embed "../../../Web/source/ui/threads/thread-reading.js"
 };
 static const unsigned char file_276[] = {
-#embed "../../../Web/source/ui/widgets/back-closes.js"
+#embed "../../../Web/source/ui/threads/threads-page.js"
 };
 static const unsigned char file_277[] = {
-#embed "../../../Web/source/ui/widgets/clipboard.js"
+#embed "../../../Web/source/ui/unreads/inbox-reading.js"
 };
 static const unsigned char file_278[] = {
-#embed "../../../Web/source/ui/widgets/confirm.js"
+#embed "../../../Web/source/ui/unreads/unread-group.js"
 };
 static const unsigned char file_279[] = {
-#embed "../../../Web/source/ui/widgets/dialog.js"
+#embed "../../../Web/source/ui/unreads/unreads-page.js"
 };
 static const unsigned char file_280[] = {
-#embed "../../../Web/source/ui/widgets/element.js"
+#embed "../../../Web/source/ui/widgets/back-closes.js"
 };
 static const unsigned char file_281[] = {
-#embed "../../../Web/source/ui/widgets/empty-state.js"
+#embed "../../../Web/source/ui/widgets/clipboard.js"
 };
 static const unsigned char file_282[] = {
-#embed "../../../Web/source/ui/widgets/filters.js"
+#embed "../../../Web/source/ui/widgets/confirm.js"
 };
 static const unsigned char file_283[] = {
-#embed "../../../Web/source/ui/widgets/form-dialog.js"
+#embed "../../../Web/source/ui/widgets/dialog.js"
 };
 static const unsigned char file_284[] = {
-#embed "../../../Web/source/ui/widgets/form.js"
+#embed "../../../Web/source/ui/widgets/element.js"
 };
 static const unsigned char file_285[] = {
-#embed "../../../Web/source/ui/widgets/icons.js"
+#embed "../../../Web/source/ui/widgets/empty-state.js"
 };
 static const unsigned char file_286[] = {
-#embed "../../../Web/source/ui/widgets/keys.js"
+#embed "../../../Web/source/ui/widgets/filters.js"
 };
 static const unsigned char file_287[] = {
-#embed "../../../Web/source/ui/widgets/list-position.js"
+#embed "../../../Web/source/ui/widgets/form-dialog.js"
 };
 static const unsigned char file_288[] = {
-#embed "../../../Web/source/ui/widgets/live-list.js"
+#embed "../../../Web/source/ui/widgets/form.js"
 };
 static const unsigned char file_289[] = {
-#embed "../../../Web/source/ui/widgets/long-press.js"
+#embed "../../../Web/source/ui/widgets/icons.js"
 };
 static const unsigned char file_290[] = {
-#embed "../../../Web/source/ui/widgets/notice.js"
+#embed "../../../Web/source/ui/widgets/keys.js"
 };
 static const unsigned char file_291[] = {
-#embed "../../../Web/source/ui/widgets/on-demand.js"
+#embed "../../../Web/source/ui/widgets/list-position.js"
 };
 static const unsigned char file_292[] = {
-#embed "../../../Web/source/ui/widgets/once.js"
+#embed "../../../Web/source/ui/widgets/live-list.js"
 };
 static const unsigned char file_293[] = {
-#embed "../../../Web/source/ui/widgets/option-list.js"
+#embed "../../../Web/source/ui/widgets/long-press.js"
 };
 static const unsigned char file_294[] = {
-#embed "../../../Web/source/ui/widgets/popover.js"
+#embed "../../../Web/source/ui/widgets/notice.js"
 };
 static const unsigned char file_295[] = {
-#embed "../../../Web/source/ui/widgets/swipe-down.js"
+#embed "../../../Web/source/ui/widgets/on-demand.js"
 };
 static const unsigned char file_296[] = {
-#embed "../../../Web/source/ui/widgets/times.js"
+#embed "../../../Web/source/ui/widgets/once.js"
 };
 static const unsigned char file_297[] = {
-#embed "../../../Web/source/ui/widgets/type-ahead.js"
+#embed "../../../Web/source/ui/widgets/option-list.js"
 };
 static const unsigned char file_298[] = {
-#embed "../../../Web/source/ui/writing/broadcast.js"
+#embed "../../../Web/source/ui/widgets/popover.js"
 };
 static const unsigned char file_299[] = {
-#embed "../../../Web/source/ui/writing/built-in-commands.js"
+#embed "../../../Web/source/ui/widgets/swipe-down.js"
 };
 static const unsigned char file_300[] = {
-#embed "../../../Web/source/ui/writing/clipboard-markdown.js"
+#embed "../../../Web/source/ui/widgets/times.js"
 };
 static const unsigned char file_301[] = {
-#embed "../../../Web/source/ui/writing/closed-composer.js"
+#embed "../../../Web/source/ui/widgets/type-ahead.js"
 };
 static const unsigned char file_302[] = {
-#embed "../../../Web/source/ui/writing/completion.js"
+#embed "../../../Web/source/ui/writing/broadcast.js"
 };
 static const unsigned char file_303[] = {
-#embed "../../../Web/source/ui/writing/composer.js"
+#embed "../../../Web/source/ui/writing/built-in-commands.js"
 };
 static const unsigned char file_304[] = {
-#embed "../../../Web/source/ui/writing/composing.js"
+#embed "../../../Web/source/ui/writing/clipboard-markdown.js"
 };
 static const unsigned char file_305[] = {
-#embed "../../../Web/source/ui/writing/editor.js"
+#embed "../../../Web/source/ui/writing/closed-composer.js"
 };
 static const unsigned char file_306[] = {
-#embed "../../../Web/source/ui/writing/emphasis-hint.js"
+#embed "../../../Web/source/ui/writing/completion.js"
 };
 static const unsigned char file_307[] = {
-#embed "../../../Web/source/ui/writing/formats.js"
+#embed "../../../Web/source/ui/writing/composer.js"
 };
 static const unsigned char file_308[] = {
-#embed "../../../Web/source/ui/writing/full-names.js"
+#embed "../../../Web/source/ui/writing/composing.js"
 };
 static const unsigned char file_309[] = {
-#embed "../../../Web/source/ui/writing/lists.js"
+#embed "../../../Web/source/ui/writing/editor.js"
 };
 static const unsigned char file_310[] = {
-#embed "../../../Web/source/ui/writing/outsiders.js"
+#embed "../../../Web/source/ui/writing/emphasis-hint.js"
 };
 static const unsigned char file_311[] = {
-#embed "../../../Web/source/ui/writing/pasting.js"
+#embed "../../../Web/source/ui/writing/formats.js"
 };
 static const unsigned char file_312[] = {
-#embed "../../../Web/source/ui/writing/preview.js"
+#embed "../../../Web/source/ui/writing/full-names.js"
 };
 static const unsigned char file_313[] = {
-#embed "../../../Web/source/ui/writing/suggestions.js"
+#embed "../../../Web/source/ui/writing/lists.js"
 };
 static const unsigned char file_314[] = {
-#embed "../../../Web/source/ui/writing/text.js"
+#embed "../../../Web/source/ui/writing/outsiders.js"
 };
 static const unsigned char file_315[] = {
-#embed "../../../Web/source/ui/writing/toolbar.js"
+#embed "../../../Web/source/ui/writing/pasting.js"
 };
 static const unsigned char file_316[] = {
-#embed "../../../Web/source/ui/writing/writing.js"
+#embed "../../../Web/source/ui/writing/preview.js"
 };
 static const unsigned char file_317[] = {
-#embed "../../../Web/source/warm-up.js"
+#embed "../../../Web/source/ui/writing/suggestions.js"
 };
 static const unsigned char file_318[] = {
-#embed "../../../Web/style/admin.css"
+#embed "../../../Web/source/ui/writing/text.js"
 };
 static const unsigned char file_319[] = {
-#embed "../../../Web/style/app-settings.css"
+#embed "../../../Web/source/ui/writing/toolbar.js"
 };
 static const unsigned char file_320[] = {
-#embed "../../../Web/style/backup.css"
+#embed "../../../Web/source/ui/writing/writing.js"
 };
 static const unsigned char file_321[] = {
-#embed "../../../Web/style/base.css"
+#embed "../../../Web/source/warm-up.js"
 };
 static const unsigned char file_322[] = {
-#embed "../../../Web/style/blocks.css"
+#embed "../../../Web/style/admin.css"
 };
 static const unsigned char file_323[] = {
-#embed "../../../Web/style/cards.css"
+#embed "../../../Web/style/app-settings.css"
 };
 static const unsigned char file_324[] = {
-#embed "../../../Web/style/channel.css"
+#embed "../../../Web/style/backup.css"
 };
 static const unsigned char file_325[] = {
-#embed "../../../Web/style/cluster.css"
+#embed "../../../Web/style/base.css"
 };
 static const unsigned char file_326[] = {
-#embed "../../../Web/style/code.css"
+#embed "../../../Web/style/blocks.css"
 };
 static const unsigned char file_327[] = {
-#embed "../../../Web/style/emoji.css"
+#embed "../../../Web/style/cards.css"
 };
 static const unsigned char file_328[] = {
-#embed "../../../Web/style/factors.css"
+#embed "../../../Web/style/channel.css"
 };
 static const unsigned char file_329[] = {
-#embed "../../../Web/style/files.css"
+#embed "../../../Web/style/cluster.css"
 };
 static const unsigned char file_330[] = {
-#embed "../../../Web/style/forms.css"
+#embed "../../../Web/style/code.css"
 };
 static const unsigned char file_331[] = {
-#embed "../../../Web/style/frame.css"
+#embed "../../../Web/style/emoji.css"
 };
 static const unsigned char file_332[] = {
-#embed "../../../Web/style/hooks.css"
+#embed "../../../Web/style/factors.css"
 };
 static const unsigned char file_333[] = {
-#embed "../../../Web/style/links.css"
+#embed "../../../Web/style/files.css"
 };
 static const unsigned char file_334[] = {
-#embed "../../../Web/style/list-detail.css"
+#embed "../../../Web/style/forms.css"
 };
 static const unsigned char file_335[] = {
-#embed "../../../Web/style/mail.css"
+#embed "../../../Web/style/frame.css"
 };
 static const unsigned char file_336[] = {
-#embed "../../../Web/style/messages.css"
+#embed "../../../Web/style/hooks.css"
 };
 static const unsigned char file_337[] = {
-#embed "../../../Web/style/notifications.css"
+#embed "../../../Web/style/links.css"
 };
 static const unsigned char file_338[] = {
-#embed "../../../Web/style/overlays.css"
+#embed "../../../Web/style/list-detail.css"
 };
 static const unsigned char file_339[] = {
-#embed "../../../Web/style/pages.css"
+#embed "../../../Web/style/mail.css"
 };
 static const unsigned char file_340[] = {
-#embed "../../../Web/style/people.css"
+#embed "../../../Web/style/messages.css"
 };
 static const unsigned char file_341[] = {
-#embed "../../../Web/style/settings.css"
+#embed "../../../Web/style/notifications.css"
 };
 static const unsigned char file_342[] = {
-#embed "../../../Web/style/setup.css"
+#embed "../../../Web/style/overlays.css"
 };
 static const unsigned char file_343[] = {
-#embed "../../../Web/style/sidebar.css"
+#embed "../../../Web/style/pages.css"
 };
 static const unsigned char file_344[] = {
-#embed "../../../Web/style/sign-on.css"
+#embed "../../../Web/style/people.css"
 };
 static const unsigned char file_345[] = {
-#embed "../../../Web/style/text.css"
+#embed "../../../Web/style/settings.css"
 };
 static const unsigned char file_346[] = {
-#embed "../../../Web/style/tokens.css"
+#embed "../../../Web/style/setup.css"
 };
 static const unsigned char file_347[] = {
-#embed "../../../Web/style/viewer.css"
+#embed "../../../Web/style/sidebar.css"
 };
 static const unsigned char file_348[] = {
-#embed "../../../Web/style/writing.css"
+#embed "../../../Web/style/sign-on.css"
 };
 static const unsigned char file_349[] = {
+#embed "../../../Web/style/text.css"
+};
+static const unsigned char file_350[] = {
+#embed "../../../Web/style/tokens.css"
+};
+static const unsigned char file_351[] = {
+#embed "../../../Web/style/viewer.css"
+};
+static const unsigned char file_352[] = {
+#embed "../../../Web/style/writing.css"
+};
+static const unsigned char file_353[] = {
 #embed "../../../Web/worker.js"
 };
 
@@ -1280,65 +1292,65 @@ const struct page_file page_files[] = {
     {"source/ui/messages/edit-history.js", file_172, sizeof file_172},
     {"source/ui/messages/forward.js", file_173, sizeof file_173},
     {"source/ui/messages/go-to-date.js", file_174, sizeof file_174},
-    {"source/ui/messages/mark-read.js", file_175, sizeof file_175},
-    {"source/ui/messages/message-actions.js", file_176, sizeof file_176},
-    {"source/ui/messages/message-list.js", file_177, sizeof file_177},
-    {"source/ui/messages/message-menu.js", file_178, sizeof file_178},
-    {"source/ui/messages/message-row.js", file_179, sizeof file_179},
-    {"source/ui/messages/message-tools.js", file_180, sizeof file_180},
-    {"source/ui/messages/notes.js", file_181, sizeof file_181},
-    {"source/ui/messages/rows.js", file_182, sizeof file_182},
-    {"source/ui/messages/saved-page.js", file_183, sizeof file_183},
-    {"source/ui/messages/sheets.js", file_184, sizeof file_184},
-    {"source/ui/messages/unread-bar.js", file_185, sizeof file_185},
-    {"source/ui/notifications/alert-turn.js", file_186, sizeof file_186},
-    {"source/ui/notifications/alerts.js", file_187, sizeof file_187},
-    {"source/ui/notifications/channel-notifications.js", file_188, sizeof file_188},
-    {"source/ui/notifications/chime.js", file_189, sizeof file_189},
-    {"source/ui/notifications/inbox-page.js", file_190, sizeof file_190},
-    {"source/ui/notifications/keywords.js", file_191, sizeof file_191},
-    {"source/ui/notifications/pause.js", file_192, sizeof file_192},
-    {"source/ui/notifications/push-start.js", file_193, sizeof file_193},
-    {"source/ui/notifications/push.js", file_194, sizeof file_194},
-    {"source/ui/notifications/reactions.js", file_195, sizeof file_195},
-    {"source/ui/people/avatar.js", file_196, sizeof file_196},
-    {"source/ui/people/groups-page.js", file_197, sizeof file_197},
-    {"source/ui/people/own-status.js", file_198, sizeof file_198},
-    {"source/ui/people/people-frame.js", file_199, sizeof file_199},
-    {"source/ui/people/people-page.js", file_200, sizeof file_200},
-    {"source/ui/people/people-picker.js", file_201, sizeof file_201},
-    {"source/ui/people/person-facts.js", file_202, sizeof file_202},
-    {"source/ui/people/profile.js", file_203, sizeof file_203},
-    {"source/ui/people/signed.js", file_204, sizeof file_204},
-    {"source/ui/people/status.js", file_205, sizeof file_205},
-    {"source/ui/people/user-menu.js", file_206, sizeof file_206},
-    {"source/ui/scheduling/moments.js", file_207, sizeof file_207},
-    {"source/ui/scheduling/scheduled-page.js", file_208, sizeof file_208},
-    {"source/ui/scheduling/scheduling.js", file_209, sizeof file_209},
-    {"source/ui/search/search-keys.js", file_210, sizeof file_210},
-    {"source/ui/search/search-page.js", file_211, sizeof file_211},
-    {"source/ui/search/search-query.js", file_212, sizeof file_212},
-    {"source/ui/settings/alerts.js", file_213, sizeof file_213},
-    {"source/ui/settings/appearance.js", file_214, sizeof file_214},
-    {"source/ui/settings/devices.js", file_215, sizeof file_215},
-    {"source/ui/settings/email.js", file_216, sizeof file_216},
-    {"source/ui/settings/messages.js", file_217, sizeof file_217},
-    {"source/ui/settings/notifications.js", file_218, sizeof file_218},
-    {"source/ui/settings/password.js", file_219, sizeof file_219},
-    {"source/ui/settings/profile.js", file_220, sizeof file_220},
-    {"source/ui/settings/rows.js", file_221, sizeof file_221},
-    {"source/ui/settings/sessions.js", file_222, sizeof file_222},
-    {"source/ui/settings/settings-page.js", file_223, sizeof file_223},
-    {"source/ui/shell/back-button.js", file_224, sizeof file_224},
-    {"source/ui/shell/detail.js", file_225, sizeof file_225},
-    {"source/ui/shell/frame.js", file_226, sizeof file_226},
-    {"source/ui/shell/install.js", file_227, sizeof file_227},
-    {"source/ui/shell/key-map.js", file_228, sizeof file_228},
-    {"source/ui/shell/keyboard.js", file_229, sizeof file_229},
-    {"source/ui/shell/landing.js", file_230, sizeof file_230},
-    {"source/ui/shell/later.js", file_231, sizeof file_231},
-    {"source/ui/shell/list-detail.js", file_232, sizeof file_232},
-    {"source/ui/shell/open-pages.js", file_233, sizeof file_233},
+    {"source/ui/messages/message-actions.js", file_175, sizeof file_175},
+    {"source/ui/messages/message-list.js", file_176, sizeof file_176},
+    {"source/ui/messages/message-menu.js", file_177, sizeof file_177},
+    {"source/ui/messages/message-row.js", file_178, sizeof file_178},
+    {"source/ui/messages/message-tools.js", file_179, sizeof file_179},
+    {"source/ui/messages/notes.js", file_180, sizeof file_180},
+    {"source/ui/messages/rows.js", file_181, sizeof file_181},
+    {"source/ui/messages/saved-page.js", file_182, sizeof file_182},
+    {"source/ui/messages/sheets.js", file_183, sizeof file_183},
+    {"source/ui/messages/unread-bar.js", file_184, sizeof file_184},
+    {"source/ui/notifications/alert-turn.js", file_185, sizeof file_185},
+    {"source/ui/notifications/alerts.js", file_186, sizeof file_186},
+    {"source/ui/notifications/channel-notifications.js", file_187, sizeof file_187},
+    {"source/ui/notifications/chime.js", file_188, sizeof file_188},
+    {"source/ui/notifications/inbox-page.js", file_189, sizeof file_189},
+    {"source/ui/notifications/keywords.js", file_190, sizeof file_190},
+    {"source/ui/notifications/pause.js", file_191, sizeof file_191},
+    {"source/ui/notifications/push-start.js", file_192, sizeof file_192},
+    {"source/ui/notifications/push.js", file_193, sizeof file_193},
+    {"source/ui/notifications/reactions.js", file_194, sizeof file_194},
+    {"source/ui/people/avatar.js", file_195, sizeof file_195},
+    {"source/ui/people/groups-page.js", file_196, sizeof file_196},
+    {"source/ui/people/own-status.js", file_197, sizeof file_197},
+    {"source/ui/people/people-frame.js", file_198, sizeof file_198},
+    {"source/ui/people/people-page.js", file_199, sizeof file_199},
+    {"source/ui/people/people-picker.js", file_200, sizeof file_200},
+    {"source/ui/people/person-facts.js", file_201, sizeof file_201},
+    {"source/ui/people/profile.js", file_202, sizeof file_202},
+    {"source/ui/people/signed.js", file_203, sizeof file_203},
+    {"source/ui/people/status.js", file_204, sizeof file_204},
+    {"source/ui/people/user-menu.js", file_205, sizeof file_205},
+    {"source/ui/scheduling/moments.js", file_206, sizeof file_206},
+    {"source/ui/scheduling/scheduled-page.js", file_207, sizeof file_207},
+    {"source/ui/scheduling/scheduling.js", file_208, sizeof file_208},
+    {"source/ui/search/search-keys.js", file_209, sizeof file_209},
+    {"source/ui/search/search-page.js", file_210, sizeof file_210},
+    {"source/ui/search/search-query.js", file_211, sizeof file_211},
+    {"source/ui/settings/alerts.js", file_212, sizeof file_212},
+    {"source/ui/settings/appearance.js", file_213, sizeof file_213},
+    {"source/ui/settings/devices.js", file_214, sizeof file_214},
+    {"source/ui/settings/email.js", file_215, sizeof file_215},
+    {"source/ui/settings/messages.js", file_216, sizeof file_216},
+    {"source/ui/settings/notifications.js", file_217, sizeof file_217},
+    {"source/ui/settings/password.js", file_218, sizeof file_218},
+    {"source/ui/settings/profile.js", file_219, sizeof file_219},
+    {"source/ui/settings/rows.js", file_220, sizeof file_220},
+    {"source/ui/settings/sessions.js", file_221, sizeof file_221},
+    {"source/ui/settings/settings-page.js", file_222, sizeof file_222},
+    {"source/ui/shell/back-button.js", file_223, sizeof file_223},
+    {"source/ui/shell/detail.js", file_224, sizeof file_224},
+    {"source/ui/shell/frame.js", file_225, sizeof file_225},
+    {"source/ui/shell/install.js", file_226, sizeof file_226},
+    {"source/ui/shell/key-map.js", file_227, sizeof file_227},
+    {"source/ui/shell/keyboard.js", file_228, sizeof file_228},
+    {"source/ui/shell/landing.js", file_229, sizeof file_229},
+    {"source/ui/shell/later.js", file_230, sizeof file_230},
+    {"source/ui/shell/list-detail.js", file_231, sizeof file_231},
+    {"source/ui/shell/open-pages.js", file_232, sizeof file_232},
+    {"source/ui/shell/resizer.js", file_233, sizeof file_233},
     {"source/ui/shell/route-filter.js", file_234, sizeof file_234},
     {"source/ui/shell/route.js", file_235, sizeof file_235},
     {"source/ui/shell/switcher.js", file_236, sizeof file_236},
@@ -1347,114 +1359,118 @@ const struct page_file page_files[] = {
     {"source/ui/shell/visited.js", file_239, sizeof file_239},
     {"source/ui/shell/workspace-icon.js", file_240, sizeof file_240},
     {"source/ui/sidebar/channel-rows.js", file_241, sizeof file_241},
-    {"source/ui/sidebar/direct-dock.js", file_242, sizeof file_242},
+    {"source/ui/sidebar/dragging.js", file_242, sizeof file_242},
     {"source/ui/sidebar/perch.js", file_243, sizeof file_243},
-    {"source/ui/sidebar/section-menus.js", file_244, sizeof file_244},
-    {"source/ui/sidebar/sidebar-sections.js", file_245, sizeof file_245},
-    {"source/ui/sidebar/sidebar.js", file_246, sizeof file_246},
-    {"source/ui/sidebar/unread-markers.js", file_247, sizeof file_247},
-    {"source/ui/sidebar/workspace-links.js", file_248, sizeof file_248},
-    {"source/ui/sign-in/door.js", file_249, sizeof file_249},
-    {"source/ui/sign-in/forgot-password.js", file_250, sizeof file_250},
-    {"source/ui/sign-in/mail-links.js", file_251, sizeof file_251},
-    {"source/ui/sign-in/setup-page.js", file_252, sizeof file_252},
-    {"source/ui/sign-in/sign-in.js", file_253, sizeof file_253},
-    {"source/ui/sign-on/buttons.js", file_254, sizeof file_254},
-    {"source/ui/sign-on/link-choice.js", file_255, sizeof file_255},
-    {"source/ui/sign-on/return-page.js", file_256, sizeof file_256},
-    {"source/ui/sign-on/settings-section.js", file_257, sizeof file_257},
-    {"source/ui/sign-on/sign-in-again.js", file_258, sizeof file_258},
-    {"source/ui/sign-on/terminal.js", file_259, sizeof file_259},
-    {"source/ui/text/code-block.js", file_260, sizeof file_260},
-    {"source/ui/text/excerpt.js", file_261, sizeof file_261},
-    {"source/ui/text/foreign-picture.js", file_262, sizeof file_262},
-    {"source/ui/text/highlighting.js", file_263, sizeof file_263},
-    {"source/ui/text/link-previews.js", file_264, sizeof file_264},
-    {"source/ui/text/message-previews.js", file_265, sizeof file_265},
-    {"source/ui/text/plain-line.js", file_266, sizeof file_266},
-    {"source/ui/text/references.js", file_267, sizeof file_267},
-    {"source/ui/text/rich-text.js", file_268, sizeof file_268},
-    {"source/ui/text/text-blocks.js", file_269, sizeof file_269},
-    {"source/ui/threads/thread-panel.js", file_270, sizeof file_270},
-    {"source/ui/threads/thread-reading.js", file_271, sizeof file_271},
-    {"source/ui/threads/threads-page.js", file_272, sizeof file_272},
-    {"source/ui/unreads/inbox-reading.js", file_273, sizeof file_273},
-    {"source/ui/unreads/unread-group.js", file_274, sizeof file_274},
-    {"source/ui/unreads/unreads-page.js", file_275, sizeof file_275},
-    {"source/ui/widgets/back-closes.js", file_276, sizeof file_276},
-    {"source/ui/widgets/clipboard.js", file_277, sizeof file_277},
-    {"source/ui/widgets/confirm.js", file_278, sizeof file_278},
-    {"source/ui/widgets/dialog.js", file_279, sizeof file_279},
-    {"source/ui/widgets/element.js", file_280, sizeof file_280},
-    {"source/ui/widgets/empty-state.js", file_281, sizeof file_281},
-    {"source/ui/widgets/filters.js", file_282, sizeof file_282},
-    {"source/ui/widgets/form-dialog.js", file_283, sizeof file_283},
-    {"source/ui/widgets/form.js", file_284, sizeof file_284},
-    {"source/ui/widgets/icons.js", file_285, sizeof file_285},
-    {"source/ui/widgets/keys.js", file_286, sizeof file_286},
-    {"source/ui/widgets/list-position.js", file_287, sizeof file_287},
-    {"source/ui/widgets/live-list.js", file_288, sizeof file_288},
-    {"source/ui/widgets/long-press.js", file_289, sizeof file_289},
-    {"source/ui/widgets/notice.js", file_290, sizeof file_290},
-    {"source/ui/widgets/on-demand.js", file_291, sizeof file_291},
-    {"source/ui/widgets/once.js", file_292, sizeof file_292},
-    {"source/ui/widgets/option-list.js", file_293, sizeof file_293},
-    {"source/ui/widgets/popover.js", file_294, sizeof file_294},
-    {"source/ui/widgets/swipe-down.js", file_295, sizeof file_295},
-    {"source/ui/widgets/times.js", file_296, sizeof file_296},
-    {"source/ui/widgets/type-ahead.js", file_297, sizeof file_297},
-    {"source/ui/writing/broadcast.js", file_298, sizeof file_298},
-    {"source/ui/writing/built-in-commands.js", file_299, sizeof file_299},
-    {"source/ui/writing/clipboard-markdown.js", file_300, sizeof file_300},
-    {"source/ui/writing/closed-composer.js", file_301, sizeof file_301},
-    {"source/ui/writing/completion.js", file_302, sizeof file_302},
-    {"source/ui/writing/composer.js", file_303, sizeof file_303},
-    {"source/ui/writing/composing.js", file_304, sizeof file_304},
-    {"source/ui/writing/editor.js", file_305, sizeof file_305},
-    {"source/ui/writing/emphasis-hint.js", file_306, sizeof file_306},
-    {"source/ui/writing/formats.js", file_307, sizeof file_307},
-    {"source/ui/writing/full-names.js", file_308, sizeof file_308},
-    {"source/ui/writing/lists.js", file_309, sizeof file_309},
-    {"source/ui/writing/outsiders.js", file_310, sizeof file_310},
-    {"source/ui/writing/pasting.js", file_311, sizeof file_311},
-    {"source/ui/writing/preview.js", file_312, sizeof file_312},
-    {"source/ui/writing/suggestions.js", file_313, sizeof file_313},
-    {"source/ui/writing/text.js", file_314, sizeof file_314},
-    {"source/ui/writing/toolbar.js", file_315, sizeof file_315},
-    {"source/ui/writing/writing.js", file_316, sizeof file_316},
-    {"source/warm-up.js", file_317, sizeof file_317},
-    {"style/admin.css", file_318, sizeof file_318},
-    {"style/app-settings.css", file_319, sizeof file_319},
-    {"style/backup.css", file_320, sizeof file_320},
-    {"style/base.css", file_321, sizeof file_321},
-    {"style/blocks.css", file_322, sizeof file_322},
-    {"style/cards.css", file_323, sizeof file_323},
-    {"style/channel.css", file_324, sizeof file_324},
-    {"style/cluster.css", file_325, sizeof file_325},
-    {"style/code.css", file_326, sizeof file_326},
-    {"style/emoji.css", file_327, sizeof file_327},
-    {"style/factors.css", file_328, sizeof file_328},
-    {"style/files.css", file_329, sizeof file_329},
-    {"style/forms.css", file_330, sizeof file_330},
-    {"style/frame.css", file_331, sizeof file_331},
-    {"style/hooks.css", file_332, sizeof file_332},
-    {"style/links.css", file_333, sizeof file_333},
-    {"style/list-detail.css", file_334, sizeof file_334},
-    {"style/mail.css", file_335, sizeof file_335},
-    {"style/messages.css", file_336, sizeof file_336},
-    {"style/notifications.css", file_337, sizeof file_337},
-    {"style/overlays.css", file_338, sizeof file_338},
-    {"style/pages.css", file_339, sizeof file_339},
-    {"style/people.css", file_340, sizeof file_340},
-    {"style/settings.css", file_341, sizeof file_341},
-    {"style/setup.css", file_342, sizeof file_342},
-    {"style/sidebar.css", file_343, sizeof file_343},
-    {"style/sign-on.css", file_344, sizeof file_344},
-    {"style/text.css", file_345, sizeof file_345},
-    {"style/tokens.css", file_346, sizeof file_346},
-    {"style/viewer.css", file_347, sizeof file_347},
-    {"style/writing.css", file_348, sizeof file_348},
-    {"worker.js", file_349, sizeof file_349},
+    {"source/ui/sidebar/row-menu.js", file_244, sizeof file_244},
+    {"source/ui/sidebar/section-menus.js", file_245, sizeof file_245},
+    {"source/ui/sidebar/sidebar-keys.js", file_246, sizeof file_246},
+    {"source/ui/sidebar/sidebar-sections.js", file_247, sizeof file_247},
+    {"source/ui/sidebar/sidebar.js", file_248, sizeof file_248},
+    {"source/ui/sidebar/unread-markers.js", file_249, sizeof file_249},
+    {"source/ui/sidebar/view-links.js", file_250, sizeof file_250},
+    {"source/ui/sidebar/workspace-links.js", file_251, sizeof file_251},
+    {"source/ui/sidebar/workspace-menu.js", file_252, sizeof file_252},
+    {"source/ui/sign-in/door.js", file_253, sizeof file_253},
+    {"source/ui/sign-in/forgot-password.js", file_254, sizeof file_254},
+    {"source/ui/sign-in/mail-links.js", file_255, sizeof file_255},
+    {"source/ui/sign-in/setup-page.js", file_256, sizeof file_256},
+    {"source/ui/sign-in/sign-in.js", file_257, sizeof file_257},
+    {"source/ui/sign-on/buttons.js", file_258, sizeof file_258},
+    {"source/ui/sign-on/link-choice.js", file_259, sizeof file_259},
+    {"source/ui/sign-on/return-page.js", file_260, sizeof file_260},
+    {"source/ui/sign-on/settings-section.js", file_261, sizeof file_261},
+    {"source/ui/sign-on/sign-in-again.js", file_262, sizeof file_262},
+    {"source/ui/sign-on/terminal.js", file_263, sizeof file_263},
+    {"source/ui/text/code-block.js", file_264, sizeof file_264},
+    {"source/ui/text/excerpt.js", file_265, sizeof file_265},
+    {"source/ui/text/foreign-picture.js", file_266, sizeof file_266},
+    {"source/ui/text/highlighting.js", file_267, sizeof file_267},
+    {"source/ui/text/link-previews.js", file_268, sizeof file_268},
+    {"source/ui/text/message-previews.js", file_269, sizeof file_269},
+    {"source/ui/text/plain-line.js", file_270, sizeof file_270},
+    {"source/ui/text/references.js", file_271, sizeof file_271},
+    {"source/ui/text/rich-text.js", file_272, sizeof file_272},
+    {"source/ui/text/text-blocks.js", file_273, sizeof file_273},
+    {"source/ui/threads/thread-panel.js", file_274, sizeof file_274},
+    {"source/ui/threads/thread-reading.js", file_275, sizeof file_275},
+    {"source/ui/threads/threads-page.js", file_276, sizeof file_276},
+    {"source/ui/unreads/inbox-reading.js", file_277, sizeof file_277},
+    {"source/ui/unreads/unread-group.js", file_278, sizeof file_278},
+    {"source/ui/unreads/unreads-page.js", file_279, sizeof file_279},
+    {"source/ui/widgets/back-closes.js", file_280, sizeof file_280},
+    {"source/ui/widgets/clipboard.js", file_281, sizeof file_281},
+    {"source/ui/widgets/confirm.js", file_282, sizeof file_282},
+    {"source/ui/widgets/dialog.js", file_283, sizeof file_283},
+    {"source/ui/widgets/element.js", file_284, sizeof file_284},
+    {"source/ui/widgets/empty-state.js", file_285, sizeof file_285},
+    {"source/ui/widgets/filters.js", file_286, sizeof file_286},
+    {"source/ui/widgets/form-dialog.js", file_287, sizeof file_287},
+    {"source/ui/widgets/form.js", file_288, sizeof file_288},
+    {"source/ui/widgets/icons.js", file_289, sizeof file_289},
+    {"source/ui/widgets/keys.js", file_290, sizeof file_290},
+    {"source/ui/widgets/list-position.js", file_291, sizeof file_291},
+    {"source/ui/widgets/live-list.js", file_292, sizeof file_292},
+    {"source/ui/widgets/long-press.js", file_293, sizeof file_293},
+    {"source/ui/widgets/notice.js", file_294, sizeof file_294},
+    {"source/ui/widgets/on-demand.js", file_295, sizeof file_295},
+    {"source/ui/widgets/once.js", file_296, sizeof file_296},
+    {"source/ui/widgets/option-list.js", file_297, sizeof file_297},
+    {"source/ui/widgets/popover.js", file_298, sizeof file_298},
+    {"source/ui/widgets/swipe-down.js", file_299, sizeof file_299},
+    {"source/ui/widgets/times.js", file_300, sizeof file_300},
+    {"source/ui/widgets/type-ahead.js", file_301, sizeof file_301},
+    {"source/ui/writing/broadcast.js", file_302, sizeof file_302},
+    {"source/ui/writing/built-in-commands.js", file_303, sizeof file_303},
+    {"source/ui/writing/clipboard-markdown.js", file_304, sizeof file_304},
+    {"source/ui/writing/closed-composer.js", file_305, sizeof file_305},
+    {"source/ui/writing/completion.js", file_306, sizeof file_306},
+    {"source/ui/writing/composer.js", file_307, sizeof file_307},
+    {"source/ui/writing/composing.js", file_308, sizeof file_308},
+    {"source/ui/writing/editor.js", file_309, sizeof file_309},
+    {"source/ui/writing/emphasis-hint.js", file_310, sizeof file_310},
+    {"source/ui/writing/formats.js", file_311, sizeof file_311},
+    {"source/ui/writing/full-names.js", file_312, sizeof file_312},
+    {"source/ui/writing/lists.js", file_313, sizeof file_313},
+    {"source/ui/writing/outsiders.js", file_314, sizeof file_314},
+    {"source/ui/writing/pasting.js", file_315, sizeof file_315},
+    {"source/ui/writing/preview.js", file_316, sizeof file_316},
+    {"source/ui/writing/suggestions.js", file_317, sizeof file_317},
+    {"source/ui/writing/text.js", file_318, sizeof file_318},
+    {"source/ui/writing/toolbar.js", file_319, sizeof file_319},
+    {"source/ui/writing/writing.js", file_320, sizeof file_320},
+    {"source/warm-up.js", file_321, sizeof file_321},
+    {"style/admin.css", file_322, sizeof file_322},
+    {"style/app-settings.css", file_323, sizeof file_323},
+    {"style/backup.css", file_324, sizeof file_324},
+    {"style/base.css", file_325, sizeof file_325},
+    {"style/blocks.css", file_326, sizeof file_326},
+    {"style/cards.css", file_327, sizeof file_327},
+    {"style/channel.css", file_328, sizeof file_328},
+    {"style/cluster.css", file_329, sizeof file_329},
+    {"style/code.css", file_330, sizeof file_330},
+    {"style/emoji.css", file_331, sizeof file_331},
+    {"style/factors.css", file_332, sizeof file_332},
+    {"style/files.css", file_333, sizeof file_333},
+    {"style/forms.css", file_334, sizeof file_334},
+    {"style/frame.css", file_335, sizeof file_335},
+    {"style/hooks.css", file_336, sizeof file_336},
+    {"style/links.css", file_337, sizeof file_337},
+    {"style/list-detail.css", file_338, sizeof file_338},
+    {"style/mail.css", file_339, sizeof file_339},
+    {"style/messages.css", file_340, sizeof file_340},
+    {"style/notifications.css", file_341, sizeof file_341},
+    {"style/overlays.css", file_342, sizeof file_342},
+    {"style/pages.css", file_343, sizeof file_343},
+    {"style/people.css", file_344, sizeof file_344},
+    {"style/settings.css", file_345, sizeof file_345},
+    {"style/setup.css", file_346, sizeof file_346},
+    {"style/sidebar.css", file_347, sizeof file_347},
+    {"style/sign-on.css", file_348, sizeof file_348},
+    {"style/text.css", file_349, sizeof file_349},
+    {"style/tokens.css", file_350, sizeof file_350},
+    {"style/viewer.css", file_351, sizeof file_351},
+    {"style/writing.css", file_352, sizeof file_352},
+    {"worker.js", file_353, sizeof file_353},
     {"vendor/prism.js", prism, sizeof prism},
 };
 const size_t page_file_count = sizeof page_files / sizeof page_files[0];

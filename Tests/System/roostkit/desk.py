@@ -61,7 +61,7 @@ class Desk(Browser):
 
     def enter(self, channel):
         row = self.find(f".sidebar a[href='#/c/{channel}']")
-        self.execute_script("arguments[0].scrollIntoView({ block: 'nearest' })", row)  # From under the direct messages.
+        self.execute_script("arguments[0].scrollIntoView({ block: 'center' })", row)  # From under a pill.
         row.click()
         self.find(".channel .beginning")
 

@@ -15,9 +15,10 @@ SEND = ".channel .composer .send"
 FORMATS = ".channel .composer .formatting button"
 APPS = ".channel .composer [aria-haspopup=menu]"
 ANEW = Keys.CONTROL + "a" + Keys.NULL  # What a field has already is written over.
+ROW_MENU = (".sidebar [href$='{tides}']", Keys.SHIFT + Keys.F10)
+MOVE = (".menu [aria-haspopup]:has(+ hr)", Keys.ARROW_RIGHT)
+SUBMENU = ":is(.popover .popover .menu, .menu:has(.menu-back))"
 
-
-BACK = object()  # To the sidebar, which on a phone is a page of its own.
 SHOW_FORMATTING = object()  # A wide composer shows its formatting buttons already.
 OFFLINE = object()  # From here on there is no network.
 
@@ -46,10 +47,13 @@ VIEWS = {
     "channel-refused": (CHANNEL, MENU, item(6), ("dialog [name=name]", ANEW + "general"), "dialog .primary"),
     "channel-archive": (CHANNEL, MENU, item(6), "dialog .buttons .secondary"),
     "channel-leave": (CHANNEL, MENU, ".menu .grave"),
-    "section-choice": ("c/{tides}", MENU, item(7)),
-    "section-new": ("c/{tides}", MENU, item(7), ".menu button:last-child"),
-    "section-menu": ("c/{tides}", MENU, item(7), ".menu button:last-child", ("dialog input", "At sea\n"), BACK, ".section > button"),
-    "sidebar-order": ("", ".section button:nth-last-child(2)"),
+    "section-choice": ("", ROW_MENU, MOVE),
+    "section-new": ("", ROW_MENU, MOVE, f"{SUBMENU} > button:last-child"),
+    "section-menu": ("", ROW_MENU, MOVE, f"{SUBMENU} > button:last-child", ("dialog input", "At sea\n"), ".section-more"),
+    "sidebar-order": ("", "[data-section=channels] .section-more", ".menu [aria-haspopup]"),
+    "sidebar-add": ("", "[data-section=channels] .section > :last-child"),
+    "sidebar-row": ("", ROW_MENU),
+    "workspace-menu": ("", ".workspace"),
     "message-history": ("c/{tides}", LAST, MORE, ".menu [aria-keyshortcuts=H]"),
     "message-delete": ("c/{tides}", LAST, MORE, ".menu .grave"),
     "message-delete-files": (CHANNEL, f"{WITH_FILES} .text", f"{WITH_FILES} .tools > button:last-child", ".menu .grave"),
@@ -130,7 +134,7 @@ VIEWS = {
     **{f"admin-{part}": (f"admin/{part}",) for part in
        ("people", "invites", "reports", "settings", "sign-on", "mail", "emoji", "webhooks", "audit", "cluster")},
     "setup": ("setup",),
-    "invite-new": ("", ".sidebar [aria-haspopup=dialog][href$=invites]"),
+    "invite-new": ("", ".workspace", ".menu button"),
     "invite-created": ("admin/invites", ".column .primary", "dialog .primary"),
     "admin-deactivate": ("admin/people", ".rows li:last-child button:last-child"),
     "offline": ("c/{notes}", OFFLINE, (FIELD, ANEW + "Is anybody there?"), SEND),
@@ -218,10 +222,8 @@ class Tour(Browser):
                 self.turn(is_offline=True)
             elif step is SHOW_FORMATTING:
                 self.execute_script("document.querySelector('.channel .show-formatting').click()")
-            elif step is BACK:
-                self.go("#/")
             elif isinstance(step, tuple):
-                self.find(step[0]).send_keys(step[1])
+                self.find(step[0].format(**self.team)).send_keys(step[1])
             else:
                 self.press(step)
             self.settle()
