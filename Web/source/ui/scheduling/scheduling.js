@@ -43,7 +43,9 @@ export function scheduleMessage(anchor, channel, thread_id, text, onscheduled) {
     note,
     act: () => attempt(schedule(at)),
   }))
-  openMenu(anchor, phrases.sendLater, [...items, "-", { text: texts.custom, act: choose }])
+  openMenu(anchor, phrases.sendLater, [...items, "-", { text: texts.custom, act: choose }], {
+    header: element("strong.menu-title", {}, phrases.sendLater),
+  })
 }
 
 function presetsFor({ type, others }) {
@@ -56,7 +58,8 @@ function presetsFor({ type, others }) {
     { text: phrases.inHours(1), at: inMinutes(60) },
     today > inMinutes(60) && { text: texts.thisMorning, at: today },
     { text: texts.tomorrow, at: tomorrow },
-    monday > tomorrow && { text: monday.toLocaleDateString(locale, { weekday: "long" }), at: monday },
+    monday > tomorrow &&
+    { text: monday.toLocaleDateString(locale, { weekday: "long", month: "short", day: "numeric" }), at: monday },
     isElsewhere && { text: texts.theirTime(clockTime(tomorrow)), at: theirs, note: moment(theirs) },
   ].filter(Boolean)
 }

@@ -9,7 +9,7 @@ import { notLoaded } from "../admin/paged-list.js"
 import { select } from "../admin/select.js"
 import { element } from "../widgets/element.js"
 import { pauseControl } from "../notifications/pause.js"
-import { timeZone } from "../widgets/times.js"
+import { clockTime, timeZone } from "../widgets/times.js"
 import { actionRow, group, setting, toggle } from "./rows.js"
 
 const texts = phrases.settingsTexts
@@ -75,9 +75,16 @@ function keywordsIn(typed) {
   return keywords
 }
 
+/** A field for times would ignore the user's choice of clock. */
+function offerTimes(control, chosen) {
+  const halfHours = Array.from({ length: 48 }, (_, index) => new Date(index * 1_800_000).toISOString().slice(11, 16))
+  const option = (value) => element("option", { value, selected: value === chosen }, clockTime(`2024-01-01T${value}`))
+  control.replaceChildren(...[...new Set([...halfHours, chosen])].sort().map(option))
+}
+
 /** The times and the days are one control, whose value is their JSON. */
 function scheduleRow() {
-  const [from, to] = ["from", "to"].map((name) => element("input", { type: "time", name }))
+  const [from, to] = ["from", "to"].map((name) => element("select", { name }))
   const days = usualHours.days.map((value) => element("input", { type: "checkbox", name: "day", value }))
   const control = element(
     "fieldset.schedule",
@@ -90,13 +97,14 @@ function scheduleRow() {
       days.map((box) => element("label.filter", {}, box, weekdays.format(new Date(monday).setDate(box.value)))),
     ),
   )
+  for (const each of [from, to]) offerTimes(each, usualHours[each.name])
   Object.defineProperty(control, "value", {
     get: () =>
       JSON.stringify({ from: from.value, to: to.value, days: usualHours.days.filter((day) => days[day - 1].checked) }),
     set(json) {
       const hours = JSON.parse(json)
-      from.value = hours.from
-      to.value = hours.to
+      offerTimes(from, hours.from)
+      offerTimes(to, hours.to)
       for (const box of days) box.checked = hours.days.includes(Number(box.value))
     },
   })
@@ -109,7 +117,7 @@ function scheduleRow() {
     },
     store(json) {
       const hours = JSON.parse(json)
-      if (!hours.from || !hours.to || !hours.days.length) throw new Error(texts.quietHoursIncomplete)
+      if (!hours.days.length) throw new Error(phrases.fieldErrors.chooseOne)
       return storeHours(hours)
     },
   })

@@ -11,14 +11,16 @@ const hintsMax = 3
 const emphasis = /(?<![*\\\p{L}\p{N}])\*[^\s*](?:[^*\n]{0,200}[^\s*\\])?\*(?![*\p{L}\p{N}])/gu
 
 /**
- * Call it after an asterisk was typed. The hint goes when the emphasis does.
+ * Call it with the offset after an asterisk that was typed. The hint goes when the emphasis does.
  * @param {HTMLTextAreaElement} field
+ * @param {number} end
  */
-export function hintAtEmphasis(field) {
+export function hintAtEmphasis(field, end) {
   const shown = Number(localStorage.getItem(storageKey))
   const all = () => [...field.value.matchAll(emphasis)]
-  const typed = all().find(({ index, 0: text }) => index + text.length === field.selectionStart)
-  if (shown >= hintsMax || !typed || isInCode(field) || field.parentElement?.querySelector(".emphasis-hint")) return
+  const typed = all().find(({ index, 0: text }) => index + text.length === end)
+  const isCode = isInCode({ value: field.value, selectionStart: end })
+  if (shown >= hintsMax || !typed || isCode || field.parentElement?.querySelector(".emphasis-hint")) return
   localStorage.setItem(storageKey, String(shown + 1))
 
   const [text] = typed
