@@ -902,7 +902,6 @@ export default {
     pause: "Pause",
     pauseAbout: "Benachrichtigungen sammeln sich weiter im Posteingang.",
     quietHoursAbout: "Benachrichtigungen täglich zur selben Zeit pausieren.",
-    quietHoursIncomplete: "Gib beide Zeiten an und wähle mindestens einen Tag.",
     testAlerts: "Funktion prüfen",
     thisDevice: "Dieses Gerät",
     pushOffHere: "Es erhält noch keine Push-Benachrichtigungen.",
@@ -925,8 +924,7 @@ export default {
     formattingAbout: "Nachrichten verwenden Markdown: **fett**, *kursiv*.",
     privacy: "Privatsphäre",
     seen: "„Gesehen“ in Direktnachrichten anzeigen",
-    seenAbout:
-      "Du und eine andere Person seht, wann eure Nachrichten gelesen wurden, aber nur, wenn ihr es beide einschaltet.",
+    seenAbout: "Zeigt, wann eine Nachricht gelesen wurde, nur zwischen Personen, die es beide eingeschaltet haben.",
     signingIn: "Anmeldung",
     passwordAbout: "Eine Änderung meldet dich auf allen anderen Geräten ab.",
     changePassword: "Passwort ändern …",

@@ -875,7 +875,6 @@ export default {
     pause: "一時停止",
     pauseAbout: "通知は引き続き受信トレイにたまります。",
     quietHoursAbout: "毎日同じ時間帯に通知を一時停止します。",
-    quietHoursIncomplete: "開始と終了の時刻を入力し、曜日を1つ以上選んでください。",
     testAlerts: "動作を確認",
     thisDevice: "この端末",
     pushOffHere: "プッシュ通知はまだ届きません。",
