@@ -98,7 +98,13 @@ function section(
   const made = element(
     "div",
     { "data-section": id },
-    element("div.section", { "data-line": true }, element("h2", {}, toggle || element("span", {}, title)), more, add),
+    element(
+      "div.section",
+      { "data-line": true },
+      element("h2", {}, toggle || element("span", {}, icon("reply"), title)),
+      more,
+      add,
+    ),
     rows.element,
   )
   onContextMenu(made, (anchor, { target }) => {

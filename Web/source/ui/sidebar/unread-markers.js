@@ -11,8 +11,8 @@ export function withUnreadMarkers(scroller) {
   const markers = ["above", "below"].map((side) => {
     const reveal = () => nearest(outOfView(scroller)[side], side)?.scrollIntoView({ block: "center" })
     const label = side === "above" ? phrases.unreadAbove : phrases.unreadBelow
-    const properties = { type: "button", hidden: true, tabindex: -1, onclick: reveal }
-    return { side, button: element(`button.more-unread.${side}`, properties, icon("down"), label) }
+    const properties = { type: "button", hidden: true, tabindex: -1, "aria-label": label, onclick: reveal }
+    return { side, button: element(`button.more-unread.${side}`, properties, icon("down"), phrases.moreUnread) }
   })
   let timer = null
   const draw = () => {
