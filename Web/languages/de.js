@@ -301,8 +301,9 @@ export default {
   closeConversation: "Unterhaltung schließen",
   removeSectionAbout:
     "Die Unterhaltungen darin stehen dann wieder unter Kanäle und Direktnachrichten, auf all deinen Geräten.",
-  unreadAbove: "Weiter oben ungelesen",
-  unreadBelow: "Weiter unten ungelesen",
+  unreadAbove: "Mehr Ungelesenes oben",
+  unreadBelow: "Mehr Ungelesenes unten",
+  moreUnread: "Mehr Ungelesenes",
   notJoined: "Nicht beigetreten",
   recipients: "An",
   typeName: "Namen eingeben",

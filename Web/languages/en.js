@@ -182,6 +182,7 @@ export default {
   closeConversation: "Close conversation",
   unreadAbove: "More unread above",
   unreadBelow: "More unread below",
+  moreUnread: "More unread",
   memberCount: (number) => count(number, { one: "# member", other: "# members" }),
   guestsCanRead: (number) => count(number, { one: "# guest can read this", other: "# guests can read this" }),
   guestCount: (number) => count(number, { one: "# guest", other: "# guests" }),
