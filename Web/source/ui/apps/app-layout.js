@@ -80,7 +80,7 @@ function picture(url, label) {
 function fold(title) {
   const toggle = () => {
     const isFolded = title.classList.toggle("folded")
-    button.textContent = isFolded ? phrases.showWholeTitle : phrases.showLessOfTitle
+    button.textContent = isFolded ? phrases.showMore : phrases.showLess
     button.setAttribute("aria-expanded", String(!isFolded))
   }
   const button = element("button.link", { type: "button", onclick: toggle })

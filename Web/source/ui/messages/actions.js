@@ -1,7 +1,8 @@
-// What one can do with a message. Nothing is changed here: the event that follows changes it, for oneself as for others.
+// What one can do with a message. Except for reactions, nothing changes until the event that follows.
 
 import { channels } from "../../state/channel.js"
 import { outbox } from "../../state/outbox.js"
+import { pendingReactions } from "../../state/pending-reactions.js"
 import { me } from "../../state/people.js"
 import { post, put, remove } from "../../state/rest.js"
 import { ask } from "../../state/socket.js"
@@ -12,13 +13,16 @@ import { say } from "../widgets/notice.js"
 import { countReaction } from "../emoji/quick-reactions.js"
 import { addressOf, go } from "../shell/route.js"
 
+export const isOwnReaction = (message, emoji) =>
+  pendingReactions.shownOn(message).some((group) => group.emoji === emoji && group.user_ids.includes(me.id))
+
 export function toggleReaction(message, emoji) {
-  const isMine = message.reactions.find((group) => group.emoji === emoji)?.user_ids.includes(me.id)
+  const isMine = isOwnReaction(message, emoji)
   if (!isMine) {
     rememberEmoji(emoji)
     countReaction(emoji)
   }
-  return attempt(ask(isMine ? "unreact" : "react", { message_id: message.id, emoji }))
+  pendingReactions.set(message.id, emoji, !isMine)
 }
 
 export async function editMessage(message, text) {
@@ -30,8 +34,6 @@ export async function editMessage(message, text) {
 export const togglePin = ({ id, pinned_at }) => attempt((pinned_at ? remove : put)(`/v1/messages/${id}/pin`))
 export const remind = ({ id }, at) =>
   attempt(post("/v1/reminders", { message_id: id, at: at.toISOString() }), phrases.reminderSet)
-/** Of a reply: the thread that it stands in. */
-export const followThread = ({ id }) => attempt(put(`/v1/threads/${id}/follow`), phrases.threadFollowed)
 
 let threadToReplyIn = null
 

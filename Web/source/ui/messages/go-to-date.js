@@ -30,7 +30,10 @@ export function openDateMenu(anchor, channel, seek) {
   ])
 }
 
-/** @type {(channel: Dated, seek?: (seq: number) => void) => void} */
+/**
+ * @param {Dated} channel
+ * @param {(seq: number) => void} seek
+ */
 export function askDate(channel, seek = (seq) => go(`c/${channel.id}/${seq}`)) {
   // An imported history may be older than its channel, so there is no earliest day.
   const day = element("input", { type: "date", name: "day", required: true, autofocus: true, max: dayOf(Date.now()) })

@@ -3,6 +3,7 @@
 import { attention } from "../../state/attention.js"
 import { changed, drawDue, watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"
+import { changesBetween } from "../../state/channel-changes.js"
 import { commands } from "../../state/commands.js"
 import { drafts } from "../../state/drafts.js"
 import { inboxCalls } from "../../state/inbox.js"
@@ -12,24 +13,26 @@ import { me, people, peopleIn } from "../../state/people.js"
 import { isHeld, release, reopen } from "../../state/reading.js"
 import { connection } from "../../state/socket.js"
 import { phrases } from "../../phrases.js"
-import { ChannelReading, isFromOthers } from "../channels/channel-reading.js"
+import { ChannelReading, isFromOthers, isOnlyInThread } from "../channels/channel-reading.js"
+import { dayBar, dayBarHeight } from "./day-bar.js"
 import { element, named } from "../widgets/element.js"
 import { openMembers } from "../shell/later.js"
+import { facesMax } from "./message-row.js"
 import { MessageTools } from "./message-tools.js"
 import { readOutNotes } from "./notes.js"
 import { readOut } from "../widgets/notice.js"
 import { plainText } from "../text/rich-text.js"
-import { addressOf, replaceWith, route } from "../shell/route.js"
+import { addressOf, replaceWith, route, shownPlace } from "../shell/route.js"
 import { drawLetters, Rows } from "./rows.js"
 import { Sheets } from "./sheets.js"
-import { dateOf } from "../widgets/times.js"
+import { dateOf, wording } from "../widgets/times.js"
 
 const passing = 60 // ms: what the scroll bar only flies past is not asked for.
 const endMargin = 60
 const lineHeight = 22 // A row counts as seen once this much of it is in the window.
 const fewUnread = 12
 const mentionPagesMax = 40
-export const threadOverlays = matchMedia("(width < 75rem)")
+const retryDelay = 5_000
 
 /** Where the user left each channel, unless at its end: channel id → `{ seq, offset, isLinked }`. */
 const positions = new Map()
@@ -44,6 +47,14 @@ export class MessageList {
   #isLinked = false
   #hadUnread = false
   #hasSeenLine = false
+  /** The channel's seq when the connection broke, until the missed events are in. */
+  #seqAtOutage = null
+  /** Pages that could not be loaded. */
+  #failed = new Set()
+  /** Repeats the move that such a page interrupted. */
+  #resume = null
+  #hasScrolled = false
+  #retryTimer = null
 
   /** `onmove` is told whether the end of the log is in sight, and of unread messages that the user should go back to. */
   constructor(channel, onmove) {
@@ -60,37 +71,40 @@ export class MessageList {
       { role: "log", "aria-live": "off", "aria-label": phrases.messagesIn(channel.title), tabindex: 0 },
     )
     this.sheets = new Sheets(this.element, (sheet, height) => this.#scrolled(sheet, height))
-    this.element.append(element("div.sheet", {}, beginning(channel), this.sheets.element, this.letters))
+    this.day = dayBar(channel, (seq) => this.seek(seq))
+    const content = element("div.sheet", {}, beginning(channel), this.sheets.element, this.letters)
+    this.element.append(this.day.element, content)
     this.tools = new MessageTools(this)
     const sizes = new ResizeObserver(() => {
       if (this.#isAtEnd) this.#scrollToEnd()
       this.#look()
     })
-    sizes.observe(this.element.firstChild)
+    sizes.observe(content)
     sizes.observe(this.element) // A phone's keyboard takes height away.
     this.element.addEventListener("scroll", () => this.#moved(), { passive: true })
-    watch([channel, people, commands], this.element, () => this.draw())
-    watch(connection, this.element, () => this.isEarly && this.draw())
-    watch(attention, this.element, () => this.#look())
+    this.element.addEventListener("unfold", () => (this.#isAtEnd = false))
+    for (const type of ["wheel", "touchmove", "pointerdown", "keydown"]) {
+      this.element.addEventListener(type, () => (this.#hasScrolled = true), { passive: true })
+    }
+    watch([channel, people, commands, connection], this.element, () => this.draw())
+    watch([attention, wording], this.element, () => this.#look())
     watch(inboxCalls, this.element, () => this.#lookSoon())
-    watch(route, this.element, () => (this.#isCovered ? this.reading.save() : this.#lookSoon()))
+    watch(route, this.element, () => (this.reading.isCovered ? this.reading.save() : this.#lookSoon()))
     watch(outbox, this.element, () => this.#drawLetters())
   }
 
   /** True if a new message appears in the window. */
   get isShowingEnd() {
-    return this.#isAtEnd && this.element.clientHeight > 0 && !this.#isCovered
-  }
-
-  /** The list keeps its size under a thread, and while the next page loads, but nobody sees it. */
-  get #isCovered() {
-    if (route.channelId !== this.channel.id) return true
-    const linked = route.seq && this.channel.pages.find(route.seq) // The link of a reply is about to open its thread.
-    return threadOverlays.matches && Boolean(route.threadSeq || (linked && isOnlyInThread(linked)))
+    return this.#isAtEnd && this.element.clientHeight > 0 && !this.reading.isCovered
   }
 
   get #isWatched() {
-    return attention.isReading && !this.#isCovered
+    return attention.isReading && !this.reading.isCovered
+  }
+
+  /** What passes by while missed events arrive, or in the place of what could not be loaded, is not read. */
+  get #isSettled() {
+    return !this.isEarly && !this.#resume && (this.#seqAtOutage === null || connection.state !== "live")
   }
 
   /**
@@ -111,6 +125,11 @@ export class MessageList {
     return seq ? this.seek(seq) : this.#openAtNew()
   }
 
+  /** A row that is taller than the window shows its start. */
+  #center(row) {
+    row.scrollIntoView({ block: row.offsetHeight > this.element.clientHeight ? "start" : "center" })
+  }
+
   async #openAtNew() {
     if (this.channel.unread > fewUnread) return this.toFirstNew()
     // What is held is painted with the page, not a frame later, and the rest is asked for at once.
@@ -120,6 +139,7 @@ export class MessageList {
     await shown
     if (turn !== this.#turn) return
     if (this.#isAtEnd) this.#scrollToEnd()
+    if (this.#failed.has(this.sheets.length - 1)) this.#resume = () => this.#openAtNew()
     if (this.#isAtEnd && this.channel.unread > 0 && this.#isLineAbove(this.#inWindow())) return this.toFirstNew()
     this.#endMove()
   }
@@ -128,9 +148,10 @@ export class MessageList {
   async seek(seq) {
     this.#isLinked = true
     await this.#moveTo(seq, (row) => {
-      row.scrollIntoView({ block: "center" })
+      this.#center(row)
+      for (const other of this.element.querySelectorAll(".sought")) other.classList.remove("sought")
       row.classList.add("sought")
-    })
+    }, () => this.seek(seq))
     const message = this.channel.pages.find(seq)
     if (message && isOnlyInThread(message) && route.seq === seq && this.element.isConnected) {
       replaceWith(addressOf(message).slice(2))
@@ -139,7 +160,11 @@ export class MessageList {
 
   toFirstNew() {
     const show = (row) => (row.previousElementSibling?.matches(".rule") ? row.previousElementSibling : row)
-    return this.#moveTo(this.lastRead + 1, (row) => show(row).scrollIntoView({ block: "start" }))
+    return this.#moveTo(
+      this.lastRead + 1,
+      (row) => show(row).scrollIntoView({ block: "start" }),
+      () => this.toFirstNew(),
+    )
   }
 
   /** Goes to the first unread mention, keyword or direct message that the user has not seen. */
@@ -156,14 +181,15 @@ export class MessageList {
   }
 
   /** Shows the first message from `seq` on, and has `scroll` put its row into the window. */
-  async #moveTo(seq, scroll) {
+  async #moveTo(seq, scroll, again = () => this.#moveTo(seq, scroll)) {
     const turn = this.#beginMove()
     this.#isAtEnd = false
     const page = Math.min(pageOf(Math.max(seq, 1)), this.sheets.length - 1)
     // With its neighbours drawn, nothing in the window changes its height afterwards.
     await this.#showAround(page)
     if (turn !== this.#turn) return
-    const row = this.#rowAt(seq)
+    if (this.#failed.has(page)) this.#resume = again
+    const row = !this.#resume && this.#rowAt(seq)
     if (row) scroll(row)
     else this.sheets.at(page).element.scrollIntoView()
     this.#endMove()
@@ -183,6 +209,8 @@ export class MessageList {
 
   #beginMove() {
     this.#isMoving = true
+    this.#resume = null
+    this.#hasScrolled = false
     return (this.#turn += 1)
   }
 
@@ -227,13 +255,23 @@ export class MessageList {
       if (messages) {
         const ownNotes = notes.filter((note) => this.#pageOfNote(note) === sheet.page)
         const before = this.#lastBefore(sheet.page)
-        this.#drawSheet(sheet, messages, { before, firstNew, editing: this.editing, notes, ownNotes })
+        const changes = this.#changesIn(sheet.page, before, messages)
+        this.#drawSheet(sheet, messages, { before, firstNew, editing: this.editing, notes, ownNotes, changes })
       } else this.#show(sheet.page) // The page was forgotten, or could not be read.
     }
-    if (this.isEarly) this.#catchUp()
-    else this.#lookSoon()
+    if (connection.state !== "live") this.#seqAtOutage ??= this.channel.seq
+    else if (this.channel.seq >= this.channel.countedTo) this.#catchUp()
+    this.#lookSoon()
     this.#readOut()
     readOutNotes(notes)
+  }
+
+  /** A change of the channel stands in the page of the next message, or in the last page. */
+  #changesIn(page, before, messages) {
+    const end = page === this.sheets.length - 1 ? Infinity : messages.at(-1)?.seq
+    const start = before === undefined ? (this.channel.pages.beside(page, -1) + 1) * pageLength : before?.seq ?? 0
+    const bounds = [start, ...messages.map(({ seq }) => seq).filter((seq) => seq < end), end]
+    return end ? bounds.slice(1).flatMap((seq, index) => changesBetween(this.channel, bounds[index], seq)) : []
   }
 
   /** Pages without messages are hidden, so their notes go to the next one. */
@@ -241,13 +279,18 @@ export class MessageList {
     return Math.min(this.channel.pages.beside(pageOf(Math.max(after, 1)) - 1, 1), this.sheets.length - 1)
   }
 
-  /** Shows what this device held until all events since then are in. Only then it is known what is new. */
+  /** What is new is known only when all missed events are in. A list at its end then goes to the first of them. */
   #catchUp() {
-    if (connection.state !== "live" || this.channel.seq < this.channel.countedTo) return
+    const { id, seq, unread } = this.channel
+    const hasMissed = this.#seqAtOutage !== null && seq > this.#seqAtOutage && unread > 0 && !isHeld(id)
+    this.#seqAtOutage = null
+    if (!this.isEarly && !(hasMissed && this.#isAtEnd)) return
+    const isLinked = this.isEarly && Boolean(shownPlace().seq || shownPlace().threadSeq)
+    if (this.isEarly && !this.reading.isCovered) reopen(id)
     this.isEarly = false
-    reopen(this.channel.id)
     this.#placeLine()
-    if (this.#isAtEnd) this.#openAtNew()
+    if (this.#resume) this.#resume()
+    else if (this.#isAtEnd && !isLinked) this.#openAtNew()
     this.draw()
   }
 
@@ -284,6 +327,7 @@ export class MessageList {
 
   #scrolled(sheet, height) {
     if (!sheet.isNear) {
+      if (!this.#resume) this.#failed.delete(sheet.page)
       // An open editor holds text that is not saved.
       if (!this.editing || pageOf(this.editing) !== sheet.page) this.sheets.clear(sheet, height)
     } else if (this.channel.pages.at(sheet.page)) this.#show(sheet.page)
@@ -294,12 +338,45 @@ export class MessageList {
     const sheet = this.sheets.at(page)
     sheet.rows ??= new Rows(sheet.element, { endEdit: () => this.edit(null) })
     const isLoaded = await this.channel.pages.load(page)
-    const refusal = this.channel.pages.refusals.get(page)
-    if (refusal) sheet.element.dataset.refusal = phrases.historyRefused(refusal)
-    else delete sheet.element.dataset.refusal
-    if (!isLoaded) return
+    if (!isLoaded) return this.#fail(page)
+    const hadFailed = this.#failed.delete(page)
     await people.know((this.channel.pages.at(page) ?? []).flatMap(peopleIn))
     this.draw()
+    if (hadFailed && !this.#isMoving && !this.isEarly) this.#resume?.()
+    // The faces of threads are not worth a wait.
+    people.know((this.channel.pages.at(page) ?? []).flatMap(({ participants }) => participants.slice(0, facesMax)))
+  }
+
+  /** A reconnect asks again by itself. */
+  #fail(page) {
+    this.#failed.add(page)
+    this.#lookSoon()
+    this.#retryTimer ??= setTimeout(() => {
+      this.#retryTimer = null
+      if (this.element.isConnected && connection.state === "live") this.draw()
+    }, retryDelay)
+  }
+
+  /** Says once, in the largest gap in the window, why messages are missing. */
+  #explainGap() {
+    const { top, bottom } = this.element.getBoundingClientRect()
+    let largest = { height: 0 }
+    for (const page of this.#failed) {
+      const place = this.sheets.at(page).element
+      const box = place.getBoundingClientRect()
+      const height = Math.min(box.bottom, bottom) - Math.max(box.top, top)
+      if (height > largest.height && !this.channel.pages.at(page)) largest = { page, place, height }
+    }
+    const { page, place } = largest
+    const refusal = this.channel.pages.refusals.get(page)
+    const plain = connection.state === "live" ? phrases.notLoaded : phrases.notAvailableOffline
+    const text = refusal ? phrases.historyRefused(refusal) : plain
+    const old = this.element.querySelector(".page[data-refusal]")
+    if (old !== place) delete old?.dataset.refusal
+    this.element.classList.toggle("incomplete", Boolean(place))
+    if (!place) return
+    if (old?.dataset.refusal !== text && old !== place) readOut(text)
+    place.dataset.refusal = text
   }
 
   /** Replies stand in their threads, and a deleted message is kept only where replies hang on it. */
@@ -354,7 +431,10 @@ export class MessageList {
     const { channel } = this
     const view = this.#inWindow()
     const isLineAbove = this.#isLineAbove(view)
-    if (this.#isWatched && !this.isEarly) {
+    this.day.show(view.isDayShown ? undefined : view.messages[0]?.created_at)
+    if (this.#failed.size || this.element.matches(".incomplete")) this.#explainGap()
+    if (this.#hasScrolled && view.messages.length) this.#resume = null // The user reads what there is.
+    if (this.#isWatched && this.#isSettled) {
       if (view.messages.length && !isLineAbove && view.messages.at(-1).seq > this.lastRead) this.#hasSeenLine = true
       // A message that has arrived may not be drawn yet.
       this.reading.see(view.messages, view.above, this.#isAtEnd && view.hasEnd && this.heard === channel.seq)
@@ -362,10 +442,10 @@ export class MessageList {
     if (this.#isAtEnd) {
       positions.delete(channel.id)
       this.#isLinked = false
-    } else if (view.messages.length) {
+    } else if (view.messages.length && !this.#resume) {
       positions.set(channel.id, { seq: view.messages[0].seq, offset: view.offset, isLinked: this.#isLinked })
     }
-    const isMissed = isLineAbove && !this.#hasSeenLine && this.newCount > 0
+    const isMissed = isLineAbove && view.messages.length > 0 && !this.#hasSeenLine && this.newCount > 0
     const { skippedCalls, isAllForMe } = this.reading
     this.onmove({
       isAtEnd: this.#isAtEnd,
@@ -398,7 +478,8 @@ export class MessageList {
 
   /**
    * The `messages` in the window, up to the first page that is not drawn yet; the `offset` of the first from the upper
-   * edge; and the seq of the message `above` it, or the end of the page above where that is not held.
+   * edge, and whether the line with its day is there too; and the seq of the message `above` it, or the end of the page
+   * above where that is not held.
    */
   #inWindow() {
     const { top, bottom } = this.element.getBoundingClientRect()
@@ -417,8 +498,13 @@ export class MessageList {
         const { top: rowTop, bottom: rowBottom } = row.getBoundingClientRect()
         hasMoreBelow = rowTop + lineHeight > bottom
         if (hasMoreBelow) break
-        if (rowBottom - lineHeight < top) view.above = row.message.seq
-        else if (view.messages.push(row.message) === 1) view.offset = rowTop - top
+        if (rowBottom - lineHeight < top + dayBarHeight) view.above = row.message.seq
+        else if (view.messages.push(row.message) === 1) {
+          let rule = row.previousElementSibling
+          while (rule?.matches(".change, .rule:not([data-day])")) rule = rule.previousElementSibling
+          view.offset = rowTop - top
+          view.isDayShown = Boolean(rule?.matches("[data-day]")) && rule.getBoundingClientRect().top >= top
+        }
       }
     }
     view.hasEnd = page === this.sheets.length - 1 && !hasMoreBelow
@@ -435,8 +521,6 @@ export class MessageList {
     drawLetters(this.letters, outbox.of(this.channel.id), last, commands.notesIn(this.channel))
   }
 }
-
-const isOnlyInThread = ({ thread_id, also_in_channel }) => Boolean(thread_id) && !also_in_channel
 
 function beginning(channel) {
   const { id, isDirect, sign, topic, created_at, archived_at } = channel

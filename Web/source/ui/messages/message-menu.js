@@ -7,87 +7,125 @@ import { markUnread } from "../../state/reading.js"
 import { post, remove } from "../../state/rest.js"
 import { isModerator, managesChannel } from "../../state/rights.js"
 import { ask } from "../../state/socket.js"
+import { threads } from "../../state/threads.js"
 import { phrases } from "../../all-phrases.js"
-import { attempt, copy, copyLink, followThread, remind, togglePin } from "./actions.js"
+import { attempt, copy, copyLink, remind, togglePin } from "./actions.js"
 import { faceOf } from "../people/avatar.js"
 import { shortcutItems } from "../blocks/shortcuts.js"
 import { confirm } from "../widgets/confirm.js"
-import { element } from "../widgets/element.js"
+import { element, iconButton } from "../widgets/element.js"
 import { chooseFilesToDelete, managesFiles, remainingFiles } from "../files/deleting.js"
 import { labelled, openForm } from "../widgets/form-dialog.js"
 import { newReminder, openEditHistory } from "../shell/later.js"
 import { forward, isSaved, quote, toggleSaved } from "./message-actions.js"
+import { pickReaction, quickButton } from "./reactions.js"
+import { openReactors } from "./reactors.js"
 import { say } from "../widgets/notice.js"
 import { openMenu } from "../widgets/popover.js"
 import { plainLine } from "../text/rich-text.js"
 import { signed } from "../people/signed.js"
-import { fullTime, tomorrowAt } from "../widgets/times.js"
+import { briefTime, clockTime, fullTime, inTime, tomorrowAt } from "../widgets/times.js"
 
 const rightsTimeout = 1_000 // Without a connection the menu opens without what only owners may do.
 const reasonMax = 250 // Characters of up to four bytes.
+const moreEmoji = ["❤️", "🎉", "😂", "🙏", "👍"]
+const rowLength = 5
 
-export async function openMessageMenu(button, message, channel) {
-  const listed = unlessLate(apps.refresh())
-  const rights = await Promise.all([mayDelete(message, channel), mayDeleteFiles(message, channel)])
-  await listed
-  if (!button.isConnected) return
-  const items = itemsFor(message, channel, ...rights).filter(Boolean)
-  // The menu often opens above the finger, where a second tap would hit its last item.
-  if (matchMedia("(pointer: coarse)").matches) items.push({ text: phrases.cancel, act: () => {} })
-  openMenu(button, phrases.more, items)
-  const menu = [...document.querySelectorAll(".popover .menu")].at(-1)
-  for (const [index, { key }] of items.entries()) {
-    if (key) menu.children[index].setAttribute("aria-keyshortcuts", key)
-  }
-  menu.addEventListener("keydown", (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey) return
-    const index = items.findIndex((item) => hasKey(item, event.key))
-    if (index < 0) return
-    event.preventDefault()
-    menu.children[index].click()
-  })
+/** `toolbar` has the toolbar's buttons for a menu that opens without it: `{ emoji, reply, edit }`. */
+export async function openMessageMenu(anchor, message, channel, toolbar) {
+  const { hash } = location
+  const [isDeletable, areFilesDeletable, isFollowing] = await Promise.all([
+    mayDelete(message, channel),
+    mayDeleteFiles(message, channel),
+    channels.has(channel.id) && follows(message),
+    unlessLate(apps.refresh()),
+  ])
+  if (anchor.isConnected === false || location.hash !== hash) return
+  const items = [
+    toolbar.reply && { text: phrases.replyInThreadVerb, icon: "reply", keys: "T", act: toolbar.reply },
+    toolbar.edit && { text: phrases.editMessage, icon: "pencil", keys: "E", act: toolbar.edit },
+    ...itemsFor(message, channel, { isDeletable, areFilesDeletable, isFollowing }),
+  ]
+  const close = () => menu.hidePopover()
+  const header = toolbar.emoji?.length > 0 && reactionRow(anchor, message, toolbar.emoji, close)
+  const menu = openMenu(anchor, phrases.more, items, { header })
+}
+
+function reactionRow(anchor, message, emoji, close) {
+  const buttons = [...new Set([...emoji, ...moreEmoji])].slice(0, rowLength).map((each) => quickButton(message, each))
+  for (const button of buttons) button.addEventListener("click", close)
+  const add = iconButton("addReaction", phrases.addReaction, () => (close(), pickReaction(anchor, message)))
+  return element("div.reaction-row", {}, buttons, add)
 }
 
 /** Runs the menu's item for a key, if the message has it. */
 export async function actOnKey(key, message, channel) {
   const isDeletable = key === "Delete" && (await mayDelete(message, channel))
-  itemsFor(message, channel, isDeletable).find((item) => hasKey(item, key))?.act()
+  itemsFor(message, channel, { isDeletable }).find((item) => item?.keys?.toLowerCase() === key.toLowerCase())?.act()
 }
 
-const hasKey = (item, key) => item?.key?.toLowerCase() === key.toLowerCase()
-
-function itemsFor(message, channel, isDeletable, areFilesDeletable) {
+function itemsFor(message, channel, { isDeletable, areFilesDeletable, isFollowing }) {
   const isMember = channels.has(channel.id)
   const mayWrite = isMember && !channel.archived_at
+  const item = (text, icon, act, keys) => ({ text, icon, act, keys })
+  const grave = (...values) => ({ ...item(...values), isGrave: true })
+  const toggleFollowing = () =>
+    attempt(
+      threads.setFollowing(rootOf(message), !isFollowing),
+      isFollowing ? phrases.threadUnfollowed : phrases.threadFollowed,
+    )
   return [
-    mayWrite && { text: phrases.quoteMessage, key: "Q", act: () => quote(message) },
-    { text: phrases.forwardVerb, key: "F", act: () => forward(message) },
-    {
-      text: isSaved(message) ? phrases.removeFromSaved : phrases.saveMessage,
-      key: "S",
-      act: () => toggleSaved(message),
-    },
-    isMember && { text: phrases.markMessageUnread, key: "U", act: () => attempt(markUnread(message)) },
-    { text: phrases.copyLink, key: "L", act: () => copyLink(message) },
-    message.text && { text: phrases.copyMessage, act: () => copy(message.text, phrases.messageCopied) },
-    isMember && { text: phrases.followThread, act: () => followThread(message) },
-    { text: phrases.remindInAnHour, act: () => remind(message, new Date(Date.now() + 3_600_000)) },
-    { text: phrases.remindTomorrow, act: () => remind(message, tomorrowAt(9)) },
-    { text: phrases.remindAt, act: () => newReminder(message) },
-    message.edited_at && { text: phrases.editHistory, key: "H", act: () => openEditHistory(message) },
+    mayWrite && item(phrases.quoteMessage, "quote", () => quote(message), "Q"),
+    item(phrases.forwardVerb, "share", () => forward(message), "F"),
+    message.text && item(phrases.copyMessage, "copy", () => copy(message.text, phrases.messageCopied)),
+    item(phrases.copyLink, "link", () => copyLink(message), "L"),
+    "-",
+    isMember && item(phrases.markMessageUnread, "unreads", () => attempt(markUnread(message)), "U"),
+    item(isSaved(message) ? phrases.removeFromSaved : phrases.saveMessage, "bookmark", () => toggleSaved(message), "S"),
+    { text: phrases.remindMe, icon: "clock", items: reminderItems(message) },
+    isMember &&
+    (isFollowing
+      ? item(phrases.unfollowThread, "silent", toggleFollowing)
+      : item(phrases.followThread, "bell", toggleFollowing)),
     mayWrite && me.role !== "guest" &&
-    { text: message.pinned_at ? phrases.unpin : phrases.pin, key: "P", act: () => togglePin(message) },
-    ...shortcutItems("message", message),
-    message.user_id !== me.id && { text: phrases.report, act: () => openReport(message) },
+    item(message.pinned_at ? phrases.unpin : phrases.pin, "pin", () => togglePin(message), "P"),
+    "-",
+    message.reactions.length > 0 && item(phrases.whoReacted, "smile", () => openReactors(message), "W"),
+    message.edited_at && item(phrases.editHistory, "reload", () => openEditHistory(message), "H"),
+    ...shortcutItems("message", message).map((shortcut) => ({ ...shortcut, icon: "bolt" })),
+    "-",
+    message.user_id !== me.id && item(phrases.report, "flag", () => openReport(message)),
     areFilesDeletable &&
-    {
-      text: phrases.deleteFiles(remainingFiles(message).length),
-      isGrave: true,
-      act: () => chooseFilesToDelete(message),
-    },
-    isDeletable && { text: phrases.deleteMessage, key: "Delete", isGrave: true, act: () => confirmDeletion(message) },
+    grave(phrases.deleteFiles(remainingFiles(message).length), "clip", () => chooseFilesToDelete(message)),
+    isDeletable && grave(phrases.deleteMessage, "trash", () => confirmDeletion(message), "Delete"),
   ]
 }
+
+function reminderItems(message) {
+  const inMinutes = (minutes) => () => remind(message, new Date(Date.now() + minutes * 60_000))
+  const tomorrow = tomorrowAt(9)
+  const monday = new Date(tomorrow)
+  monday.setDate(monday.getDate() + ((8 - monday.getDay()) % 7 || 7))
+  return [
+    { text: inTime(20, "minute"), act: inMinutes(20) },
+    { text: inTime(1, "hour"), act: inMinutes(60) },
+    { text: inTime(3, "hour"), act: inMinutes(180) },
+    { text: phrases.remindTomorrow, note: clockTime(tomorrow), act: () => remind(message, tomorrow) },
+    {
+      text: phrases.remindNextWeek,
+      note: `${briefTime(monday)}, ${clockTime(monday)}`,
+      act: () => remind(message, monday),
+    },
+    "-",
+    { text: phrases.remindAt, act: () => newReminder(message) },
+  ]
+}
+
+const rootOf = ({ id, thread_id }) => thread_id ?? id
+
+/** If the node is slow, the last known state will do. */
+const follows = (message) =>
+  unlessLate(threads.isFollowing(rootOf(message))).then(() => threads.follows(rootOf(message)))
 
 function mayDelete(message, channel) {
   if (isModerator()) return true

@@ -8,6 +8,7 @@ import { appBlocks } from "../apps/app-hooks.js"
 import { appLayout } from "../apps/app-layout.js"
 import { faceOf } from "../people/avatar.js"
 import { element } from "../widgets/element.js"
+import { folded } from "./fold.js"
 import { readOut } from "../widgets/notice.js"
 import { plainText, richText } from "../text/rich-text.js"
 import { signed } from "../people/signed.js"
@@ -42,7 +43,7 @@ export function noteRow(note, old) {
     element(
       "div.body",
       {},
-      note.blocks ? appBlocks(note, old, asText) : asText(),
+      note.blocks ? appBlocks(note, old, asText) : folded(asText(), note.key, note.text ?? ""),
       note.refusal && element("p.refusal", { role: "alert" }, note.refusal),
       note.remark && element("p.remark", {}, note.remark),
       element(

@@ -11,7 +11,7 @@ import { excerpt } from "./excerpt.js"
 import { placeOf } from "./references.js"
 import { addressOf } from "../shell/route.js"
 import { byline } from "../people/signed.js"
-import { briefTime, fullTime } from "../widgets/times.js"
+import { timeLabel } from "../widgets/times.js"
 
 const cardsMax = 3
 
@@ -55,7 +55,7 @@ function card(message) {
       {},
       faceOf(people.authorOf(message)),
       byline(message),
-      element("time.quiet", { datetime: created_at, title: fullTime(created_at) }, briefTime(created_at)),
+      timeLabel(created_at),
     ),
     element("span.link-about", { dir: "auto" }, excerpt(message)),
   )

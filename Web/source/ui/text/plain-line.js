@@ -1,8 +1,9 @@
 // A message's text as one line without markup, for lists, previews and notifications.
 
-import { element } from "../widgets/element.js"
+import { people } from "../../state/people.js"
+import { element, named } from "../widgets/element.js"
 import { emojiSign } from "../emoji/emoji-sign.js"
-import { entitiesOf, labelOf } from "./references.js"
+import { actionLength, entitiesOf, labelOf } from "./references.js"
 
 /** Strings and elements for a part of the text. `matches` are spans to wrap in `<mark>`. */
 export function linePieces(message, { from = 0, to = message.text.length, matches = [] } = {}) {
@@ -35,8 +36,10 @@ function withStrikes(units, strikes, from, to) {
 }
 
 /** What is shown for each code unit of the text: itself, nothing, or the replacement of a whole entity. */
-function shownUnits({ text, parsed }, matches) {
+function shownUnits(message, matches) {
+  const { text, parsed } = message
   const units = text.split("")
+  if (actionLength(message)) units.fill("", 0, actionLength(message))[0] = named(people.authorOf(message).display_name)
   for (const entity of entitiesOf(parsed)) {
     const { offset, length, open = 0, close = 0, cells } = entity
     const end = offset + length

@@ -29,6 +29,11 @@ export function placeOf({ type, url, channel_id, message_id }) {
   return { hash: `#/c/${channelId}/${seq}`, channelId, messageId: message_id }
 }
 
+const actionPrefix = "/me"
+
+/** The length of the "/me" that starts a message, which is shown as its author's name; 0 for other messages. */
+export const actionLength = ({ text, user_id }) => (user_id && /^\/me +\S/.test(text) ? actionPrefix.length : 0)
+
 /** Whether a link shows its URL and has no text of its own. */
 export const isBareLink = ({ close }) => close <= 1
 

@@ -91,7 +91,7 @@ function addItem(joined, item) {
   }
   if (list?.tagName === tag) list.append(item)
   else if (parent) parent.append(element(tag, {}, item))
-  else joined.push(element(tag, {}, item))
+  else joined.push(element(tag, { dir: "auto" }, item))
 }
 
 function table(header, head) {

@@ -1,0 +1,123 @@
+// @ts-check
+// The reactions below a message, and the tip that says who reacted.
+
+import { watch } from "../../state/changes.js"
+import { channels } from "../../state/channel.js"
+import { pendingReactions } from "../../state/pending-reactions.js"
+import { me, people } from "../../state/people.js"
+import { standardEmoji } from "../../state/standard-emoji.js"
+import { numeral, phrases } from "../../phrases.js"
+import { isOwnReaction, toggleReaction } from "./actions.js"
+import { element } from "../widgets/element.js"
+import { nameOfEmoji } from "../emoji/emoji.js"
+import { emojiSign } from "../emoji/emoji-sign.js"
+import { icon } from "../widgets/icons.js"
+import { pickEmoji } from "../shell/later.js"
+import { say } from "../widgets/notice.js"
+import { plainName } from "../people/signed.js"
+
+/** @import { Message, Reaction } from "../../../types/api.js" */
+
+const namedMax = 8
+
+watch(pendingReactions, document.body, () => {
+  if (pendingReactions.refusal) say(pendingReactions.refusal, { isRefusal: true })
+  pendingReactions.refusal = null
+})
+
+/** @param {Message} message */
+export const mayReact = ({ channel_id }) => channels.has(channel_id) && !channels.get(channel_id).archived_at
+
+/** @param {Message} message */
+export function reactions(message) {
+  const groups = pendingReactions.shownOn(message)
+  if (!groups.length || message.deleted_at) return null
+  const add = element("button.add-reaction", {
+    type: "button",
+    "aria-label": phrases.addReaction,
+    title: phrases.addReaction,
+    onclick: () => pickReaction(add, message),
+  }, icon("addReaction"))
+  return element("div.reactions", {}, groups.map((group) => pill(message, group)), mayReact(message) && add)
+}
+
+/** @type {(anchor: Element | { x: number, y: number }, message: Message) => void} */
+export function pickReaction(anchor, message) {
+  /** @param {string} emoji */
+  const choose = (emoji) => toggleReaction(message, emoji)
+  pickEmoji(anchor, choose)
+}
+
+/** @type {(message: Message, emoji: string) => HTMLElement} */
+export function quickButton(message, emoji) {
+  const label = phrases.reactWith(emoji)
+  return element(
+    "button.icon-button",
+    {
+      type: "button",
+      "aria-label": label,
+      title: label,
+      "aria-pressed": String(isOwnReaction(message, emoji)),
+      onclick: () => toggleReaction(message, emoji),
+    },
+    element("span.emoji", {}, emojiSign(emoji)),
+  )
+}
+
+/** @type {(message: Message, group: Reaction & { isWaiting?: boolean }) => HTMLElement} */
+function pill(message, group) {
+  const { emoji, count, isWaiting } = group
+  /** @type {HTMLElement} */
+  const made = element(
+    "button.reaction",
+    {
+      type: "button",
+      "aria-pressed": String(isOwnReaction(message, emoji)),
+      "aria-label": `${whoReacted(group)}: ${emoji}`,
+      "data-emoji": emoji,
+      "data-waiting": isWaiting,
+      onclick: () => toggleReaction(message, emoji),
+    },
+    element("span.emoji", {}, emojiSign(emoji)),
+    numeral(count),
+  )
+  made.addEventListener("pointerenter", ({ pointerType }) => pointerType !== "touch" && showTip(made, group))
+  made.addEventListener("focus", () => made.matches(":focus-visible") && showTip(made, group))
+  for (const type of ["pointerleave", "blur", "keydown"]) made.addEventListener(type, hideTip)
+  return made
+}
+
+/**
+ * The user comes first. People whom the client has not loaded are only counted.
+ * @param {Reaction} group
+ */
+function whoReacted({ user_ids, count }) {
+  const others = user_ids.filter((id) => id !== me.id).slice(0, namedMax).map((id) => people.get(id))
+  const names = others.filter(({ username }) => username).map((person) => plainName(person))
+  if (user_ids.includes(me.id)) names.unshift(phrases.you)
+  if (!names.length) return phrases.peopleWhoReacted(count)
+  return count > names.length ? phrases.andMore(names.join(", "), count - names.length) : names.join(", ")
+}
+
+/** @type {HTMLElement | null} */
+let tip = null
+
+function hideTip() {
+  tip?.remove()
+  tip = null
+}
+
+/** @type {(button: HTMLElement, group: Reaction) => Promise<void>} */
+async function showTip(button, group) {
+  hideTip()
+  const made = (tip = element("p.reaction-tip", { "aria-hidden": "true" }))
+  // Most views do without these names and without the table of emoji.
+  await Promise.all([people.know(group.user_ids.slice(0, namedMax + 1)), standardEmoji.load()])
+  const row = button.parentElement
+  if (tip !== made || !row) return
+  button.ariaLabel = `${whoReacted(group)}: ${group.emoji}`
+  made.append(whoReacted(group), " ", element("span", {}, phrases.reactedWith(nameOfEmoji(group.emoji))))
+  row.append(made)
+  made.style.left = `${Math.max(Math.min(button.offsetLeft, row.offsetWidth - made.offsetWidth), 0)}px`
+  made.style.bottom = `${row.offsetHeight - button.offsetTop + 4}px`
+}
