@@ -32,6 +32,7 @@ const groups = {
     ["1  2  3", phrases.keyQuickReaction],
     ["Q  F  S  U", phrases.keyMessageMenu],
     ["L  P  Delete", phrases.keyMessageMore],
+    ["W", phrases.whoReacted],
   ],
 }
 
