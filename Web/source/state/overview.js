@@ -22,7 +22,10 @@ const retryDelay = 30_000
 /** @type {WeakMap<Channel, Entry>} */
 const entries = new WeakMap()
 
-/** @param {Channel} channel */
+/**
+ * @param {Channel} channel
+ * @returns {Entry}
+ */
 function entryOf(channel) {
   const overview = { guestCount: 0, guestIds: [], pins: new Set(), bookmarks: [] }
   const entry = entries.get(channel) ?? { overview, dueAt: 0, isAsked: false }

@@ -2,54 +2,49 @@
 // What the user can do with a channel, for the menus of its header and of its row in the sidebar.
 
 import { channels } from "../../state/channel.js"
-import { me } from "../../state/people.js"
-import { post } from "../../state/rest.js"
-import { favorites, sections } from "../../state/sections.js"
 import { phrases } from "../../all-phrases.js"
 import { copy } from "../messages/actions.js"
-import { openNotifyMenu, toggleMute } from "../notifications/channel-notifications.js"
-import { go, route } from "../shell/route.js"
-import { openMoveMenu } from "../sidebar/section-menus.js"
-import { confirm } from "../widgets/confirm.js"
+import { askDate } from "../messages/go-to-date.js"
+import { notifyItems, toggleMute } from "./notify-levels.js"
+import { moveItems } from "../sidebar/section-menus.js"
+import { onDemand } from "../widgets/on-demand.js"
+import { openMenu } from "../widgets/popover.js"
 import { closeConversation } from "./conversations.js"
+import { leaveChannel, mayLeave } from "./leaving.js"
+import { addToConversation, mayAddToConversation } from "./new-message.js"
+
+export { leaveChannel }
+
+const markAsRead = onDemand(() => import("../messages/mark-read.js"), "markAsRead")
+const openPanel = onDemand(() => import("./channel-panel.js"), "openChannelPanel")
 
 /** @param {any} channel */
-export function channelMenuItems(channel, anchor = document.activeElement) {
+export function channelMenuItems(channel) {
   const isMember = channels.has(channel.id)
-  const isFavorite = sections.of(channel) === favorites
   const link = new URL(`#/c/${channel.id}`, location.href).href
+  const levels = isMember ? notifyItems(channel) : []
   return [
+    channel.unread > 0 && { text: phrases.markAsRead, icon: "check", act: () => markAsRead([channel]) },
+    { text: phrases.channelDetails, icon: "info", act: () => openPanel(channel) },
+    mayAddToConversation(channel) &&
+    { text: phrases.addPeople, icon: "personAdd", act: () => addToConversation(channel) },
     { text: phrases.copyLink, icon: "link", act: () => copy(link, phrases.linkCopied) },
     "-",
     isMember && { text: channel.muted ? phrases.unmute : phrases.mute, icon: "silent", act: () => toggleMute(channel) },
-    isMember && { text: phrases.notifications, icon: "bell", act: () => openNotifyMenu(anchor, channel) },
-    isMember &&
-    {
-      text: phrases.favorite,
-      icon: "star",
-      isChecked: isFavorite,
-      act: () => sections.put(channel, isFavorite ? null : favorites),
-    },
-    isMember && { text: phrases.moveToSection, icon: "folder", act: () => openMoveMenu(anchor, channel) },
+    levels.length > 0 && { text: phrases.notifications, icon: "bell", items: levels },
+    isMember && { text: phrases.moveToSection, icon: "folder", items: moveItems(channel) },
     "-",
     channel.isDirect && { text: phrases.closeConversation, icon: "close", act: () => closeConversation(channel) },
-    isMember && !channel.isDirect && !channel.archived_at &&
-    { text: phrases.leaveChannel, icon: "leave", isGrave: true, act: () => leaveChannel(channel) },
+    mayLeave(channel) && { text: phrases.leaveChannel, icon: "leave", isGrave: true, act: () => leaveChannel(channel) },
   ]
 }
 
 /**
- * Asks first. Resolves with whether the user has left.
- * @param {{ id: string, sign: string, type: string }} channel
+ * @param {HTMLElement} button
+ * @param {any} channel
  */
-export async function leaveChannel({ id, sign, type }) {
-  const isOpen = route.channelId === id
-  const hasLeft = await confirm({
-    title: phrases.leaveNamed(sign),
-    text: type === "private" || me.role === "guest" ? phrases.leavePrivateAbout : phrases.leavePublicAbout,
-    verb: phrases.leave,
-    act: () => post(`/v1/channels/${id}/leave`),
-  })
-  if (hasLeft && isOpen) go("browse")
-  return hasLeft
-}
+export const openChannelMenu = (button, channel) =>
+  openMenu(button, phrases.channel, [
+    { text: phrases.goToDate, icon: "clock", act: () => askDate(channel) },
+    ...channelMenuItems(channel),
+  ])

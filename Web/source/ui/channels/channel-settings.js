@@ -1,7 +1,6 @@
-// A channel's topic, and for those who manage it its name, its rules and archiving.
+// A channel's name, its rules and archiving, for those who manage it.
 
 import { patch, post } from "../../state/rest.js"
-import { channelPermissions } from "../../state/rights.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
 import { allowsRetention, retentionField } from "../admin/retention.js"
@@ -9,19 +8,13 @@ import { select } from "../admin/select.js"
 import { settingChoices } from "../admin/setting-names.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
-import { openForm } from "../widgets/form-dialog.js"
-import { field } from "../widgets/form.js"
+import { field, form } from "../widgets/form.js"
 import { say } from "../widgets/notice.js"
 
-export async function openChannelSettings(channel) {
+export function settingsPart(channel, close) {
   const path = `/v1/channels/${channel.id}`
-  const permissions = await attempt(channelPermissions(channel))
-  if (!permissions) return
-  const { can_manage, can_set_topic } = permissions
   const isActive = !channel.archived_at
-  if (!can_manage && !(can_set_topic && isActive)) return say(phrases.onlyOwnersChange)
   const shown = { ...channel }
-  const close = () => dialog.close()
 
   async function save(values) {
     const clean = {
@@ -34,25 +27,23 @@ export async function openChannelSettings(channel) {
         .map(([name, value]) => [name, name in clean ? clean[name](value) : value])
         .filter(([name, value]) => value !== (shown[name] ?? null)),
     )
-    if (!(await allowsRetention(changes.retention_days, shown.retention_days))) return false
-    if (changes.type === "public" && !(await confirmPublic(channel))) return false
+    if (!(await allowsRetention(changes.retention_days, shown.retention_days))) return
+    if (changes.type === "public" && !(await confirmPublic(channel))) return
     if (Object.keys(changes).length) await patch(path, changes)
+    Object.assign(shown, changes)
     say(phrases.saved)
   }
 
-  const text = (properties) => element("input", { dir: "auto", autocomplete: "off", ...properties })
-  const fields = [
-    can_manage && field(phrases.name, text({ name: "name", value: channel.name, required: true, maxlength: 64 })),
-    isActive && field(phrases.topic, text({ name: "topic", value: channel.topic, maxlength: 250, autofocus: true })),
-    can_manage && isActive && rules(channel),
-    can_manage
-      ? element("a", { href: `#/webhooks/${channel.id}`, onclick: close }, phrases.webhooks)
-      : element("p.field-hint", {}, phrases.onlyOwnersChangeMore),
-  ]
+  const name = { name: "name", value: channel.name, required: true, maxlength: 64, dir: "auto", autocomplete: "off" }
+  const fields = [field(phrases.name, element("input", name)), isActive && rules(channel)]
   const onclick = async () => (await (isActive ? archive : unarchive)(channel)) && close()
-  const aside = can_manage &&
-    element("button.secondary", { type: "button", onclick }, isActive ? phrases.askToArchive : phrases.unarchive)
-  const dialog = openForm(phrases.channelSettings, fields, phrases.save, save, aside)
+  const buttons = element(
+    "div.buttons",
+    {},
+    element("button.primary", {}, phrases.save),
+    element("button.secondary", { type: "button", onclick }, isActive ? phrases.askToArchive : phrases.unarchive),
+  )
+  return form(fields, buttons, save)
 }
 
 const archive = ({ id, sign }) =>

@@ -5,14 +5,16 @@ import { channels } from "../../state/channel.js"
 import { me } from "../../state/people.js"
 import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { numeral } from "../../phrases.js"
 import { join } from "../messages/actions.js"
 import { pagedList } from "../admin/paged-list.js"
 import { backButton } from "../shell/back-button.js"
 import { element, named } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
+import { filterPills } from "../widgets/filters.js"
 import { openForm } from "../widgets/form-dialog.js"
 import { field } from "../widgets/form.js"
 import { icon } from "../widgets/icons.js"
+import { linkedText } from "./linked-text.js"
 import { go } from "../shell/route.js"
 
 const pollPause = 10_000
@@ -35,25 +37,45 @@ export function directoryPage() {
 
 function searchableList() {
   let query = ""
-  let archived = false
+  let filter = "active"
   const own = () => ownChannels().filter(({ name }) => fold(name).includes(fold(query)))
   // The server lists only public channels, and matches only the start of a name.
   const isUnlisted = ({ type, name }) => type === "private" || !fold(name).startsWith(fold(query))
-  const empty = () => (query ? phrases.noSuchChannel : archived ? phrases.noArchivedChannels : firstChannelOffer())
+  const create = { text: phrases.newChannel, act: newChannel }
+  const empty = () => {
+    if (query) return emptyState({ title: phrases.noChannelFound, text: phrases.tryAnotherName, action: create })
+    if (filter === "archived") return emptyState({ title: phrases.noArchivedTitle, text: phrases.noArchivedAbout })
+    if (filter === "joined") {
+      return emptyState({ title: phrases.noneJoined, text: phrases.noChannelsAbout, action: create })
+    }
+    const action = { ...create, text: phrases.createFirstChannel }
+    return emptyState({ title: phrases.noChannelsTitle, text: phrases.noChannelsAbout, action })
+  }
   const list = pagedList("/v1/channels", {
     kind: "ul.directory",
-    row: (channel) => Boolean(channel.archived_at) === archived && row(channel),
+    row: (channel) => Boolean(channel.archived_at) === (filter === "archived") && row(channel),
     before: () => own().filter(isUnlisted),
     offline: own,
     empty,
     follows: channels,
   })
+  const joined = element("ul.directory", { hidden: true })
+  const drawJoined = () => {
+    const rows = filter === "joined" ? own().filter(({ archived_at }) => !archived_at).map(row) : null
+    joined.replaceChildren(...rows?.length === 0 ? [element("li.empty", {}, empty())] : rows ?? [])
+  }
+  watch(channels, joined, drawJoined)
   // No event tells of channels that the user has not joined.
   const timer = setInterval(
-    () => (list.isConnected ? document.hidden || list.refresh() : clearInterval(timer)),
+    () => (list.isConnected ? document.hidden || list.hidden || list.refresh() : clearInterval(timer)),
     pollPause,
   )
-  const look = () => list.reload({ query, archived })
+  function look() {
+    list.hidden = filter === "joined"
+    joined.hidden = !list.hidden
+    drawJoined()
+    if (!list.hidden) list.reload({ query, archived: filter === "archived" })
+  }
 
   const search = element("input", {
     type: "search",
@@ -65,16 +87,16 @@ function searchableList() {
       look()
     },
   })
-  const filters = [false, true].map((value) => {
-    const onclick = ({ currentTarget }) => {
-      archived = value
-      for (const filter of filters) filter.ariaPressed = filter === currentTarget
-      look()
-    }
-    const text = value ? phrases.archivedChannels : phrases.activeChannels
-    return element("button.filter", { type: "button", "aria-pressed": String(!value), onclick }, text)
+  const options = [
+    { value: "active", text: phrases.activeChannels },
+    { value: "joined", text: phrases.joinedChannels },
+    { value: "archived", text: phrases.archivedChannels },
+  ]
+  const pills = filterPills(phrases.channelFilter, options, filter, (value) => {
+    filter = value
+    look()
   })
-  return [element("label.search-field", {}, icon("search"), search), element("div.filters", {}, filters), list]
+  return [element("div.list-tools", {}, element("label.search-field", {}, icon("search"), search), pills), list, joined]
 }
 
 function guestList() {
@@ -92,11 +114,6 @@ const fold = (name) => name.normalize("NFKC").toLowerCase()
 const ownChannels = () =>
   [...channels.values()].filter((channel) => !channel.isDirect).sort((one, other) => one.name.localeCompare(other.name))
 
-const firstChannelOffer = () => [
-  element("p", {}, phrases.noChannels),
-  element("button.primary", { type: "button", onclick: newChannel }, phrases.createFirstChannel),
-]
-
 function row({ id, name, type, topic, member_count, archived_at }) {
   const canJoin = !channels.has(id) && !archived_at
   const sign = element("span.sign", { "aria-hidden": "true" }, type === "private" ? icon("lock") : "#")
@@ -107,14 +124,20 @@ function row({ id, name, type, topic, member_count, archived_at }) {
       "div",
       {},
       element("h2", {}, element("a", { href: `#/c/${id}` }, sign, named(name))),
-      element("p", {}, named(topic || phrases.noTopic)),
+      element(
+        "p",
+        {},
+        element("span.count", {}, phrases.memberCount(member_count)),
+        topic ? [" · ", linkedText(topic)] : null,
+      ),
     ),
-    element("span.count", { title: phrases.members }, icon("people"), numeral(member_count)),
-    element(canJoin ? "button.secondary.join" : "button.secondary", {
-      type: "button",
-      onclick: () => (canJoin ? join(id) : go(`c/${id}`)),
-      "aria-label": canJoin ? phrases.joinChannel(name) : phrases.openChannel(name),
-    }, canJoin ? phrases.join : phrases.open),
+    canJoin
+      ? element("button.secondary.join", {
+        type: "button",
+        onclick: () => join(id),
+        "aria-label": phrases.joinChannel(name),
+      }, phrases.join)
+      : channels.has(id) && !archived_at && element("span.joined", {}, icon("check"), phrases.joinedChannels),
   )
 }
 

@@ -8,12 +8,13 @@ import { isModerator, managesChannel } from "../../state/rights.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
 import { notLoaded } from "../admin/paged-list.js"
-import { select } from "../admin/select.js"
 import { isComposing } from "../writing/composing.js"
 import { confirm } from "../widgets/confirm.js"
-import { openDialog } from "../widgets/dialog.js"
-import { arrange, element } from "../widgets/element.js"
+import { arrange, element, iconButton } from "../widgets/element.js"
 import { followPresence, personLink } from "../people/person-facts.js"
+import { plainName } from "../people/signed.js"
+import { icon } from "../widgets/icons.js"
+import { openMenu } from "../widgets/popover.js"
 import { isTouch } from "../writing/writing.js"
 
 const rowsPerStep = 100
@@ -23,7 +24,6 @@ const olderNodeMembersMax = 5_000 // An older node can only list them.
 const typingPause = 150
 const refreshPause = 1_000
 const pausePerRequest = 200 // A refresh that took many requests delays the next one.
-const roles = { member: phrases.member, owner: phrases.owner }
 const { compare } = new Intl.Collator()
 
 /** The roles of a channel's members by user id, loaded page by page. */
@@ -92,7 +92,7 @@ class Matches {
   }
 }
 
-export function openMembers(channel) {
+export function membersPart(channel) {
   let roster = new Roster(channel)
   const mayAdd = !channel.isDirect && !channel.archived_at && me.role !== "guest"
   const list = element("ul.people")
@@ -150,10 +150,9 @@ export function openMembers(channel) {
     const hadFocus = list.contains(document.activeElement)
     rows = new Map(ids.map((id) => {
       const role = roster.roles.get(id)
-      const key = `${id} ${role && isManaged(id) ? "managed" : role}`
+      const key = `${id} ${Boolean(role)} ${isManaged(id)}`
       const row = rows.get(key) ?? (role ? memberRow(id) : candidateRow(id))
-      const choice = row.querySelector("select")
-      if (choice && choice.value !== role) choice.value = role
+      if (role) row.querySelector(".role").textContent = role === "owner" ? phrases.owner : ""
       return [key, row]
     }))
     arrange(list, [...rows.values()])
@@ -229,29 +228,29 @@ export function openMembers(channel) {
   }
 
   function memberRow(id) {
-    const name = people.name(id)
-    const link = personLink(id)
-    if (!isManaged(id)) {
-      return element("li", {}, link, roster.roles.get(id) === "owner" && element("span.quiet", {}, phrases.owner))
-    }
-    const onchange = async ({ target }) => {
-      await save(id, target.value)
-      target.value = roster.roles.get(id)
-    }
+    const name = plainName(people.get(id))
     const act = async () => {
       await remove(`${roster.path}/${id}`)
       roster.roles.delete(id)
       draw()
     }
-    const text = phrases.removeFrom(name, channel.sign)
-    const ask = () => confirm({ title: phrases.removeNamed(name), text, verb: phrases.remove, act })
-    return element(
-      "li",
-      {},
-      link,
-      select(roles, roster.roles.get(id), { "aria-label": phrases.roleOf(name), onchange }),
-      element("button.link", { type: "button", "aria-label": phrases.removeNamed(name), onclick: ask }, phrases.remove),
-    )
+    const ask = () =>
+      confirm({
+        title: phrases.removeNamed(name),
+        text: phrases.removeFrom(name, channel.sign),
+        verb: phrases.remove,
+        act,
+      })
+    const give = (role) => save(id, role).then(draw)
+    const offer = () =>
+      openMenu(menu, phrases.optionsOf(name), [
+        roster.roles.get(id) === "owner"
+          ? { text: phrases.unmakeOwner, icon: "person", act: () => give("member") }
+          : people.get(id).role !== "guest" && { text: phrases.makeOwner, icon: "star", act: () => give("owner") },
+        { text: phrases.removeFromChannel, icon: "leave", isGrave: true, act: ask },
+      ])
+    const menu = iconButton("more", phrases.optionsOf(name), offer, { "aria-haspopup": "menu" })
+    return element("li", {}, personLink(id), element("span.role.quiet"), isManaged(id) && menu)
   }
 
   function candidateRow(id) {
@@ -263,14 +262,11 @@ export function openMembers(channel) {
       if (search.value === text) search.value = ""
       draw()
     }
-    const properties = { type: "button", onclick: add, "aria-label": phrases.addPerson(people.name(id)) }
+    const properties = { type: "button", onclick: add, "aria-label": phrases.addPerson(plainName(people.get(id))) }
     return element("li", {}, personLink(id), element("button.secondary.add", properties, phrases.add))
   }
 
   followPresence(list)
-  openDialog(phrases.membersOf(channel.sign), () => element("div.fields", {}, search, list, extent, more), {
-    className: "members",
-  })
   // A channel that the user has not joined has no events, but its count is polled.
   const version = () => `${channel.membersChangedAt} ${channel.member_count}`
   let seen = version()
@@ -279,4 +275,5 @@ export function openMembers(channel) {
     seen = version()
   })
   draw()
+  return element("div.members", {}, element("label.search-field", {}, icon("search"), search), list, extent, more)
 }

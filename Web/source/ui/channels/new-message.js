@@ -1,5 +1,6 @@
 // Starts a conversation with one person or several.
 
+import { me, people } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
 import { openConversation } from "./conversations.js"
 import { openDialog } from "../widgets/dialog.js"
@@ -10,10 +11,29 @@ import { typeAhead } from "../widgets/type-ahead.js"
 
 const othersMax = 8
 
-export function openNewMessage() {
+export const openNewMessage = () => choosePeople(phrases.newMessage, [])
+
+/** A conversation is defined by its people, so one more person makes a new one. */
+export const addToConversation = (channel) =>
+  choosePeople(phrases.addPeople, activeOthers(channel), element("p.field-hint", {}, phrases.addToConversationAbout))
+
+export function mayAddToConversation(channel) {
+  const count = activeOthers(channel).length
+  return me.role !== "guest" && count > 0 && count < othersMax
+}
+
+const activeOthers = ({ others }) => others.filter((id) => !people.get(id).deactivated_at)
+
+function choosePeople(title, chosen, hint) {
   if (document.querySelector("dialog.new-message[open]")) return // A second click while this module was loading.
-  const picker = new PeoplePicker({ label: phrases.recipients, max: othersMax, suggests: true, autofocus: true })
-  openDialog(phrases.newMessage, (close) => {
+  const picker = new PeoplePicker({
+    label: phrases.recipients,
+    max: othersMax,
+    suggests: true,
+    autofocus: true,
+    chosen,
+  })
+  openDialog(title, (close) => {
     const start = async () => {
       const userIds = await picker.values()
       if (!userIds.length) throw new Error(phrases.chooseSomeone)
@@ -21,6 +41,6 @@ export function openNewMessage() {
       close()
     }
     const button = element("button.primary", {}, phrases.startConversation)
-    return form(picker.element, element("div.buttons.together", {}, button), () => typeAhead(start()))
+    return form([hint, picker.element], element("div.buttons.together", {}, button), () => typeAhead(start()))
   }, { className: "new-message" })
 }

@@ -5,23 +5,21 @@ import { people, peopleIn } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
 import { faceOf } from "../people/avatar.js"
-import { openDialog } from "../widgets/dialog.js"
 import { element } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { excerpt } from "../text/excerpt.js"
 import { addressOf } from "../shell/route.js"
 import { signed } from "../people/signed.js"
 import { briefTime } from "../widgets/times.js"
 
-export function openPins(channel) {
-  openDialog(phrases.pinnedIn(channel.sign), (close) =>
-    pagedList(`/v1/channels/${channel.id}/pins`, {
-      kind: "ol.results",
-      row: (message) => row(message, close),
-      peopleOf: peopleIn,
-      follows: messageEdits,
-      empty: phrases.nothingPinned,
-    }))
-}
+export const pinsPart = (channel, close) =>
+  pagedList(`/v1/channels/${channel.id}/pins`, {
+    kind: "ol.results",
+    row: (message) => row(message, close),
+    peopleOf: peopleIn,
+    follows: messageEdits,
+    empty: () => emptyState({ title: phrases.noPinsTitle, text: phrases.noPinsAbout, level: 3 }),
+  })
 
 const row = (message, close) =>
   element(

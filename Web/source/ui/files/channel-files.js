@@ -5,8 +5,9 @@ import { me, people } from "../../state/people.js"
 import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
-import { openDialog } from "../widgets/dialog.js"
+import { plainName } from "../people/signed.js"
 import { element, iconButton, named } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { icon } from "../widgets/icons.js"
 import { addressOf, go } from "../shell/route.js"
 import { briefTime, fullTime } from "../widgets/times.js"
@@ -18,32 +19,35 @@ import { openViewer } from "./viewer.js"
 
 const pause = 250
 
-export function openChannelFiles(channel) {
-  openDialog(phrases.filesIn(channel.sign), (close) => {
-    const isManager = managesFiles(channel)
-    let use = ownUse()
-    const ondelete = () => use.replaceWith(use = ownUse())
-    const list = pagedList(`/v1/channels/${channel.id}/files`, {
-      row: (file) => fileRow(file, { onleave: close, ondelete, isManager }),
-      peopleOf: ({ user_id }) => [user_id],
-      empty: phrases.noFiles,
-      kind: "ul.channel-files",
-    })
-    let waiting = 0
-    const look = ({ target }) => {
-      clearTimeout(waiting)
-      const query = target.value.trim()
-      waiting = setTimeout(() => list.reload(query ? { query } : {}), pause)
-    }
-    const field = element("input", {
-      type: "search",
-      "aria-label": phrases.findFile,
-      placeholder: phrases.findFile,
-      autocomplete: "off",
-      oninput: look,
-    })
-    return element("div.stack", {}, element("label.search-field", {}, icon("search"), field), list, use)
-  }, { className: "wide" })
+export function filesPart(channel, close) {
+  const isManager = managesFiles(channel)
+  let use = ownUse()
+  const ondelete = () => use.replaceWith(use = ownUse())
+  const list = pagedList(`/v1/channels/${channel.id}/files`, {
+    row: (file) => fileRow(file, { onleave: close, ondelete, isManager }),
+    peopleOf: ({ user_id }) => [user_id],
+    empty: () =>
+      emptyState({
+        title: phrases.noFilesTitle,
+        text: field.value ? phrases.tryAnotherName : phrases.noFilesAbout,
+        level: 3,
+      }),
+    kind: "ul.channel-files",
+  })
+  let waiting = 0
+  const look = ({ target }) => {
+    clearTimeout(waiting)
+    const query = target.value.trim()
+    waiting = setTimeout(() => list.reload(query ? { query } : {}), pause)
+  }
+  const field = element("input", {
+    type: "search",
+    "aria-label": phrases.findFile,
+    placeholder: phrases.findFile,
+    autocomplete: "off",
+    oninput: look,
+  })
+  return element("div.stack", {}, element("label.search-field", {}, icon("search"), field), list, use)
 }
 
 /** What all files of this person take, of what they may. */
@@ -88,7 +92,7 @@ export function fileRow(file, { onleave, ondelete, isManager } = {}) {
         title: `${phrases.showInChannel}, ${fullTime(created_at)}`,
         onclick: goThere,
       },
-      named(people.name(user_id)),
+      named(plainName(people.get(user_id))),
       ` · ${briefTime(created_at)}`,
     ),
     deleteButton,

@@ -11,6 +11,7 @@ import { pagedList } from "../admin/paged-list.js"
 import { confirm } from "../widgets/confirm.js"
 import { openDialog } from "../widgets/dialog.js"
 import { element, named } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { field } from "../widgets/form.js"
 import { openForm } from "../widgets/form-dialog.js"
 import { peopleFrame } from "./people-frame.js"
@@ -21,14 +22,29 @@ const membersMax = 1000
 
 export function groupsPage() {
   const list = element("ul.rows.user-groups")
-  watch(groups, list, () => {
-    list.replaceChildren(...groups.all.map(row))
-    if (!groups.all.length) list.append(element("li.empty", {}, phrases.noGroups))
+  const search = element("input", {
+    type: "search",
+    placeholder: phrases.findGroup,
+    "aria-label": phrases.findGroup,
+    oninput: draw,
   })
+  const about = element("p.quiet.about-groups", {}, phrases.groupsAbout)
+  function draw() {
+    const query = search.value.trim().replace(/^@/, "").toLowerCase()
+    const found = groups.all.filter(({ name, handle }) => `${name} ${handle}`.toLowerCase().includes(query))
+    const action = isModerator() && { text: phrases.newGroup, act: () => editGroup() }
+    const empty = query
+      ? { title: phrases.noGroupFound, text: phrases.tryAnotherName }
+      : { title: phrases.noGroupsTitle, text: phrases.groupsAbout, action }
+    about.hidden = !found.length
+    list.replaceChildren(...found.length ? found.map(row) : [element("li.empty", {}, emptyState(empty))])
+  }
+  watch(groups, list, draw)
   attempt(groups.read())
   return peopleFrame(
     isModerator() && element("button.primary", { type: "button", onclick: () => editGroup() }, phrases.newGroup),
-    element("p.quiet.about-groups", {}, phrases.groupsAbout),
+    search,
+    about,
     list,
   )
 }
@@ -103,7 +119,7 @@ function editGroup(group) {
 function showMembers(group) {
   const path = `/v1/groups/${group.id}`
   const memberRow = ({ user_id }) => {
-    const name = people.name(user_id)
+    const name = people.distinctName(people.get(user_id))
     const act = async () => {
       groups.hear({ group: await patch(path, { remove_user_ids: [user_id] }) })
       item.remove()

@@ -8,11 +8,12 @@ import { pagedList } from "../admin/paged-list.js"
 import { faceOf } from "./avatar.js"
 import { openConversation } from "../channels/conversations.js"
 import { element, iconButton } from "../widgets/element.js"
-import { icon } from "../widgets/icons.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { openNewMessage } from "../channels/new-message.js"
 import { peopleFrame } from "./people-frame.js"
-import { followPerson, followPresence, joined, localTime, presenceText } from "./person-facts.js"
-import { signed } from "./signed.js"
+import { localTime } from "./local-time.js"
+import { followPerson, followPresence, joined, presenceText } from "./person-facts.js"
+import { plainName, signed } from "./signed.js"
 import { statusLine, statusOf } from "./status.js"
 
 const typingPause = 150
@@ -23,13 +24,23 @@ export function peoplePage() {
   const list = pagedList("/v1/users", {
     row: (person) => (byTitle.some((each) => each.id === person.id && each !== person) ? null : row(person)),
     before: () => byTitle,
-    empty: phrases.nobodyFound,
+    empty: () =>
+      emptyState({
+        title: phrases.nobodyFoundTitle,
+        text: phrases.tryAnotherName,
+        action: { text: phrases.clearSearchField, act: clear },
+      }),
     kind: "ul.people-directory",
   })
   function find() {
     const query = search.value.trim().replace(/^@/, "")
     byTitle = people.accounts.filter((person) => !person.deactivated_at && hasTitle(person, query))
     list.reload({ query })
+  }
+  function clear() {
+    search.value = ""
+    search.focus()
+    find()
   }
   followPresence(list.querySelector("ul"))
   let timer = null
@@ -45,7 +56,7 @@ export function peoplePage() {
   })
   return peopleFrame(
     me.role !== "guest" && element("button.primary", { type: "button", onclick: openNewMessage }, phrases.newMessage),
-    element("label.search-field", {}, icon("search"), search),
+    search,
     list,
   )
 }
@@ -58,8 +69,8 @@ function row(listed) {
     element(
       "span.who",
       {},
-      element("strong", {}, signed(person)),
-      element("small.quiet", {}, joined(`@${person.username}`, person.title, person.role === "guest" && phrases.guest)),
+      element("strong", {}, signed(person, { showsUsername: true })),
+      element("small.quiet", {}, joined(`@${person.username}`, person.title)),
       statusOf(person) && element("small", {}, statusLine(person)),
     ),
     element("small.when.quiet", {}, element("span", {}, presenceText(person)), element("span", {}, localTime(person))),
@@ -69,6 +80,6 @@ function row(listed) {
     "li",
     {},
     link,
-    me.role !== "guest" && iconButton("reply", phrases.writeTo(listed.display_name), write),
+    me.role !== "guest" && iconButton("reply", phrases.writeTo(plainName(listed)), write),
   )
 }

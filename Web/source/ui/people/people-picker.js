@@ -5,8 +5,9 @@ import { personScore } from "../../state/name-match.js"
 import { me, people } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
 import { avatar } from "./avatar.js"
-import { element, iconButton, named } from "../widgets/element.js"
+import { element, iconButton } from "../widgets/element.js"
 import { Lookup, OptionList } from "../widgets/option-list.js"
+import { plainName, signed } from "./signed.js"
 
 const shownMax = 6
 const scoreMin = 3 // Letters that only appear in order would choose the wrong person too easily.
@@ -19,8 +20,8 @@ export class PeoplePicker {
   #entering = Promise.resolve()
 
   /** `admits` tells who may be chosen. With `suggests`, an empty field offers the latest conversation partners. */
-  constructor({ label, max, admits = () => true, suggests = false, autofocus = false }) {
-    Object.assign(this, { max, admits, suggests })
+  constructor({ label, max, admits = () => true, suggests = false, autofocus = false, chosen = [] }) {
+    Object.assign(this, { max, admits, suggests, chosen })
     this.field = element("input", { type: "text", autofocus, "aria-label": label, placeholder: phrases.typeName })
     this.list = new OptionList(this.field, phrases.people, {
       onpick: ({ key }) => this.#pick(key),
@@ -120,8 +121,9 @@ export class PeoplePicker {
   }
 
   #chip(id) {
-    const name = people.name(id)
-    return element("span.chip", {}, named(name), iconButton("close", phrases.removeNamed(name), () => this.#remove(id)))
+    const person = people.get(id)
+    const remove = iconButton("close", phrases.removeNamed(plainName(person)), () => this.#remove(id))
+    return element("span.chip", {}, signed(person), remove)
   }
 }
 
@@ -129,5 +131,5 @@ const option = (person) => ({
   key: person.id,
   picture: avatar(person.id),
   title: person.id === me.id ? phrases.yourself(person.display_name) : person.display_name,
-  note: [`@${person.username}`, person.title].filter(Boolean).join(" · "),
+  note: [person.role === "guest" && phrases.guest, `@${person.username}`, person.title].filter(Boolean).join(" · "),
 })

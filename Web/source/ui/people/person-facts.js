@@ -1,15 +1,12 @@
 // What lists and cards show of a person, kept current.
 
-import { changed, watch } from "../../state/changes.js"
+import { watch } from "../../state/changes.js"
 import { people, presence } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
-import { locale } from "../../phrases.js"
 import { faceOf } from "./avatar.js"
 import { element, named } from "../widgets/element.js"
+import { clock, localTime } from "./local-time.js"
 import { signed } from "./signed.js"
-
-const clock = {}
-setInterval(() => changed(clock), 20_000)
 
 /** Fills `made` with what `draw` returns for the person, and again when any of that changes. */
 export function followPerson(id, made, draw) {
@@ -24,27 +21,9 @@ export function followPerson(id, made, draw) {
 }
 
 export function presenceText({ id, deactivated_at }) {
-  if (deactivated_at) return phrases.deactivated
+  if (deactivated_at) return "" // The name has the mark.
   const texts = { online: phrases.online, away: phrases.away, dnd: phrases.doNotDisturb, offline: phrases.offline }
   return texts[presence.status.get(id)] ?? ""
-}
-
-const formats = new Map()
-
-/** "" if the person has no time zone, or one that this browser does not know. */
-export function localTime({ time_zone }) {
-  if (time_zone && !formats.has(time_zone)) formats.set(time_zone, formatIn(time_zone))
-  const time = formats.get(time_zone)?.format()
-  return time ? phrases.localTime(time) : ""
-}
-
-function formatIn(timeZone) {
-  try {
-    return new Intl.DateTimeFormat(locale, { timeStyle: "short", timeZone })
-  } catch (error) {
-    if (error instanceof RangeError) return null
-    throw error
-  }
 }
 
 /** The texts that are not empty, with dots between them. */
@@ -57,7 +36,7 @@ export const personLink = (id, properties) =>
     element(
       "span.who",
       {},
-      element("strong", {}, signed(person)),
+      element("strong", {}, signed(person, { showsUsername: true })),
       element("small.quiet", {}, joined(`@${person.username}`, person.title, presenceText(person))),
     ),
   ])

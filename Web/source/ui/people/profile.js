@@ -9,7 +9,8 @@ import { faceOf } from "./avatar.js"
 import { conversationWith, openConversation } from "../channels/conversations.js"
 import { openDialog } from "../widgets/dialog.js"
 import { element } from "../widgets/element.js"
-import { followPerson, joined, localTime, presenceText } from "./person-facts.js"
+import { localTime } from "./local-time.js"
+import { followPerson, joined, presenceText } from "./person-facts.js"
 import { route } from "../shell/route.js"
 import { signed } from "./signed.js"
 import { statusLine, statusOf } from "./status.js"
@@ -29,7 +30,7 @@ export async function openProfile(id) {
       element(
         "div",
         {},
-        card(person.id),
+        personCard(person.id),
         isMine
           ? element("a.primary", { href: "#/settings/profile", onclick: close }, phrases.editProfile)
           : [writeButton(person), homeLink(person)],
@@ -43,7 +44,7 @@ export async function openProfile(id) {
   )
 }
 
-const card = (id) =>
+export const personCard = (id) =>
   followPerson(id, element("div.card"), (person) => [
     faceOf(person, { withPresence: true }),
     element("h3", {}, signed(person, { showsUsername: true })),
