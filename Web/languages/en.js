@@ -138,7 +138,6 @@ export default {
   unreadCount: (number) => count(number, { other: "# unread" }),
 
   // A channel
-  aboutChannel: "About this channel",
   searchHere: "Search here",
   members: "Members",
   messagesIn: (title) => `Messages in ${title}`,
@@ -186,6 +185,12 @@ export default {
   memberCount: (number) => count(number, { one: "# member", other: "# members" }),
   guestsCanRead: (number) => count(number, { one: "# guest can read this", other: "# guests can read this" }),
   guestCount: (number) => count(number, { one: "# guest", other: "# guests" }),
+  pinCount: (number) => count(number, { one: "# pinned message", other: "# pinned messages" }),
+  bookmarks: "Bookmarks",
+  channelDetails: "Details",
+  channelActions: "More actions",
+  seenMark: "Seen",
+  seenBy: (names) => `Seen by ${names}`,
   partnerDeactivated: (name) => `${name} was deactivated and cannot receive messages.`,
   partnersDeactivated: "Everyone else in this conversation was deactivated.",
   unknownPerson: "Someone",

@@ -4,9 +4,10 @@
 import { onDemand } from "../widgets/on-demand.js"
 
 export const newChannel = onDemand(() => import("../channels/directory.js"), "newChannel")
-export const openChannelMenu = onDemand(() => import("../channels/channel-menu.js"), "openChannelMenu")
+export const openChannelMenu = onDemand(() => import("../channels/channel-actions.js"), "openChannelMenu")
+export const openChannelPanel = onDemand(() => import("../channels/channel-panel.js"), "openChannelPanel")
 export const openKeyMap = onDemand(() => import("./key-map.js"), "openKeyMap")
-export const openMembers = onDemand(() => import("../channels/members.js"), "openMembers")
+export const openMembers = onDemand(() => import("../channels/channel-panel.js"), "openMembers")
 export const openNewMessage = onDemand(() => import("../channels/new-message.js"), "openNewMessage")
 export const openProfile = onDemand(() => import("../people/profile.js"), "openProfile")
 export const newReminder = onDemand(() => import("../scheduling/scheduling.js"), "newReminder")
