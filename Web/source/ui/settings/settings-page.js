@@ -5,7 +5,7 @@ import { phrases } from "../../all-phrases.js"
 import { botsSection } from "../apps/bots.js"
 import { secondFactorSection } from "../factors/settings-section.js"
 import { backButton } from "../shell/back-button.js"
-import { go, route } from "../shell/route.js"
+import { replaceWith, route } from "../shell/route.js"
 import { identitiesSection } from "../sign-on/settings-section.js"
 import { element, iconButton } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
@@ -31,6 +31,9 @@ const parts = {
 /** Mails and push notifications link to `#/settings`. A phone shows only the list of parts there. */
 const defaultPart = "notifications"
 
+/** Adds no step to the history, so that the system's back gesture does not return to the part. */
+const toOverview = () => (history.state?.cameFrom === "#/settings" ? history.back() : replaceWith("settings"))
+
 export function settingsPage() {
   const names = Object.keys(parts).filter((name) => !parts[name].isForMembers || me.role !== "guest")
   const here = route.part || defaultPart
@@ -50,7 +53,7 @@ export function settingsPage() {
     element(
       "header.head",
       {},
-      route.part ? iconButton("back", phrases.back, () => go("settings"), { class: "icon-button back" }) : backButton(),
+      route.part ? iconButton("back", phrases.back, toOverview, { class: "icon-button back" }) : backButton(),
       element("h1", {}, phrases.settings),
     ),
     element(

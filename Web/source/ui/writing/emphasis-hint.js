@@ -3,7 +3,6 @@
 
 import { phrases } from "../../all-phrases.js"
 import { element } from "../widgets/element.js"
-import { keysText } from "../widgets/keys.js"
 import { isInCode, replaceRange } from "./text.js"
 
 const storageKey = "roost.emphasis-hints"
@@ -46,7 +45,7 @@ export function hintAtEmphasis(field, end) {
   const hint = element(
     "p.emphasis-hint",
     { role: "status" },
-    element("span", {}, phrases.emphasisHint.text(keysText("Ctrl+B"))),
+    element("span", {}, phrases.emphasisHint.text),
     element("button.link", { type: "button", onclick: makeBold }, phrases.emphasisHint.makeBold),
     element("button.link", { type: "button", onclick: understood }, phrases.emphasisHint.understood),
   )
