@@ -423,7 +423,7 @@ export default {
   newLine: "Neue Zeile",
   sendFromCodeBlock: "Senden, auch im Codeblock",
   emphasisHint: {
-    text: (keys) => `*Ein Sternchen* macht hier kursiv. Für fett nimm **zwei** oder ${keys}.`,
+    text: "*Ein Sternchen* macht hier kursiv, **zwei** machen fett.",
     makeBold: "Fett machen",
     understood: "Verstanden",
   },

@@ -218,7 +218,7 @@ export default {
   newLine: "New line",
   sendFromCodeBlock: "Send, also from a code block",
   emphasisHint: {
-    text: (keys) => `*One asterisk* makes italic here. For bold, use **two** or ${keys}.`,
+    text: "*One asterisk* makes italic here. For bold, use **two**.",
     makeBold: "Make it bold",
     understood: "Got it",
   },

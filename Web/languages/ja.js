@@ -410,7 +410,7 @@ export default {
   newLine: "改行",
   sendFromCodeBlock: "送信（コードブロック内でも）",
   emphasisHint: {
-    text: (keys) => `*1つのアスタリスク* は斜体になります。太字には **2つ** か ${keys} を使います。`,
+    text: "*1つのアスタリスク* は斜体、**2つ** は太字になります。",
     makeBold: "太字にする",
     understood: "了解",
   },
