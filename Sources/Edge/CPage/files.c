@@ -610,510 +610,507 @@ static const unsigned char file_201[] = {
 #embed "../../../Web/source/ui/notifications/alerts.js"
 };
 static const unsigned char file_202[] = {
-#embed "../../../Web/source/ui/notifications/channel-notifications.js"
-};
-static const unsigned char file_203[] = {
 #embed "../../../Web/source/ui/notifications/chime.js"
 };
-static const unsigned char file_204[] = {
+static const unsigned char file_203[] = {
 #embed "../../../Web/source/ui/notifications/inbox-page.js"
 };
-static const unsigned char file_205[] = {
+static const unsigned char file_204[] = {
 #embed "../../../Web/source/ui/notifications/keywords.js"
 };
-static const unsigned char file_206[] = {
+static const unsigned char file_205[] = {
 #embed "../../../Web/source/ui/notifications/pause.js"
 };
-static const unsigned char file_207[] = {
+static const unsigned char file_206[] = {
 #embed "../../../Web/source/ui/notifications/push-start.js"
 };
-static const unsigned char file_208[] = {
+static const unsigned char file_207[] = {
 #embed "../../../Web/source/ui/notifications/push.js"
 };
-static const unsigned char file_209[] = {
+static const unsigned char file_208[] = {
 #embed "../../../Web/source/ui/notifications/reactions.js"
 };
-static const unsigned char file_210[] = {
+static const unsigned char file_209[] = {
 #embed "../../../Web/source/ui/people/avatar.js"
 };
-static const unsigned char file_211[] = {
+static const unsigned char file_210[] = {
 #embed "../../../Web/source/ui/people/groups-page.js"
 };
-static const unsigned char file_212[] = {
+static const unsigned char file_211[] = {
 #embed "../../../Web/source/ui/people/local-time.js"
 };
-static const unsigned char file_213[] = {
+static const unsigned char file_212[] = {
 #embed "../../../Web/source/ui/people/own-status.js"
 };
-static const unsigned char file_214[] = {
+static const unsigned char file_213[] = {
 #embed "../../../Web/source/ui/people/people-frame.js"
 };
-static const unsigned char file_215[] = {
+static const unsigned char file_214[] = {
 #embed "../../../Web/source/ui/people/people-page.js"
 };
-static const unsigned char file_216[] = {
+static const unsigned char file_215[] = {
 #embed "../../../Web/source/ui/people/people-picker.js"
 };
-static const unsigned char file_217[] = {
+static const unsigned char file_216[] = {
 #embed "../../../Web/source/ui/people/person-facts.js"
 };
-static const unsigned char file_218[] = {
+static const unsigned char file_217[] = {
 #embed "../../../Web/source/ui/people/profile.js"
 };
-static const unsigned char file_219[] = {
+static const unsigned char file_218[] = {
 #embed "../../../Web/source/ui/people/signed.js"
 };
-static const unsigned char file_220[] = {
+static const unsigned char file_219[] = {
 #embed "../../../Web/source/ui/people/status.js"
 };
-static const unsigned char file_221[] = {
+static const unsigned char file_220[] = {
 #embed "../../../Web/source/ui/people/user-menu.js"
 };
-static const unsigned char file_222[] = {
+static const unsigned char file_221[] = {
 #embed "../../../Web/source/ui/scheduling/moments.js"
 };
-static const unsigned char file_223[] = {
+static const unsigned char file_222[] = {
 #embed "../../../Web/source/ui/scheduling/scheduled-page.js"
 };
-static const unsigned char file_224[] = {
+static const unsigned char file_223[] = {
 #embed "../../../Web/source/ui/scheduling/scheduling.js"
 };
-static const unsigned char file_225[] = {
+static const unsigned char file_224[] = {
 #embed "../../../Web/source/ui/search/search-keys.js"
 };
-static const unsigned char file_226[] = {
+static const unsigned char file_225[] = {
 #embed "../../../Web/source/ui/search/search-page.js"
 };
-static const unsigned char file_227[] = {
+static const unsigned char file_226[] = {
 #embed "../../../Web/source/ui/search/search-query.js"
 };
-static const unsigned char file_228[] = {
+static const unsigned char file_227[] = {
 #embed "../../../Web/source/ui/settings/alerts.js"
 };
-static const unsigned char file_229[] = {
+static const unsigned char file_228[] = {
 #embed "../../../Web/source/ui/settings/appearance.js"
 };
-static const unsigned char file_230[] = {
+static const unsigned char file_229[] = {
 #embed "../../../Web/source/ui/settings/devices.js"
 };
-static const unsigned char file_231[] = {
+static const unsigned char file_230[] = {
 #embed "../../../Web/source/ui/settings/email.js"
 };
-static const unsigned char file_232[] = {
+static const unsigned char file_231[] = {
 #embed "../../../Web/source/ui/settings/messages.js"
 };
-static const unsigned char file_233[] = {
+static const unsigned char file_232[] = {
 #embed "../../../Web/source/ui/settings/notifications.js"
 };
-static const unsigned char file_234[] = {
+static const unsigned char file_233[] = {
 #embed "../../../Web/source/ui/settings/password.js"
 };
-static const unsigned char file_235[] = {
+static const unsigned char file_234[] = {
 #embed "../../../Web/source/ui/settings/profile.js"
 };
-static const unsigned char file_236[] = {
+static const unsigned char file_235[] = {
 #embed "../../../Web/source/ui/settings/rows.js"
 };
-static const unsigned char file_237[] = {
+static const unsigned char file_236[] = {
 #embed "../../../Web/source/ui/settings/sessions.js"
 };
-static const unsigned char file_238[] = {
+static const unsigned char file_237[] = {
 #embed "../../../Web/source/ui/settings/settings-page.js"
 };
-static const unsigned char file_239[] = {
+static const unsigned char file_238[] = {
 #embed "../../../Web/source/ui/shell/back-button.js"
 };
-static const unsigned char file_240[] = {
+static const unsigned char file_239[] = {
 #embed "../../../Web/source/ui/shell/detail.js"
 };
-static const unsigned char file_241[] = {
+static const unsigned char file_240[] = {
 #embed "../../../Web/source/ui/shell/frame.js"
 };
-static const unsigned char file_242[] = {
+static const unsigned char file_241[] = {
 #embed "../../../Web/source/ui/shell/install.js"
 };
-static const unsigned char file_243[] = {
+static const unsigned char file_242[] = {
 #embed "../../../Web/source/ui/shell/key-map.js"
 };
-static const unsigned char file_244[] = {
+static const unsigned char file_243[] = {
 #embed "../../../Web/source/ui/shell/keyboard.js"
 };
-static const unsigned char file_245[] = {
+static const unsigned char file_244[] = {
 #embed "../../../Web/source/ui/shell/landing.js"
 };
-static const unsigned char file_246[] = {
+static const unsigned char file_245[] = {
 #embed "../../../Web/source/ui/shell/later.js"
 };
-static const unsigned char file_247[] = {
+static const unsigned char file_246[] = {
 #embed "../../../Web/source/ui/shell/list-detail.js"
 };
-static const unsigned char file_248[] = {
+static const unsigned char file_247[] = {
 #embed "../../../Web/source/ui/shell/open-pages.js"
 };
-static const unsigned char file_249[] = {
+static const unsigned char file_248[] = {
 #embed "../../../Web/source/ui/shell/resizer.js"
 };
-static const unsigned char file_250[] = {
+static const unsigned char file_249[] = {
 #embed "../../../Web/source/ui/shell/route-filter.js"
 };
-static const unsigned char file_251[] = {
+static const unsigned char file_250[] = {
 #embed "../../../Web/source/ui/shell/route.js"
 };
-static const unsigned char file_252[] = {
+static const unsigned char file_251[] = {
 #embed "../../../Web/source/ui/shell/switcher.js"
 };
-static const unsigned char file_253[] = {
+static const unsigned char file_252[] = {
 #embed "../../../Web/source/ui/shell/theme.js"
 };
-static const unsigned char file_254[] = {
+static const unsigned char file_253[] = {
 #embed "../../../Web/source/ui/shell/title.js"
 };
-static const unsigned char file_255[] = {
+static const unsigned char file_254[] = {
 #embed "../../../Web/source/ui/shell/visited.js"
 };
-static const unsigned char file_256[] = {
+static const unsigned char file_255[] = {
 #embed "../../../Web/source/ui/shell/workspace-icon.js"
 };
-static const unsigned char file_257[] = {
+static const unsigned char file_256[] = {
 #embed "../../../Web/source/ui/sidebar/channel-rows.js"
 };
-static const unsigned char file_258[] = {
+static const unsigned char file_257[] = {
 #embed "../../../Web/source/ui/sidebar/dragging.js"
 };
-static const unsigned char file_259[] = {
+static const unsigned char file_258[] = {
 #embed "../../../Web/source/ui/sidebar/perch.js"
 };
-static const unsigned char file_260[] = {
+static const unsigned char file_259[] = {
 #embed "../../../Web/source/ui/sidebar/row-menu.js"
 };
-static const unsigned char file_261[] = {
+static const unsigned char file_260[] = {
 #embed "../../../Web/source/ui/sidebar/section-menus.js"
 };
-static const unsigned char file_262[] = {
+static const unsigned char file_261[] = {
 #embed "../../../Web/source/ui/sidebar/sidebar-keys.js"
 };
-static const unsigned char file_263[] = {
+static const unsigned char file_262[] = {
 #embed "../../../Web/source/ui/sidebar/sidebar-sections.js"
 };
-static const unsigned char file_264[] = {
+static const unsigned char file_263[] = {
 #embed "../../../Web/source/ui/sidebar/sidebar.js"
 };
-static const unsigned char file_265[] = {
+static const unsigned char file_264[] = {
 #embed "../../../Web/source/ui/sidebar/unread-markers.js"
 };
-static const unsigned char file_266[] = {
+static const unsigned char file_265[] = {
 #embed "../../../Web/source/ui/sidebar/view-links.js"
 };
-static const unsigned char file_267[] = {
+static const unsigned char file_266[] = {
 #embed "../../../Web/source/ui/sidebar/workspace-links.js"
 };
-static const unsigned char file_268[] = {
+static const unsigned char file_267[] = {
 #embed "../../../Web/source/ui/sidebar/workspace-menu.js"
 };
-static const unsigned char file_269[] = {
+static const unsigned char file_268[] = {
 #embed "../../../Web/source/ui/sign-in/door.js"
 };
-static const unsigned char file_270[] = {
+static const unsigned char file_269[] = {
 #embed "../../../Web/source/ui/sign-in/forgot-password.js"
 };
-static const unsigned char file_271[] = {
+static const unsigned char file_270[] = {
 #embed "../../../Web/source/ui/sign-in/mail-links.js"
 };
-static const unsigned char file_272[] = {
+static const unsigned char file_271[] = {
 #embed "../../../Web/source/ui/sign-in/setup-page.js"
 };
-static const unsigned char file_273[] = {
+static const unsigned char file_272[] = {
 #embed "../../../Web/source/ui/sign-in/sign-in.js"
 };
-static const unsigned char file_274[] = {
+static const unsigned char file_273[] = {
 #embed "../../../Web/source/ui/sign-on/buttons.js"
 };
-static const unsigned char file_275[] = {
+static const unsigned char file_274[] = {
 #embed "../../../Web/source/ui/sign-on/link-choice.js"
 };
-static const unsigned char file_276[] = {
+static const unsigned char file_275[] = {
 #embed "../../../Web/source/ui/sign-on/return-page.js"
 };
-static const unsigned char file_277[] = {
+static const unsigned char file_276[] = {
 #embed "../../../Web/source/ui/sign-on/settings-section.js"
 };
-static const unsigned char file_278[] = {
+static const unsigned char file_277[] = {
 #embed "../../../Web/source/ui/sign-on/sign-in-again.js"
 };
-static const unsigned char file_279[] = {
+static const unsigned char file_278[] = {
 #embed "../../../Web/source/ui/sign-on/terminal.js"
 };
-static const unsigned char file_280[] = {
+static const unsigned char file_279[] = {
 #embed "../../../Web/source/ui/text/alert.js"
 };
-static const unsigned char file_281[] = {
+static const unsigned char file_280[] = {
 #embed "../../../Web/source/ui/text/code-block.js"
 };
-static const unsigned char file_282[] = {
+static const unsigned char file_281[] = {
 #embed "../../../Web/source/ui/text/excerpt.js"
 };
-static const unsigned char file_283[] = {
+static const unsigned char file_282[] = {
 #embed "../../../Web/source/ui/text/foreign-picture.js"
 };
-static const unsigned char file_284[] = {
+static const unsigned char file_283[] = {
 #embed "../../../Web/source/ui/text/highlighting.js"
 };
-static const unsigned char file_285[] = {
+static const unsigned char file_284[] = {
 #embed "../../../Web/source/ui/text/link-previews.js"
 };
-static const unsigned char file_286[] = {
+static const unsigned char file_285[] = {
 #embed "../../../Web/source/ui/text/message-previews.js"
 };
-static const unsigned char file_287[] = {
+static const unsigned char file_286[] = {
 #embed "../../../Web/source/ui/text/plain-line.js"
 };
-static const unsigned char file_288[] = {
+static const unsigned char file_287[] = {
 #embed "../../../Web/source/ui/text/references.js"
 };
-static const unsigned char file_289[] = {
+static const unsigned char file_288[] = {
 #embed "../../../Web/source/ui/text/rich-text.js"
 };
-static const unsigned char file_290[] = {
+static const unsigned char file_289[] = {
 #embed "../../../Web/source/ui/text/text-blocks.js"
 };
-static const unsigned char file_291[] = {
+static const unsigned char file_290[] = {
 #embed "../../../Web/source/ui/threads/thread-panel.js"
 };
-static const unsigned char file_292[] = {
+static const unsigned char file_291[] = {
 #embed "../../../Web/source/ui/threads/thread-reading.js"
 };
-static const unsigned char file_293[] = {
+static const unsigned char file_292[] = {
 #embed "../../../Web/source/ui/threads/threads-page.js"
 };
-static const unsigned char file_294[] = {
+static const unsigned char file_293[] = {
 #embed "../../../Web/source/ui/unreads/inbox-reading.js"
 };
-static const unsigned char file_295[] = {
+static const unsigned char file_294[] = {
 #embed "../../../Web/source/ui/unreads/unread-group.js"
 };
-static const unsigned char file_296[] = {
+static const unsigned char file_295[] = {
 #embed "../../../Web/source/ui/unreads/unreads-page.js"
 };
-static const unsigned char file_297[] = {
+static const unsigned char file_296[] = {
 #embed "../../../Web/source/ui/widgets/back-closes.js"
 };
-static const unsigned char file_298[] = {
+static const unsigned char file_297[] = {
 #embed "../../../Web/source/ui/widgets/clipboard.js"
 };
-static const unsigned char file_299[] = {
+static const unsigned char file_298[] = {
 #embed "../../../Web/source/ui/widgets/confirm.js"
 };
-static const unsigned char file_300[] = {
+static const unsigned char file_299[] = {
 #embed "../../../Web/source/ui/widgets/dialog.js"
 };
-static const unsigned char file_301[] = {
+static const unsigned char file_300[] = {
 #embed "../../../Web/source/ui/widgets/element.js"
 };
-static const unsigned char file_302[] = {
+static const unsigned char file_301[] = {
 #embed "../../../Web/source/ui/widgets/empty-state.js"
 };
-static const unsigned char file_303[] = {
+static const unsigned char file_302[] = {
 #embed "../../../Web/source/ui/widgets/filters.js"
 };
-static const unsigned char file_304[] = {
+static const unsigned char file_303[] = {
 #embed "../../../Web/source/ui/widgets/form-dialog.js"
 };
-static const unsigned char file_305[] = {
+static const unsigned char file_304[] = {
 #embed "../../../Web/source/ui/widgets/form.js"
 };
-static const unsigned char file_306[] = {
+static const unsigned char file_305[] = {
 #embed "../../../Web/source/ui/widgets/icons.js"
 };
-static const unsigned char file_307[] = {
+static const unsigned char file_306[] = {
 #embed "../../../Web/source/ui/widgets/keys.js"
 };
-static const unsigned char file_308[] = {
+static const unsigned char file_307[] = {
 #embed "../../../Web/source/ui/widgets/list-position.js"
 };
-static const unsigned char file_309[] = {
+static const unsigned char file_308[] = {
 #embed "../../../Web/source/ui/widgets/live-list.js"
 };
-static const unsigned char file_310[] = {
+static const unsigned char file_309[] = {
 #embed "../../../Web/source/ui/widgets/long-press.js"
 };
-static const unsigned char file_311[] = {
+static const unsigned char file_310[] = {
 #embed "../../../Web/source/ui/widgets/notice.js"
 };
-static const unsigned char file_312[] = {
+static const unsigned char file_311[] = {
 #embed "../../../Web/source/ui/widgets/on-demand.js"
 };
-static const unsigned char file_313[] = {
+static const unsigned char file_312[] = {
 #embed "../../../Web/source/ui/widgets/once.js"
 };
-static const unsigned char file_314[] = {
+static const unsigned char file_313[] = {
 #embed "../../../Web/source/ui/widgets/option-list.js"
 };
-static const unsigned char file_315[] = {
+static const unsigned char file_314[] = {
 #embed "../../../Web/source/ui/widgets/popover.js"
 };
-static const unsigned char file_316[] = {
+static const unsigned char file_315[] = {
 #embed "../../../Web/source/ui/widgets/swipe-down.js"
 };
-static const unsigned char file_317[] = {
+static const unsigned char file_316[] = {
 #embed "../../../Web/source/ui/widgets/times.js"
 };
-static const unsigned char file_318[] = {
+static const unsigned char file_317[] = {
 #embed "../../../Web/source/ui/widgets/type-ahead.js"
 };
-static const unsigned char file_319[] = {
+static const unsigned char file_318[] = {
 #embed "../../../Web/source/ui/writing/broadcast.js"
 };
-static const unsigned char file_320[] = {
+static const unsigned char file_319[] = {
 #embed "../../../Web/source/ui/writing/built-in-commands.js"
 };
-static const unsigned char file_321[] = {
+static const unsigned char file_320[] = {
 #embed "../../../Web/source/ui/writing/clipboard-markdown.js"
 };
-static const unsigned char file_322[] = {
+static const unsigned char file_321[] = {
 #embed "../../../Web/source/ui/writing/closed-composer.js"
 };
-static const unsigned char file_323[] = {
+static const unsigned char file_322[] = {
 #embed "../../../Web/source/ui/writing/completion.js"
 };
-static const unsigned char file_324[] = {
+static const unsigned char file_323[] = {
 #embed "../../../Web/source/ui/writing/composer.js"
 };
-static const unsigned char file_325[] = {
+static const unsigned char file_324[] = {
 #embed "../../../Web/source/ui/writing/composing.js"
 };
-static const unsigned char file_326[] = {
+static const unsigned char file_325[] = {
 #embed "../../../Web/source/ui/writing/editor.js"
 };
-static const unsigned char file_327[] = {
+static const unsigned char file_326[] = {
 #embed "../../../Web/source/ui/writing/emphasis-hint.js"
 };
-static const unsigned char file_328[] = {
+static const unsigned char file_327[] = {
 #embed "../../../Web/source/ui/writing/formats.js"
 };
-static const unsigned char file_329[] = {
+static const unsigned char file_328[] = {
 #embed "../../../Web/source/ui/writing/full-names.js"
 };
-static const unsigned char file_330[] = {
+static const unsigned char file_329[] = {
 #embed "../../../Web/source/ui/writing/lists.js"
 };
-static const unsigned char file_331[] = {
+static const unsigned char file_330[] = {
 #embed "../../../Web/source/ui/writing/outsiders.js"
 };
-static const unsigned char file_332[] = {
+static const unsigned char file_331[] = {
 #embed "../../../Web/source/ui/writing/pasting.js"
 };
-static const unsigned char file_333[] = {
+static const unsigned char file_332[] = {
 #embed "../../../Web/source/ui/writing/preview.js"
 };
-static const unsigned char file_334[] = {
+static const unsigned char file_333[] = {
 #embed "../../../Web/source/ui/writing/suggestions.js"
 };
-static const unsigned char file_335[] = {
+static const unsigned char file_334[] = {
 #embed "../../../Web/source/ui/writing/text.js"
 };
-static const unsigned char file_336[] = {
+static const unsigned char file_335[] = {
 #embed "../../../Web/source/ui/writing/toolbar.js"
 };
-static const unsigned char file_337[] = {
+static const unsigned char file_336[] = {
 #embed "../../../Web/source/ui/writing/writing.js"
 };
-static const unsigned char file_338[] = {
+static const unsigned char file_337[] = {
 #embed "../../../Web/source/warm-up.js"
 };
-static const unsigned char file_339[] = {
+static const unsigned char file_338[] = {
 #embed "../../../Web/style/admin.css"
 };
-static const unsigned char file_340[] = {
+static const unsigned char file_339[] = {
 #embed "../../../Web/style/app-settings.css"
 };
-static const unsigned char file_341[] = {
+static const unsigned char file_340[] = {
 #embed "../../../Web/style/backup.css"
 };
-static const unsigned char file_342[] = {
+static const unsigned char file_341[] = {
 #embed "../../../Web/style/base.css"
 };
-static const unsigned char file_343[] = {
+static const unsigned char file_342[] = {
 #embed "../../../Web/style/blocks.css"
 };
-static const unsigned char file_344[] = {
+static const unsigned char file_343[] = {
 #embed "../../../Web/style/cards.css"
 };
-static const unsigned char file_345[] = {
+static const unsigned char file_344[] = {
 #embed "../../../Web/style/channel.css"
 };
-static const unsigned char file_346[] = {
+static const unsigned char file_345[] = {
 #embed "../../../Web/style/cluster.css"
 };
-static const unsigned char file_347[] = {
+static const unsigned char file_346[] = {
 #embed "../../../Web/style/code.css"
 };
-static const unsigned char file_348[] = {
+static const unsigned char file_347[] = {
 #embed "../../../Web/style/emoji.css"
 };
-static const unsigned char file_349[] = {
+static const unsigned char file_348[] = {
 #embed "../../../Web/style/factors.css"
 };
-static const unsigned char file_350[] = {
+static const unsigned char file_349[] = {
 #embed "../../../Web/style/files.css"
 };
-static const unsigned char file_351[] = {
+static const unsigned char file_350[] = {
 #embed "../../../Web/style/forms.css"
 };
-static const unsigned char file_352[] = {
+static const unsigned char file_351[] = {
 #embed "../../../Web/style/frame.css"
 };
-static const unsigned char file_353[] = {
+static const unsigned char file_352[] = {
 #embed "../../../Web/style/hooks.css"
 };
-static const unsigned char file_354[] = {
+static const unsigned char file_353[] = {
 #embed "../../../Web/style/links.css"
 };
-static const unsigned char file_355[] = {
+static const unsigned char file_354[] = {
 #embed "../../../Web/style/list-detail.css"
 };
-static const unsigned char file_356[] = {
+static const unsigned char file_355[] = {
 #embed "../../../Web/style/mail.css"
 };
-static const unsigned char file_357[] = {
+static const unsigned char file_356[] = {
 #embed "../../../Web/style/messages.css"
 };
-static const unsigned char file_358[] = {
+static const unsigned char file_357[] = {
 #embed "../../../Web/style/notifications.css"
 };
-static const unsigned char file_359[] = {
+static const unsigned char file_358[] = {
 #embed "../../../Web/style/overlays.css"
 };
-static const unsigned char file_360[] = {
+static const unsigned char file_359[] = {
 #embed "../../../Web/style/pages.css"
 };
-static const unsigned char file_361[] = {
+static const unsigned char file_360[] = {
 #embed "../../../Web/style/people.css"
 };
-static const unsigned char file_362[] = {
+static const unsigned char file_361[] = {
 #embed "../../../Web/style/settings.css"
 };
-static const unsigned char file_363[] = {
+static const unsigned char file_362[] = {
 #embed "../../../Web/style/setup.css"
 };
-static const unsigned char file_364[] = {
+static const unsigned char file_363[] = {
 #embed "../../../Web/style/sidebar.css"
 };
-static const unsigned char file_365[] = {
+static const unsigned char file_364[] = {
 #embed "../../../Web/style/sign-on.css"
 };
-static const unsigned char file_366[] = {
+static const unsigned char file_365[] = {
 #embed "../../../Web/style/text.css"
 };
-static const unsigned char file_367[] = {
+static const unsigned char file_366[] = {
 #embed "../../../Web/style/tokens.css"
 };
-static const unsigned char file_368[] = {
+static const unsigned char file_367[] = {
 #embed "../../../Web/style/viewer.css"
 };
-static const unsigned char file_369[] = {
+static const unsigned char file_368[] = {
 #embed "../../../Web/style/writing.css"
 };
-static const unsigned char file_370[] = {
+static const unsigned char file_369[] = {
 #embed "../../../Web/worker.js"
 };
 
@@ -1370,175 +1367,174 @@ const struct page_file page_files[] = {
     {"source/ui/messages/unread-bar.js", file_199, sizeof file_199},
     {"source/ui/notifications/alert-turn.js", file_200, sizeof file_200},
     {"source/ui/notifications/alerts.js", file_201, sizeof file_201},
-    {"source/ui/notifications/channel-notifications.js", file_202, sizeof file_202},
-    {"source/ui/notifications/chime.js", file_203, sizeof file_203},
-    {"source/ui/notifications/inbox-page.js", file_204, sizeof file_204},
-    {"source/ui/notifications/keywords.js", file_205, sizeof file_205},
-    {"source/ui/notifications/pause.js", file_206, sizeof file_206},
-    {"source/ui/notifications/push-start.js", file_207, sizeof file_207},
-    {"source/ui/notifications/push.js", file_208, sizeof file_208},
-    {"source/ui/notifications/reactions.js", file_209, sizeof file_209},
-    {"source/ui/people/avatar.js", file_210, sizeof file_210},
-    {"source/ui/people/groups-page.js", file_211, sizeof file_211},
-    {"source/ui/people/local-time.js", file_212, sizeof file_212},
-    {"source/ui/people/own-status.js", file_213, sizeof file_213},
-    {"source/ui/people/people-frame.js", file_214, sizeof file_214},
-    {"source/ui/people/people-page.js", file_215, sizeof file_215},
-    {"source/ui/people/people-picker.js", file_216, sizeof file_216},
-    {"source/ui/people/person-facts.js", file_217, sizeof file_217},
-    {"source/ui/people/profile.js", file_218, sizeof file_218},
-    {"source/ui/people/signed.js", file_219, sizeof file_219},
-    {"source/ui/people/status.js", file_220, sizeof file_220},
-    {"source/ui/people/user-menu.js", file_221, sizeof file_221},
-    {"source/ui/scheduling/moments.js", file_222, sizeof file_222},
-    {"source/ui/scheduling/scheduled-page.js", file_223, sizeof file_223},
-    {"source/ui/scheduling/scheduling.js", file_224, sizeof file_224},
-    {"source/ui/search/search-keys.js", file_225, sizeof file_225},
-    {"source/ui/search/search-page.js", file_226, sizeof file_226},
-    {"source/ui/search/search-query.js", file_227, sizeof file_227},
-    {"source/ui/settings/alerts.js", file_228, sizeof file_228},
-    {"source/ui/settings/appearance.js", file_229, sizeof file_229},
-    {"source/ui/settings/devices.js", file_230, sizeof file_230},
-    {"source/ui/settings/email.js", file_231, sizeof file_231},
-    {"source/ui/settings/messages.js", file_232, sizeof file_232},
-    {"source/ui/settings/notifications.js", file_233, sizeof file_233},
-    {"source/ui/settings/password.js", file_234, sizeof file_234},
-    {"source/ui/settings/profile.js", file_235, sizeof file_235},
-    {"source/ui/settings/rows.js", file_236, sizeof file_236},
-    {"source/ui/settings/sessions.js", file_237, sizeof file_237},
-    {"source/ui/settings/settings-page.js", file_238, sizeof file_238},
-    {"source/ui/shell/back-button.js", file_239, sizeof file_239},
-    {"source/ui/shell/detail.js", file_240, sizeof file_240},
-    {"source/ui/shell/frame.js", file_241, sizeof file_241},
-    {"source/ui/shell/install.js", file_242, sizeof file_242},
-    {"source/ui/shell/key-map.js", file_243, sizeof file_243},
-    {"source/ui/shell/keyboard.js", file_244, sizeof file_244},
-    {"source/ui/shell/landing.js", file_245, sizeof file_245},
-    {"source/ui/shell/later.js", file_246, sizeof file_246},
-    {"source/ui/shell/list-detail.js", file_247, sizeof file_247},
-    {"source/ui/shell/open-pages.js", file_248, sizeof file_248},
-    {"source/ui/shell/resizer.js", file_249, sizeof file_249},
-    {"source/ui/shell/route-filter.js", file_250, sizeof file_250},
-    {"source/ui/shell/route.js", file_251, sizeof file_251},
-    {"source/ui/shell/switcher.js", file_252, sizeof file_252},
-    {"source/ui/shell/theme.js", file_253, sizeof file_253},
-    {"source/ui/shell/title.js", file_254, sizeof file_254},
-    {"source/ui/shell/visited.js", file_255, sizeof file_255},
-    {"source/ui/shell/workspace-icon.js", file_256, sizeof file_256},
-    {"source/ui/sidebar/channel-rows.js", file_257, sizeof file_257},
-    {"source/ui/sidebar/dragging.js", file_258, sizeof file_258},
-    {"source/ui/sidebar/perch.js", file_259, sizeof file_259},
-    {"source/ui/sidebar/row-menu.js", file_260, sizeof file_260},
-    {"source/ui/sidebar/section-menus.js", file_261, sizeof file_261},
-    {"source/ui/sidebar/sidebar-keys.js", file_262, sizeof file_262},
-    {"source/ui/sidebar/sidebar-sections.js", file_263, sizeof file_263},
-    {"source/ui/sidebar/sidebar.js", file_264, sizeof file_264},
-    {"source/ui/sidebar/unread-markers.js", file_265, sizeof file_265},
-    {"source/ui/sidebar/view-links.js", file_266, sizeof file_266},
-    {"source/ui/sidebar/workspace-links.js", file_267, sizeof file_267},
-    {"source/ui/sidebar/workspace-menu.js", file_268, sizeof file_268},
-    {"source/ui/sign-in/door.js", file_269, sizeof file_269},
-    {"source/ui/sign-in/forgot-password.js", file_270, sizeof file_270},
-    {"source/ui/sign-in/mail-links.js", file_271, sizeof file_271},
-    {"source/ui/sign-in/setup-page.js", file_272, sizeof file_272},
-    {"source/ui/sign-in/sign-in.js", file_273, sizeof file_273},
-    {"source/ui/sign-on/buttons.js", file_274, sizeof file_274},
-    {"source/ui/sign-on/link-choice.js", file_275, sizeof file_275},
-    {"source/ui/sign-on/return-page.js", file_276, sizeof file_276},
-    {"source/ui/sign-on/settings-section.js", file_277, sizeof file_277},
-    {"source/ui/sign-on/sign-in-again.js", file_278, sizeof file_278},
-    {"source/ui/sign-on/terminal.js", file_279, sizeof file_279},
-    {"source/ui/text/alert.js", file_280, sizeof file_280},
-    {"source/ui/text/code-block.js", file_281, sizeof file_281},
-    {"source/ui/text/excerpt.js", file_282, sizeof file_282},
-    {"source/ui/text/foreign-picture.js", file_283, sizeof file_283},
-    {"source/ui/text/highlighting.js", file_284, sizeof file_284},
-    {"source/ui/text/link-previews.js", file_285, sizeof file_285},
-    {"source/ui/text/message-previews.js", file_286, sizeof file_286},
-    {"source/ui/text/plain-line.js", file_287, sizeof file_287},
-    {"source/ui/text/references.js", file_288, sizeof file_288},
-    {"source/ui/text/rich-text.js", file_289, sizeof file_289},
-    {"source/ui/text/text-blocks.js", file_290, sizeof file_290},
-    {"source/ui/threads/thread-panel.js", file_291, sizeof file_291},
-    {"source/ui/threads/thread-reading.js", file_292, sizeof file_292},
-    {"source/ui/threads/threads-page.js", file_293, sizeof file_293},
-    {"source/ui/unreads/inbox-reading.js", file_294, sizeof file_294},
-    {"source/ui/unreads/unread-group.js", file_295, sizeof file_295},
-    {"source/ui/unreads/unreads-page.js", file_296, sizeof file_296},
-    {"source/ui/widgets/back-closes.js", file_297, sizeof file_297},
-    {"source/ui/widgets/clipboard.js", file_298, sizeof file_298},
-    {"source/ui/widgets/confirm.js", file_299, sizeof file_299},
-    {"source/ui/widgets/dialog.js", file_300, sizeof file_300},
-    {"source/ui/widgets/element.js", file_301, sizeof file_301},
-    {"source/ui/widgets/empty-state.js", file_302, sizeof file_302},
-    {"source/ui/widgets/filters.js", file_303, sizeof file_303},
-    {"source/ui/widgets/form-dialog.js", file_304, sizeof file_304},
-    {"source/ui/widgets/form.js", file_305, sizeof file_305},
-    {"source/ui/widgets/icons.js", file_306, sizeof file_306},
-    {"source/ui/widgets/keys.js", file_307, sizeof file_307},
-    {"source/ui/widgets/list-position.js", file_308, sizeof file_308},
-    {"source/ui/widgets/live-list.js", file_309, sizeof file_309},
-    {"source/ui/widgets/long-press.js", file_310, sizeof file_310},
-    {"source/ui/widgets/notice.js", file_311, sizeof file_311},
-    {"source/ui/widgets/on-demand.js", file_312, sizeof file_312},
-    {"source/ui/widgets/once.js", file_313, sizeof file_313},
-    {"source/ui/widgets/option-list.js", file_314, sizeof file_314},
-    {"source/ui/widgets/popover.js", file_315, sizeof file_315},
-    {"source/ui/widgets/swipe-down.js", file_316, sizeof file_316},
-    {"source/ui/widgets/times.js", file_317, sizeof file_317},
-    {"source/ui/widgets/type-ahead.js", file_318, sizeof file_318},
-    {"source/ui/writing/broadcast.js", file_319, sizeof file_319},
-    {"source/ui/writing/built-in-commands.js", file_320, sizeof file_320},
-    {"source/ui/writing/clipboard-markdown.js", file_321, sizeof file_321},
-    {"source/ui/writing/closed-composer.js", file_322, sizeof file_322},
-    {"source/ui/writing/completion.js", file_323, sizeof file_323},
-    {"source/ui/writing/composer.js", file_324, sizeof file_324},
-    {"source/ui/writing/composing.js", file_325, sizeof file_325},
-    {"source/ui/writing/editor.js", file_326, sizeof file_326},
-    {"source/ui/writing/emphasis-hint.js", file_327, sizeof file_327},
-    {"source/ui/writing/formats.js", file_328, sizeof file_328},
-    {"source/ui/writing/full-names.js", file_329, sizeof file_329},
-    {"source/ui/writing/lists.js", file_330, sizeof file_330},
-    {"source/ui/writing/outsiders.js", file_331, sizeof file_331},
-    {"source/ui/writing/pasting.js", file_332, sizeof file_332},
-    {"source/ui/writing/preview.js", file_333, sizeof file_333},
-    {"source/ui/writing/suggestions.js", file_334, sizeof file_334},
-    {"source/ui/writing/text.js", file_335, sizeof file_335},
-    {"source/ui/writing/toolbar.js", file_336, sizeof file_336},
-    {"source/ui/writing/writing.js", file_337, sizeof file_337},
-    {"source/warm-up.js", file_338, sizeof file_338},
-    {"style/admin.css", file_339, sizeof file_339},
-    {"style/app-settings.css", file_340, sizeof file_340},
-    {"style/backup.css", file_341, sizeof file_341},
-    {"style/base.css", file_342, sizeof file_342},
-    {"style/blocks.css", file_343, sizeof file_343},
-    {"style/cards.css", file_344, sizeof file_344},
-    {"style/channel.css", file_345, sizeof file_345},
-    {"style/cluster.css", file_346, sizeof file_346},
-    {"style/code.css", file_347, sizeof file_347},
-    {"style/emoji.css", file_348, sizeof file_348},
-    {"style/factors.css", file_349, sizeof file_349},
-    {"style/files.css", file_350, sizeof file_350},
-    {"style/forms.css", file_351, sizeof file_351},
-    {"style/frame.css", file_352, sizeof file_352},
-    {"style/hooks.css", file_353, sizeof file_353},
-    {"style/links.css", file_354, sizeof file_354},
-    {"style/list-detail.css", file_355, sizeof file_355},
-    {"style/mail.css", file_356, sizeof file_356},
-    {"style/messages.css", file_357, sizeof file_357},
-    {"style/notifications.css", file_358, sizeof file_358},
-    {"style/overlays.css", file_359, sizeof file_359},
-    {"style/pages.css", file_360, sizeof file_360},
-    {"style/people.css", file_361, sizeof file_361},
-    {"style/settings.css", file_362, sizeof file_362},
-    {"style/setup.css", file_363, sizeof file_363},
-    {"style/sidebar.css", file_364, sizeof file_364},
-    {"style/sign-on.css", file_365, sizeof file_365},
-    {"style/text.css", file_366, sizeof file_366},
-    {"style/tokens.css", file_367, sizeof file_367},
-    {"style/viewer.css", file_368, sizeof file_368},
-    {"style/writing.css", file_369, sizeof file_369},
-    {"worker.js", file_370, sizeof file_370},
+    {"source/ui/notifications/chime.js", file_202, sizeof file_202},
+    {"source/ui/notifications/inbox-page.js", file_203, sizeof file_203},
+    {"source/ui/notifications/keywords.js", file_204, sizeof file_204},
+    {"source/ui/notifications/pause.js", file_205, sizeof file_205},
+    {"source/ui/notifications/push-start.js", file_206, sizeof file_206},
+    {"source/ui/notifications/push.js", file_207, sizeof file_207},
+    {"source/ui/notifications/reactions.js", file_208, sizeof file_208},
+    {"source/ui/people/avatar.js", file_209, sizeof file_209},
+    {"source/ui/people/groups-page.js", file_210, sizeof file_210},
+    {"source/ui/people/local-time.js", file_211, sizeof file_211},
+    {"source/ui/people/own-status.js", file_212, sizeof file_212},
+    {"source/ui/people/people-frame.js", file_213, sizeof file_213},
+    {"source/ui/people/people-page.js", file_214, sizeof file_214},
+    {"source/ui/people/people-picker.js", file_215, sizeof file_215},
+    {"source/ui/people/person-facts.js", file_216, sizeof file_216},
+    {"source/ui/people/profile.js", file_217, sizeof file_217},
+    {"source/ui/people/signed.js", file_218, sizeof file_218},
+    {"source/ui/people/status.js", file_219, sizeof file_219},
+    {"source/ui/people/user-menu.js", file_220, sizeof file_220},
+    {"source/ui/scheduling/moments.js", file_221, sizeof file_221},
+    {"source/ui/scheduling/scheduled-page.js", file_222, sizeof file_222},
+    {"source/ui/scheduling/scheduling.js", file_223, sizeof file_223},
+    {"source/ui/search/search-keys.js", file_224, sizeof file_224},
+    {"source/ui/search/search-page.js", file_225, sizeof file_225},
+    {"source/ui/search/search-query.js", file_226, sizeof file_226},
+    {"source/ui/settings/alerts.js", file_227, sizeof file_227},
+    {"source/ui/settings/appearance.js", file_228, sizeof file_228},
+    {"source/ui/settings/devices.js", file_229, sizeof file_229},
+    {"source/ui/settings/email.js", file_230, sizeof file_230},
+    {"source/ui/settings/messages.js", file_231, sizeof file_231},
+    {"source/ui/settings/notifications.js", file_232, sizeof file_232},
+    {"source/ui/settings/password.js", file_233, sizeof file_233},
+    {"source/ui/settings/profile.js", file_234, sizeof file_234},
+    {"source/ui/settings/rows.js", file_235, sizeof file_235},
+    {"source/ui/settings/sessions.js", file_236, sizeof file_236},
+    {"source/ui/settings/settings-page.js", file_237, sizeof file_237},
+    {"source/ui/shell/back-button.js", file_238, sizeof file_238},
+    {"source/ui/shell/detail.js", file_239, sizeof file_239},
+    {"source/ui/shell/frame.js", file_240, sizeof file_240},
+    {"source/ui/shell/install.js", file_241, sizeof file_241},
+    {"source/ui/shell/key-map.js", file_242, sizeof file_242},
+    {"source/ui/shell/keyboard.js", file_243, sizeof file_243},
+    {"source/ui/shell/landing.js", file_244, sizeof file_244},
+    {"source/ui/shell/later.js", file_245, sizeof file_245},
+    {"source/ui/shell/list-detail.js", file_246, sizeof file_246},
+    {"source/ui/shell/open-pages.js", file_247, sizeof file_247},
+    {"source/ui/shell/resizer.js", file_248, sizeof file_248},
+    {"source/ui/shell/route-filter.js", file_249, sizeof file_249},
+    {"source/ui/shell/route.js", file_250, sizeof file_250},
+    {"source/ui/shell/switcher.js", file_251, sizeof file_251},
+    {"source/ui/shell/theme.js", file_252, sizeof file_252},
+    {"source/ui/shell/title.js", file_253, sizeof file_253},
+    {"source/ui/shell/visited.js", file_254, sizeof file_254},
+    {"source/ui/shell/workspace-icon.js", file_255, sizeof file_255},
+    {"source/ui/sidebar/channel-rows.js", file_256, sizeof file_256},
+    {"source/ui/sidebar/dragging.js", file_257, sizeof file_257},
+    {"source/ui/sidebar/perch.js", file_258, sizeof file_258},
+    {"source/ui/sidebar/row-menu.js", file_259, sizeof file_259},
+    {"source/ui/sidebar/section-menus.js", file_260, sizeof file_260},
+    {"source/ui/sidebar/sidebar-keys.js", file_261, sizeof file_261},
+    {"source/ui/sidebar/sidebar-sections.js", file_262, sizeof file_262},
+    {"source/ui/sidebar/sidebar.js", file_263, sizeof file_263},
+    {"source/ui/sidebar/unread-markers.js", file_264, sizeof file_264},
+    {"source/ui/sidebar/view-links.js", file_265, sizeof file_265},
+    {"source/ui/sidebar/workspace-links.js", file_266, sizeof file_266},
+    {"source/ui/sidebar/workspace-menu.js", file_267, sizeof file_267},
+    {"source/ui/sign-in/door.js", file_268, sizeof file_268},
+    {"source/ui/sign-in/forgot-password.js", file_269, sizeof file_269},
+    {"source/ui/sign-in/mail-links.js", file_270, sizeof file_270},
+    {"source/ui/sign-in/setup-page.js", file_271, sizeof file_271},
+    {"source/ui/sign-in/sign-in.js", file_272, sizeof file_272},
+    {"source/ui/sign-on/buttons.js", file_273, sizeof file_273},
+    {"source/ui/sign-on/link-choice.js", file_274, sizeof file_274},
+    {"source/ui/sign-on/return-page.js", file_275, sizeof file_275},
+    {"source/ui/sign-on/settings-section.js", file_276, sizeof file_276},
+    {"source/ui/sign-on/sign-in-again.js", file_277, sizeof file_277},
+    {"source/ui/sign-on/terminal.js", file_278, sizeof file_278},
+    {"source/ui/text/alert.js", file_279, sizeof file_279},
+    {"source/ui/text/code-block.js", file_280, sizeof file_280},
+    {"source/ui/text/excerpt.js", file_281, sizeof file_281},
+    {"source/ui/text/foreign-picture.js", file_282, sizeof file_282},
+    {"source/ui/text/highlighting.js", file_283, sizeof file_283},
+    {"source/ui/text/link-previews.js", file_284, sizeof file_284},
+    {"source/ui/text/message-previews.js", file_285, sizeof file_285},
+    {"source/ui/text/plain-line.js", file_286, sizeof file_286},
+    {"source/ui/text/references.js", file_287, sizeof file_287},
+    {"source/ui/text/rich-text.js", file_288, sizeof file_288},
+    {"source/ui/text/text-blocks.js", file_289, sizeof file_289},
+    {"source/ui/threads/thread-panel.js", file_290, sizeof file_290},
+    {"source/ui/threads/thread-reading.js", file_291, sizeof file_291},
+    {"source/ui/threads/threads-page.js", file_292, sizeof file_292},
+    {"source/ui/unreads/inbox-reading.js", file_293, sizeof file_293},
+    {"source/ui/unreads/unread-group.js", file_294, sizeof file_294},
+    {"source/ui/unreads/unreads-page.js", file_295, sizeof file_295},
+    {"source/ui/widgets/back-closes.js", file_296, sizeof file_296},
+    {"source/ui/widgets/clipboard.js", file_297, sizeof file_297},
+    {"source/ui/widgets/confirm.js", file_298, sizeof file_298},
+    {"source/ui/widgets/dialog.js", file_299, sizeof file_299},
+    {"source/ui/widgets/element.js", file_300, sizeof file_300},
+    {"source/ui/widgets/empty-state.js", file_301, sizeof file_301},
+    {"source/ui/widgets/filters.js", file_302, sizeof file_302},
+    {"source/ui/widgets/form-dialog.js", file_303, sizeof file_303},
+    {"source/ui/widgets/form.js", file_304, sizeof file_304},
+    {"source/ui/widgets/icons.js", file_305, sizeof file_305},
+    {"source/ui/widgets/keys.js", file_306, sizeof file_306},
+    {"source/ui/widgets/list-position.js", file_307, sizeof file_307},
+    {"source/ui/widgets/live-list.js", file_308, sizeof file_308},
+    {"source/ui/widgets/long-press.js", file_309, sizeof file_309},
+    {"source/ui/widgets/notice.js", file_310, sizeof file_310},
+    {"source/ui/widgets/on-demand.js", file_311, sizeof file_311},
+    {"source/ui/widgets/once.js", file_312, sizeof file_312},
+    {"source/ui/widgets/option-list.js", file_313, sizeof file_313},
+    {"source/ui/widgets/popover.js", file_314, sizeof file_314},
+    {"source/ui/widgets/swipe-down.js", file_315, sizeof file_315},
+    {"source/ui/widgets/times.js", file_316, sizeof file_316},
+    {"source/ui/widgets/type-ahead.js", file_317, sizeof file_317},
+    {"source/ui/writing/broadcast.js", file_318, sizeof file_318},
+    {"source/ui/writing/built-in-commands.js", file_319, sizeof file_319},
+    {"source/ui/writing/clipboard-markdown.js", file_320, sizeof file_320},
+    {"source/ui/writing/closed-composer.js", file_321, sizeof file_321},
+    {"source/ui/writing/completion.js", file_322, sizeof file_322},
+    {"source/ui/writing/composer.js", file_323, sizeof file_323},
+    {"source/ui/writing/composing.js", file_324, sizeof file_324},
+    {"source/ui/writing/editor.js", file_325, sizeof file_325},
+    {"source/ui/writing/emphasis-hint.js", file_326, sizeof file_326},
+    {"source/ui/writing/formats.js", file_327, sizeof file_327},
+    {"source/ui/writing/full-names.js", file_328, sizeof file_328},
+    {"source/ui/writing/lists.js", file_329, sizeof file_329},
+    {"source/ui/writing/outsiders.js", file_330, sizeof file_330},
+    {"source/ui/writing/pasting.js", file_331, sizeof file_331},
+    {"source/ui/writing/preview.js", file_332, sizeof file_332},
+    {"source/ui/writing/suggestions.js", file_333, sizeof file_333},
+    {"source/ui/writing/text.js", file_334, sizeof file_334},
+    {"source/ui/writing/toolbar.js", file_335, sizeof file_335},
+    {"source/ui/writing/writing.js", file_336, sizeof file_336},
+    {"source/warm-up.js", file_337, sizeof file_337},
+    {"style/admin.css", file_338, sizeof file_338},
+    {"style/app-settings.css", file_339, sizeof file_339},
+    {"style/backup.css", file_340, sizeof file_340},
+    {"style/base.css", file_341, sizeof file_341},
+    {"style/blocks.css", file_342, sizeof file_342},
+    {"style/cards.css", file_343, sizeof file_343},
+    {"style/channel.css", file_344, sizeof file_344},
+    {"style/cluster.css", file_345, sizeof file_345},
+    {"style/code.css", file_346, sizeof file_346},
+    {"style/emoji.css", file_347, sizeof file_347},
+    {"style/factors.css", file_348, sizeof file_348},
+    {"style/files.css", file_349, sizeof file_349},
+    {"style/forms.css", file_350, sizeof file_350},
+    {"style/frame.css", file_351, sizeof file_351},
+    {"style/hooks.css", file_352, sizeof file_352},
+    {"style/links.css", file_353, sizeof file_353},
+    {"style/list-detail.css", file_354, sizeof file_354},
+    {"style/mail.css", file_355, sizeof file_355},
+    {"style/messages.css", file_356, sizeof file_356},
+    {"style/notifications.css", file_357, sizeof file_357},
+    {"style/overlays.css", file_358, sizeof file_358},
+    {"style/pages.css", file_359, sizeof file_359},
+    {"style/people.css", file_360, sizeof file_360},
+    {"style/settings.css", file_361, sizeof file_361},
+    {"style/setup.css", file_362, sizeof file_362},
+    {"style/sidebar.css", file_363, sizeof file_363},
+    {"style/sign-on.css", file_364, sizeof file_364},
+    {"style/text.css", file_365, sizeof file_365},
+    {"style/tokens.css", file_366, sizeof file_366},
+    {"style/viewer.css", file_367, sizeof file_367},
+    {"style/writing.css", file_368, sizeof file_368},
+    {"worker.js", file_369, sizeof file_369},
     {"vendor/prism.js", prism, sizeof prism},
 };
 const size_t page_file_count = sizeof page_files / sizeof page_files[0];
