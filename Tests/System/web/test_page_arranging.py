@@ -51,7 +51,7 @@ def test_a_message_is_scheduled_changed_and_discarded(page, person):
     assert f"{datetime.fromisoformat(waiting['send_at']).astimezone(ZoneInfo(ZONE)):%H:%M}" == "09:00"
     assert page.find(FIELD).get_attribute("value") == "" and person.history(channel["id"]) == []
 
-    page.click("Scheduled")
+    page.go("#/drafts")
     page.sees(MARKUP, ".scheduled .words")
     page.click("Change…")
     page.find("dialog textarea").send_keys(" again")
@@ -77,7 +77,7 @@ def test_a_message_shows_its_earlier_texts_and_gets_a_reminder(page, person):
     page.click("More")
     page.click("Remind me at another time…")
     submit(page)
-    page.click("Scheduled")
+    page.go("#/drafts")
     page.sees("corrected", ".scheduled a")
     page.click("Discard")
     submit(page)
@@ -90,13 +90,13 @@ def test_a_message_shows_its_earlier_texts_and_gets_a_reminder(page, person):
 
 def test_sections_and_order_outlast_a_reload(page, person):
     def begins(*texts):
-        script = "return [...document.querySelectorAll('div:not([hidden]) > .section h2, .section + .places .title')].map((each) => each.textContent)"
+        script = "return [...document.querySelectorAll('div:not(.vacant) > .section h2, .section + .places .title')].map((each) => each.textContent)"
         page.until(lambda: tuple(page.execute_script(script)[:len(texts)]) == texts, f"the sidebar begins with {texts}")
 
     def move(channel, section):
         enter(page, channel)
         page.find(MENU).click()
-        page.click("Move to section…")
+        page.click("Move to section")
         page.click(section, ".menu button")
 
     first, second, third = (person.channel(unique(name)) for name in "abc")
@@ -106,6 +106,7 @@ def test_sections_and_order_outlast_a_reload(page, person):
         submit(page)
     move(second, MARKUP)
     begins(MARKUP, first["name"], second["name"], "Other", third["name"], "Channels")
+    page.click("Change section Channels")
     page.click("Sort the sidebar")
     page.click("All by activity")
     person.say(second["id"], "news")

@@ -43,5 +43,8 @@ def test_two_people_get_from_an_empty_cluster_to_a_conversation(host):
                 ada.sees("Hello, I am here", ".channel .message")
                 ada.write("Welcome aboard")
                 ben.sees("Welcome aboard", ".channel .message")
-                assert not ben.all(".sidebar li:not([hidden]) [href='#/admin/invites']")
+                ben.go("#/")
+                ben.click("Harbor Labs", ".workspace")
+                menu = ben.find(".menu", "All channels").text
+                assert "Invite people" not in menu and "Administration" not in menu
                 assert ada.complaints() == [] and ben.complaints() == []

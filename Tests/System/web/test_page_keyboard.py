@@ -36,10 +36,24 @@ class Keyboard(Browser):
         while name not in (self.here() or ""):
             met.append(self.here())
             assert len(met) < 60, f"no way to {name!r}: {met}"
-            if key == Keys.TAB:
-                self.press(key)
-            else:
+            if key == Keys.SHIFT:
                 self.chord(Keys.SHIFT, Keys.TAB)
+            else:
+                self.press(key)
+
+    def choose_in_workspace_menu(self, name):
+        self.to_sidebar()
+        self.press(Keys.HOME, Keys.ENTER)
+        self.at("Invite people")
+        self.tab_to(name, Keys.ARROW_DOWN)
+        self.press(Keys.ENTER)
+
+    def to_sidebar(self):
+        for _ in range(6):
+            if self.execute_script("return Boolean(document.activeElement.closest('.sidebar'))"):
+                return
+            self.press(Keys.F6)
+        raise AssertionError("F6 does not lead to the sidebar")
 
 
 @pytest.mark.long
@@ -51,8 +65,7 @@ def test_everything_can_be_reached(alone):
         page.at("Workspace name")
         page.press("Harbor Labs", Keys.ENTER)
         page.at("Message #general")
-        page.tab_to("All channels", Keys.SHIFT)
-        page.press(Keys.ENTER)
+        page.choose_in_workspace_menu("All channels")
         page.at("Find a channel")
         page.tab_to("New channel", Keys.SHIFT)
         page.press(Keys.ENTER)
@@ -109,22 +122,22 @@ def test_everything_can_be_reached(alone):
         ben = register(alone, "ben")
         channel = ben.get("/v1/channels?query=harbour").json()["items"][0]["id"]
         ben.post(f"/v1/channels/{channel}/join")
-        page.tab_to("All channels", Keys.SHIFT)
-        page.press(Keys.ENTER)
+        page.choose_in_workspace_menu("All channels")
         page.at("Find a channel")
         ben.say(channel, "@ada, are you there?")
         page.find(".notice.offer")
         page.tab_to("No")
         page.press(Keys.ENTER)
-        page.tab_to("Inbox")
+        page.to_sidebar()
+        page.press(Keys.HOME)
+        page.tab_to("Inbox", Keys.ARROW_DOWN)
         page.press(Keys.ENTER)
         page.sees("are you there?", ".inbox")
         page.tab_to("are you there?")
         page.press(Keys.ENTER)
         page.at("Message #harbour")
 
-        page.tab_to("Administration", Keys.SHIFT)
-        page.press(Keys.ENTER)
+        page.choose_in_workspace_menu("Administration")
         page.sees("ben", "main.admin")
         page.tab_to("Invites")
         page.press(Keys.ENTER)

@@ -1,6 +1,7 @@
 """The page in a narrow window."""
 import pytest
 from roostkit.browser import Browser
+from roostkit.desk import IS_ON_TOP
 from roostkit.load import until
 from roostkit.rest import PASSWORD, register, unique
 
@@ -16,7 +17,7 @@ def test_nothing_is_too_wide_or_covered(cluster):
     ada, ben = register(cluster.nodes[0], unique("ada")), register(cluster.nodes[0], unique("ben"))
     channel = ada.channel(unique("harbour"))["id"]
     ben.post(f"/v1/channels/{channel}/join")
-    with Browser(f"{cluster.nodes[0].http}/#/settings", size=(360, 740)) as page:
+    with Browser(f"{cluster.nodes[0].http}/#/settings/appearance", size=(360, 740)) as page:
         page.fill("username", ada.name)     # A phone shows no sidebar beside a page.
         page.fill("password", PASSWORD)
         page.click("Sign in")
@@ -24,20 +25,20 @@ def test_nothing_is_too_wide_or_covered(cluster):
             page.find("[name=language]")
             page.driver.execute_script("localStorage['roost.language'] = arguments[0]; location.reload()", language)
             page.until(lambda: page.driver.execute_script("return document.documentElement.lang") == language)
-            page.find("main form.settings")
+            page.find("[name=language]")
             assert page.driver.execute_script(TOO_WIDE) == []
 
         page.go(f"#/c/{channel}")
         page.find(".channel textarea")
         ben.say(channel, f"@{ada.name}, look")
         question = page.find(".notice.offer").rect
-        assert question["y"] + question["height"] <= page.find(".channel .head").rect["y"] + 1
+        head = page.find(".channel .head").rect
+        assert head["y"] == 0 and question["y"] >= head["height"]  # It floats, and leaves the way back free.
         assert 0 <= question["x"] and question["x"] + question["width"] <= 360
 
         page.click("Back", ".channel .head a, .channel .head button")
         page.until(page.find(".jump-to").is_displayed)
-        question, jump = page.find(".notice.offer").rect, page.find(".jump-to").rect
-        assert question["y"] + question["height"] < jump["y"]
+        assert page.execute_script(IS_ON_TOP, page.find(".jump-to"))
 
 
 @pytest.mark.usefixtures("chromium")

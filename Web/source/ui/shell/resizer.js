@@ -8,7 +8,7 @@ const step = 16
 
 /** In pixels. `way` is 1 where the part grows towards the end of a line. */
 const parts = {
-  sidebar: { min: 208, usual: 264, max: 480, way: 1 },
+  sidebar: { min: 240, usual: 264, max: 480, way: 1 },
   thread: { min: 320, usual: 400, max: 880, way: -1 },
 }
 
