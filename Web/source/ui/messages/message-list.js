@@ -340,11 +340,10 @@ export class MessageList {
     const isLoaded = await this.channel.pages.load(page)
     if (!isLoaded) return this.#fail(page)
     const hadFailed = this.#failed.delete(page)
-    await people.know((this.channel.pages.at(page) ?? []).flatMap(peopleIn))
+    const shownIn = (message) => [...peopleIn(message), ...message.participants.slice(0, facesMax)]
+    await people.know((this.channel.pages.at(page) ?? []).flatMap(shownIn))
     this.draw()
     if (hadFailed && !this.#isMoving && !this.isEarly) this.#resume?.()
-    // The faces of threads are not worth a wait.
-    people.know((this.channel.pages.at(page) ?? []).flatMap(({ participants }) => participants.slice(0, facesMax)))
   }
 
   /** A reconnect asks again by itself. */
