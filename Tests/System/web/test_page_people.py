@@ -4,6 +4,7 @@ import json
 import pytest
 from roostkit.accessibility import AXE
 from roostkit.browser import Browser
+from roostkit.channel_panel import open_panel
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 from roostkit.sync_sockets import socket_of
@@ -134,7 +135,7 @@ def test_the_switcher_opens_what_was_typed_even_if_only_the_server_knows_it(page
         page.find(".jump-to").click()
         page.execute_script(CONFIRM_WORD)
         type_keys(page, typed, Keys.ENTER)
-        page.until(lambda title=title: page.find(".channel h1 > bdi").text == title, f"{title} is open")
+        page.until(lambda title=title: page.find(".channel h1 .channel-name > bdi").text == title, f"{title} is open")
     page.until(lambda: page.all(".composer textarea:focus"), "one can write at once")
 
 
@@ -160,7 +161,7 @@ def test_the_directory_and_the_member_list_show_who_is_there(page, ada, kenji):
     with socket_of(kenji, kenji.node):
         page.sees("Designer · Online", "dialog li")
         type_keys(page, Keys.ESCAPE)
-        page.click("People")
+        page.go("#/directory")
         page.find("main .search-field input").send_keys("sato")
         page.until(lambda: len(page.all(".people-directory li")) == 1)
         for text in ("Designer", "At the harbour", "Online", "local time"):
@@ -174,7 +175,7 @@ def test_the_directory_and_the_member_list_show_who_is_there(page, ada, kenji):
 
 
 def test_a_group_is_created_and_its_mention_counts(page, ada, kenji, lobby):
-    page.click("People")
+    page.go("#/directory")
     page.click("Groups")
     page.click("New group")
     page.fill("name", "Design team")
@@ -255,7 +256,8 @@ def test_every_kind_of_row_is_legible_under_the_pointer(page, ada, kenji, theme)
         check(".places a", text)
         page.find(".places a", text).click()
         check(".places a[aria-current]", text)
-    check(".tabs a", "All people")
+    page.go("#/directory")
+    check("a.filter", "All people")
     check(".people-directory a", "Kenji Sato")
     page.find(".jump-to").click()
     type_keys(page, "@s")
@@ -266,10 +268,10 @@ def test_every_kind_of_row_is_legible_under_the_pointer(page, ada, kenji, theme)
 @pytest.mark.long
 def test_on_a_phone_each_dialog_leads_to_the_conversation(page, lobby):
     def is_open(title):
-        page.until(lambda: not page.all("dialog") and page.find(".channel h1 > bdi").text == title, f"{title} is open")
+        page.until(lambda: not page.all("dialog") and page.find(".channel h1 .channel-name > bdi").text == title, f"{title} is open")
 
     page.resize(390, 844)
-    page.click("2 members")
+    open_panel(page, "members")
     page.find("dialog a", "Kenji Sato").click()
     page.click("Write a message")
     is_open("Kenji Sato")
@@ -313,13 +315,13 @@ def test_lists_of_people_go_on_beyond_their_first_page(page, node, ada):
     page.go(f"#/c/{channel['id']}")
     page.click("210 members")
     page.fill("person", bot["username"])
-    page.until(lambda: len(page.all("dialog li")) == 1 and page.all("dialog li select"), "the last member is found")
+    page.until(lambda: len(page.all("dialog li")) == 1 and page.all("dialog li [aria-haspopup]"), "the last member is found")
     type_keys(page, Keys.BACKSPACE * len(bot["username"]))
     for shown in (100, 200):
         page.until(lambda shown=shown: len(page.all("dialog li")) == shown)
         page.click("Show more")
     page.until(lambda: len(page.all("dialog li")) == 210)
     page.click("Close")
-    page.click("People")
+    page.go("#/directory")
     page.click("Show more")
     page.until(lambda: len(page.all(".people-directory li")) == 100)

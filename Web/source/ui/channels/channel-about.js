@@ -40,7 +40,7 @@ export function aboutPart(channel, close) {
   const mayEdit = me.role !== "guest" && !channel.archived_at && (isMember || isModerator())
   const leave = async () => (await leaveChannel(channel)) && close()
   return element(
-    "div.about",
+    "div.channel-about",
     {},
     channel.isDirect && conversationPeople(channel),
     section(

@@ -10,7 +10,7 @@ import { emptyState } from "../widgets/empty-state.js"
 import { excerpt } from "../text/excerpt.js"
 import { addressOf } from "../shell/route.js"
 import { signed } from "../people/signed.js"
-import { briefTime } from "../widgets/times.js"
+import { timeLabel } from "../widgets/times.js"
 
 export const pinsPart = (channel, close) =>
   pagedList(`/v1/channels/${channel.id}/pins`, {
@@ -30,7 +30,7 @@ const row = (message, close) =>
       { href: addressOf(message), onclick: close },
       faceOf(people.authorOf(message)),
       element("span.by", {}, element("strong", {}, signed(people.authorOf(message)))),
-      element("time.quiet", { datetime: message.created_at }, briefTime(message.created_at)),
+      timeLabel(message.created_at),
       element("p", { dir: "auto" }, excerpt(message)),
     ),
   )

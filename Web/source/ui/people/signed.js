@@ -7,7 +7,7 @@ import { phrases } from "../../phrases.js"
 import { faceOf } from "./avatar.js"
 import { element, named } from "../widgets/element.js"
 import { addressOf } from "../shell/route.js"
-import { briefTime, fullTime } from "../widgets/times.js"
+import { timeLabel } from "../widgets/times.js"
 
 /** The class and the word of a person's mark. An erased account's name says enough. */
 function markOf({ is_bot, is_tool, role, deactivated_at, display_name, isNameless }) {
@@ -76,7 +76,7 @@ export function messageLink(message, words) {
     { href: addressOf(message) },
     faceOf(people.authorOf(message)),
     byline(message),
-    element("time.quiet", { datetime: created_at, title: fullTime(created_at) }, briefTime(created_at)),
+    timeLabel(created_at),
     element("p", { dir: "auto" }, words),
   )
 }
