@@ -76,6 +76,7 @@
  *   | { type: "channels.stopped", channel_ids: string[] }
  *   | { type: "read.updated", channel_id: string, read_seq: number, unread: number, mentions: number }
  *   | { type: "thread.read", message_id: string, seq: number, unread: number }
+ *   | { type: "seen.updated", channel_id: string, user_id: string, read_seq: number }
  *   | { type: "notification.created", notification: Notification, message?: Message }
  *   | { type: "notification.read" | "settings.updated" }
  *   | { type: "sidebar.updated", version: number }

@@ -194,6 +194,9 @@ def fill(node):
     done(ada.patch(f"/v1/channels/{room}", {"topic": "what grows", "mention_right": "owners"}))
     done(ada.patch(f"/v1/channels/{cellar}", {"name": "wine cellar"}))
     done(ada.post(f"/v1/channels/{attic}/archive"))
+    done(ada.put(f"/v1/channels/{room}/bookmarks/almanac", {"title": "Almanac", "url": "https://example.org/frost"}))
+    for person in (ada, ben):
+        done(person.patch("/v1/users/me/settings", {"preferences": {"clock": "24", "seen": True}}))
 
     hook = done(ada.post("/v1/webhooks/incoming", {"channel_id": room, "name": "weather"}))
     done(ada.post(f"/api/v1/hooks.incoming/{hook['token']}", {"text": "*frost* at six"}))
@@ -237,5 +240,6 @@ def fill(node):
         "ada /v1/bots", "ada /v1/commands", "ada /v1/webhooks/outgoing", f"ben /v1/files/{file}",
         f"ben /v1/messages/{said[1]}/reactions", f"ada /v1/messages/{said[2]}/history",
         f"ben /v1/channels/{room}/pins", f"ben /v1/channels/{cellar}/members",
+        f"ben /v1/channels/{room}/overview", f"ben /v1/channels/{cellar}/changes", f"ben /v1/channels/{pair}/seen",
         f"ada /v1/users/{dora.id}", "ada /v1/channels?limit=200",
     ], until, kept

@@ -7,6 +7,7 @@ from selenium.webdriver.common.keys import Keys
 
 CHANNEL = "c/{releases}"
 MENU = ".channel .head .icon-button:last-child"
+TITLE = ".channel .channel-title"
 LAST = ".channel .message:last-of-type"
 MORE = f"{LAST} .tools > button:last-child"
 WITH_FILES = ".channel .message:has(.pictures)"
@@ -39,13 +40,15 @@ VIEWS = {
     "channel-code": ("c/{tides}",),
     "channel-formats": ("c/{formats}",),
     "channel-menu": (CHANNEL, MENU),
-    "channel-members": (CHANNEL, MENU, item(2)),
-    "channel-pins": (CHANNEL, MENU, item(3)),
-    "channel-files": (CHANNEL, MENU, item(4)),
-    "channel-date": (CHANNEL, MENU, item(5)),
-    "channel-settings": (CHANNEL, MENU, item(6)),
-    "channel-refused": (CHANNEL, MENU, item(6), ("dialog [name=name]", ANEW + "general"), "dialog .primary"),
-    "channel-archive": (CHANNEL, MENU, item(6), "dialog .buttons .secondary"),
+    "channel-about": (CHANNEL, TITLE),
+    "channel-about-direct": ("c/{direct}", TITLE),
+    "channel-topic": (CHANNEL, TITLE, "dialog section:nth-of-type(1) .icon-button"),
+    "channel-bookmark": (CHANNEL, TITLE, "dialog section:nth-of-type(2) .icon-button"),
+    **{f"channel-{part}": (CHANNEL, TITLE, f"[data-part={part}]") for part in
+       ("members", "pins", "files", "integrations", "settings")},
+    "channel-date": (CHANNEL, MENU, item(1)),
+    "channel-refused": (CHANNEL, TITLE, "[data-part=settings]", ("dialog [name=name]", ANEW + "general"), "dialog .primary"),
+    "channel-archive": (CHANNEL, TITLE, "[data-part=settings]", "dialog .buttons .secondary"),
     "channel-leave": (CHANNEL, MENU, ".menu .grave"),
     "section-choice": ("", ROW_MENU, MOVE),
     "section-new": ("", ROW_MENU, MOVE, f"{SUBMENU} > button:last-child"),
@@ -92,7 +95,7 @@ VIEWS = {
     "threads-open": ("threads", ".threads a", ".detail .message .text"),
     "unreads": ("unreads",),
     "inbox-pause": ("inbox", ".list-pane .pause"),
-    "channel-notifications": (CHANNEL, MENU, item(8)),
+    "channel-notifications": (CHANNEL, MENU, ".menu [aria-haspopup]"),
     "sidebar": ("",),
     "switcher": ("", ".jump-to"),
     "switcher-found": ("", ".jump-to", (".switcher input", "e")),
