@@ -27,6 +27,14 @@ Deno.test("a change applies at once, and is taken back if the server refuses", a
   assert.equal(client.preferences.seen, false)
 })
 
+Deno.test("a change that an older node ignores is not called saved", async () => {
+  const client = await open({})
+  const refused = assert.rejects(client.setPreference("clock", "24"), /finished upgrading/)
+  await (await client.request(route)).respond(settings(undefined))
+  await refused
+  assert.equal(client.preferences.clock, "auto")
+})
+
 Deno.test("changes are sent in order, and an older response does not undo a newer choice", async () => {
   const client = await open({})
   const changes = [client.setPreference("clock", "12"), client.setPreference("clock", "24")]

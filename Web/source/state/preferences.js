@@ -1,6 +1,7 @@
 // @ts-check
 // How the user wants the client to look and behave. The account stores it, and this browser keeps a copy for the first view.
 
+import { phrases } from "../phrases.js"
 import { changed } from "./changes.js"
 import { patch } from "./rest.js"
 
@@ -63,7 +64,9 @@ export async function setPreference(name, value) {
   show()
   // One at a time, so that the last choice is the one that stays.
   const request = lastRequest.then(async () => {
-    learnPreferences((await patch("/v1/users/me/settings", { preferences: change })).preferences)
+    const settings = await patch("/v1/users/me/settings", { preferences: change })
+    if (!settings.preferences) throw new Error(phrases.refusals.unsupported_version) // An older node ignored it.
+    learnPreferences(settings.preferences)
   })
   lastRequest = Promise.allSettled([request]).then(() => {})
   try {

@@ -15,7 +15,7 @@ import { emptyState } from "../widgets/empty-state.js"
 const pageLength = 50
 const pagesMax = 20
 const emojiMax = 4
-const namesMax = 3
+const namesMax = 2
 
 /** @param {Reaction} reaction */
 const others = ({ user_ids }) => user_ids.filter((id) => id !== me.id)
@@ -51,7 +51,7 @@ export function reactionsRow({ message }) {
   const reactions = byOthers(message)
   const rest = reactions.slice(emojiMax).flatMap(({ emoji }) => [emojiSign(emoji), " "])
   const lines = [...reactions.slice(0, emojiMax).map(line), ...(rest.length ? [rest] : [])]
-  link.append(element("div.reply-lines", {}, lines.map((parts) => element("div.reply-line", {}, parts))))
+  link.append(element("div.reply-lines.reactors", {}, lines.map((parts) => element("div.reply-line", {}, parts))))
   return element("li", {}, link)
 }
 

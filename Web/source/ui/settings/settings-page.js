@@ -57,10 +57,10 @@ export function settingsPage() {
       element("h1", {}, phrases.settings),
     ),
     element(
-      "div.column",
+      "div.settings-body",
       {},
       element("nav.settings-nav", { "aria-label": phrases.settings }, names.map(link)),
-      element("div.settings-part", {}, parts[here].sections.map((section) => section())),
+      element("div.column", {}, element("div.settings-part", {}, parts[here].sections.map((section) => section()))),
     ),
   )
 }
