@@ -838,6 +838,7 @@ export default {
   keysMoving: "Navigation",
   keyList: "Diese Liste",
   keyEditLast: "Im leeren Eingabefeld: deine letzte Nachricht bearbeiten",
+  keyScroll: "Im Nachrichtenfeld: in der Unterhaltung blättern",
   keyListStep: "In Ungelesen, Posteingang, Threads, Gespeichert und Suche: weiter oder zurück",
   keyListActions: "Dort: antworten, zur Unterhaltung, als gelesen markieren oder entfernen",
   keyMessages: "Im Verlauf: vorherige oder nächste Nachricht",

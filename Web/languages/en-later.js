@@ -475,6 +475,7 @@ export default {
   keysMoving: "Navigation",
   keyList: "This list",
   keyEditLast: "In an empty composer: edit your last message",
+  keyScroll: "In the message box: scroll the conversation",
   keyListStep: "In Unreads, Inbox, Threads, Saved and Search: next or previous",
   keyListActions: "There: reply, open the conversation, mark as read or remove",
   keyMessages: "Previous or next message",

@@ -809,6 +809,7 @@ export default {
   keysMoving: "移動",
   keyList: "この一覧",
   keyEditLast: "入力欄が空のとき: 最後のメッセージを編集",
+  keyScroll: "入力欄で：会話をスクロール",
   keyListStep: "未読、受信トレイ、スレッド、保存済み、検索: 次へ・前へ",
   keyListActions: "同じ画面で: 返信、会話を開く、既読にする・削除",
   keyMessages: "メッセージ上で: 上または下のメッセージ",

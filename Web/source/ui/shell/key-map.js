@@ -27,6 +27,7 @@ const groups = {
   ],
   [phrases.messages]: [
     ["↑", phrases.keyEditLast],
+    ["PageUp  PageDown", phrases.keyScroll],
     ["↑ ↓", phrases.keyMessages],
     ["R  T  E", phrases.keyMessage],
     ["1  2  3", phrases.keyQuickReaction],
