@@ -188,8 +188,8 @@ def test_habits_from_slack_work_or_get_a_hint(scene):
     page.sees("ready,", ".message")
     page.write("+:+1:")
     page.sees("1", ".reaction")
-    page.write("/status lunch")
-    page.sees("/status is not a command here")
+    page.write("/giphy lunch")
+    page.sees("/giphy is not a command here")
     page.write("1. one\ntwo\n3. three\n\nend")
     texts = {root["text"], "1. one\n2. two\n3. three\n\nend"}
     page.until(lambda: {each["text"] for each in ada.history(room)} == texts)

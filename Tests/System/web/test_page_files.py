@@ -198,12 +198,13 @@ def test_a_picture_of_oneself(cluster, talk, tmp_path):
     page, ada, channel = talk
     ada.say(channel, "Who am I?")
     (tmp_path / "me.png").write_bytes(png(300, 200))
-    page.go("#/people/me")
+    page.go("#/settings/profile")
     page.find(".face-button")
     page.all(".face-button input")[0].send_keys(str(tmp_path / "me.png"))
     page.find(".cutting canvas")
     page.click("Save")
     page.until(lambda: not page.all("dialog"))
+    page.go(f"#/c/{channel}")
     page.until(lambda: page.driver.execute_script(
         "return document.querySelector('.channel .message .avatar img')?.naturalWidth > 0"), "the face is shown")
     assert register(cluster.nodes[1], unique("ben")).get(f"/v1/users/{ada.id}").json()["avatar_url"]

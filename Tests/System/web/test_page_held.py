@@ -117,7 +117,7 @@ def test_nobody_else_sees_what_was_kept(cluster):
             page.find(".channel textarea").send_keys("Mine")
             page.until(lambda: "Between us" in kept(page, ada, channel["id"]))
             if leave == "sign out":
-                page.go("#/people/me")
+                page.find(".self").click()
                 page.click("Sign out")
             else:
                 page.driver.execute_script("localStorage.removeItem('roost.session'); location.reload()")
@@ -129,7 +129,7 @@ def test_nobody_else_sees_what_was_kept(cluster):
                 "indexedDB.databases().then((all) => arguments[0](all.map((each) => each.name)))")
             assert names == [f"roost.{ben.id}"]
             assert "Mine" not in page.driver.execute_script("return JSON.stringify(localStorage)")
-            page.go("#/people/me")
+            page.find(".self").click()
             page.click("Sign out")
             page.find("[name=username]")
             page.go(f"#/c/{channel['id']}")

@@ -1,6 +1,7 @@
 """Photos, videos and PDFs in the web client."""
 import pytest
 from roostkit.browser import Browser
+from roostkit.channel_panel import open_panel
 from roostkit.media import encoded, held_upright, portrait, quarters, video
 from roostkit.nodes import Cluster
 from roostkit.rest import register
@@ -115,8 +116,7 @@ def test_files_are_deleted_one_by_one(session):
     page.click("Delete", "dialog button")
     remains(3)
 
-    page.find(".channel .head .icon-button:last-child").click()
-    page.click("Files", ".menu button")
+    open_panel(page, "files")
     page.click("Delete c.txt", "dialog button")
     page.click("Delete", "dialog button")
     page.until(lambda: len(page.all(".file-row")) == 2, "the list has 2 files")
@@ -134,7 +134,7 @@ def test_files_are_deleted_one_by_one(session):
 def test_a_heic_becomes_an_avatar(session, tmp_path):
     page, ada = session
     (tmp_path / "me.HEIC").write_bytes(portrait("HEIF"))
-    page.go("#/people/me")
+    page.go("#/settings/profile")
     page.find(".face-button")
     page.all(".face-button input")[0].send_keys(str(tmp_path / "me.HEIC"))
     page.find(".cutting canvas")

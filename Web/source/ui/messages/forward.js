@@ -6,12 +6,13 @@ import { fold } from "../../state/name-match.js"
 import { me, people } from "../../state/people.js"
 import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { element } from "../widgets/element.js"
+import { element, named } from "../widgets/element.js"
 import { fileNames } from "../files/naming.js"
 import { labelled, openForm } from "../widgets/form-dialog.js"
 import { say } from "../widgets/notice.js"
 import { quotableText } from "../text/references.js"
 import { richText } from "../text/rich-text.js"
+import { channelLabel, plainName, signed } from "../people/signed.js"
 import { addressOf } from "../shell/route.js"
 import { writingField } from "../writing/writing.js"
 import { bytesOf, escapeMarkdown, markdownLink, quoted, textBytesMax } from "../writing/text.js"
@@ -22,7 +23,7 @@ export function openForward(message) {
   // Only a public channel can be read without joining it.
   const source = channels.get(message.channel_id)
   const isPublic = !source || source.type === "public"
-  const author = people.authorOf(message).display_name
+  const author = plainName(people.authorOf(message))
   const clientIds = new Map() // One for each destination and text, so that a retry posts once.
   const picker = destinationPicker(() => comment.field.focus())
   const comment = writingField({ label: phrases.forwardComment, onsend: submit, mayBeEmpty: () => true })
@@ -110,7 +111,7 @@ function destinationPicker(onchosen) {
         "label.check",
         {},
         element("input", { type: "radio", name: "destination", onchange: () => (chosen = option) }),
-        element("bdi", {}, option.title),
+        element("span", {}, option.label ?? named(option.title)),
         option.note && element("span.quiet", {}, option.note),
       )
     ))
@@ -126,10 +127,16 @@ function destinations(query) {
   const conversations = [...channels.values()]
     .filter((channel) => !channel.archived_at && !(wanted && channel.type === "direct"))
     .sort((one, other) => (other.last_message_at ?? "").localeCompare(one.last_message_at ?? ""))
-    .map((channel) => ({ channelId: channel.id, title: channel.sign, names: [channel.title] }))
+    .map((channel) => ({
+      channelId: channel.id,
+      title: channel.sign,
+      label: channel.isDirect ? channelLabel(channel) : null,
+      names: [channel.title],
+    }))
   const accounts = people.accounts.filter((person) => wanted && !person.deactivated_at).map((person) => ({
     userId: person.id,
     title: person.id === me.id ? phrases.yourself(person.display_name) : person.display_name,
+    label: person.id === me.id ? null : signed(person, { showsUsername: true }),
     note: `@${person.username}`,
     names: [person.username, person.display_name],
   }))

@@ -7,6 +7,7 @@ import { attempt } from "./actions.js"
 import { fileNames } from "../files/naming.js"
 import { say } from "../widgets/notice.js"
 import { onDemand } from "../widgets/on-demand.js"
+import { plainName } from "../people/signed.js"
 import { quotableText } from "../text/references.js"
 import { escapeMarkdown, quoted } from "../writing/text.js"
 
@@ -15,7 +16,7 @@ export function quote(message) {
   const isInThread = document.activeElement.closest(".thread") || (message.thread_id && !message.also_in_channel)
   const composer = document.querySelector(isInThread ? ".thread .composer" : ".channel .composer")
   if (!composer?.writing) return say(phrases.cannotQuoteHere, { isRefusal: true })
-  const author = escapeMarkdown(people.authorOf(message).display_name)
+  const author = escapeMarkdown(plainName(people.authorOf(message)))
   const text = quotableText(message) || escapeMarkdown(fileNames(message.files))
   composer.writing.append(`${quoted(`**${author}**:\n${text}`)}\n\n`)
 }

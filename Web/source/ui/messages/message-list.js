@@ -21,6 +21,7 @@ import { facesMax } from "./message-row.js"
 import { MessageTools } from "./message-tools.js"
 import { readOutNotes } from "./notes.js"
 import { readOut } from "../widgets/notice.js"
+import { plainName } from "../people/signed.js"
 import { plainText } from "../text/rich-text.js"
 import { addressOf, replaceWith, route, shownPlace } from "../shell/route.js"
 import { drawLetters, Rows } from "./rows.js"
@@ -298,7 +299,7 @@ export class MessageList {
   #readOut() {
     const last = this.#lastBefore(this.sheets.length)
     if (last?.seq > this.heard && last.user_id !== me.id) {
-      people.know(peopleIn(last)).then(() => readOut(`${people.authorOf(last).display_name}: ${plainText(last)}`))
+      people.know(peopleIn(last)).then(() => readOut(`${plainName(people.authorOf(last))}: ${plainText(last)}`))
     }
     this.heard = this.channel.seq
   }
