@@ -99,13 +99,13 @@ def test_everything_can_be_reached(alone):
         page.at("Message #harbour")
 
         # Menus and dialogs give the focus back.
-        page.tab_to("About this channel", Keys.SHIFT)
+        page.tab_to("More actions", Keys.SHIFT)
         page.press(Keys.ENTER)
         page.at("Mute")
         page.press(Keys.ARROW_DOWN, Keys.ENTER)
         page.find("dialog .people li")
         page.press(Keys.ESCAPE)
-        page.at("About this channel")
+        page.at("More actions")
 
         page.chord(Keys.CONTROL, "k")
         page.at("Jump to")

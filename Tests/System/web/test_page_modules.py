@@ -19,7 +19,7 @@ def imports(pattern):
 
 def test_no_import_cycle_including_dynamic_imports():
     graph = imports(r"(?:from |^import |import\()")
-    assert "ui/channels/channel-menu.js" in graph["ui/shell/later.js"]
+    assert "ui/sidebar/row-menu.js" in graph["ui/shell/later.js"]
     # Raises CycleError, which lists the modules of the cycle.
     assert set(graphlib.TopologicalSorter(graph).static_order()) >= set(graph)
 

@@ -21,7 +21,8 @@ return [...document.querySelectorAll(".places a:has(.sign)")].map((row) => row.g
 # WebDriver cannot finish a drag that the browser runs, so these are its events.
 DRAG = """
 const [row, target, done] = arguments
-const send = (element, type) => element.dispatchEvent(new DragEvent(type, { bubbles: true, cancelable: true }))
+const dataTransfer = new DataTransfer()
+const send = (element, type) => element.dispatchEvent(new DragEvent(type, { bubbles: true, cancelable: true, dataTransfer }))
 send(row, "dragstart")
 setTimeout(() => {
   const isAccepted = !send(target, "dragover")
@@ -62,7 +63,7 @@ def row(channel_id, more=""):
 
 
 def post(workspace, channel_id, text):
-    workspace.call("ben", "POST", f"/v1/channels/{channel_id}/messages", {"text": text})
+    workspace.call("ben", "POST", "/v1/messages", {"channel_id": channel_id, "text": text})
 
 
 def new_channel(workspace, name):

@@ -84,8 +84,6 @@ export function moveItems(channel) {
   ]
 }
 
-export const openMoveMenu = (button, channel) => openMenu(button, phrases.moveToSection, moveItems(channel))
-
 function askName(title, value, act) {
   const rules = { required: true, pattern: ".*\\S.*", maxlength: 64 }
   const input = element("input", { name: "name", value, autofocus: true, dir: "auto", ...rules })
