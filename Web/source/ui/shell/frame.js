@@ -9,9 +9,11 @@ import { backButton } from "./back-button.js"
 import { channelPage } from "../channels/channel-page.js"
 import { visitedChannel } from "./visited.js"
 import { element } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { landing, rememberPlace } from "./landing.js"
 import { openProfile } from "./later.js"
 import { outageBar, say } from "../widgets/notice.js"
+import { resizer } from "./resizer.js"
 import { replaceWith, route } from "./route.js"
 import { sidebar } from "../sidebar/sidebar.js"
 import { setTitle } from "./title.js"
@@ -123,6 +125,7 @@ export function openFrame() {
     const hadFocus = shown.thread?.contains(document.activeElement)
     replace("thread", panel?.element)
     if (!panel) return hadFocus && (open.returnFocus(shown.page) || focusIn(shown.page))
+    panel.element.append(resizer("thread", phrases.threadWidth))
     panel.open(replySeq)
     focusIn(panel.element)
   }
@@ -144,26 +147,22 @@ async function makerOf(page) {
   return await pages[page]().catch(() => unloadedPage)
 }
 
-const emptyPage = (title, ...words) =>
+const emptyPage = (parts) =>
   element(
-    "main.plain",
-    { "aria-label": title },
+    "main.plain.nothing",
+    { "aria-label": parts.title },
     element("header.head", {}, backButton()),
-    element("div.column.empty", {}, element("h1", {}, title), ...words),
+    emptyState({ ...parts, level: 1 }),
   )
 
 const missingPage = () =>
-  emptyPage(
-    phrases.thereIsNothing,
-    element("p", {}, phrases.wrongAddress),
-    element("p", {}, element("a", { href: "#/browse" }, phrases.allChannels)),
-  )
+  emptyPage({
+    title: phrases.thereIsNothing,
+    text: phrases.wrongAddress,
+    action: { text: phrases.allChannels, href: "#/browse" },
+  })
 
-const unloadedPage = () =>
-  emptyPage(
-    phrases.notLoaded,
-    element("button.secondary", { type: "button", onclick: reloadPage }, phrases.tryAgain),
-  )
+const unloadedPage = () => emptyPage({ title: phrases.notLoaded, action: { text: phrases.tryAgain, act: reloadPage } })
 
 /** Where one writes or searches. On a phone that brings up the keyboard, so only a field that asks for it gets the focus. */
 function focusIn(part) {
@@ -180,7 +179,7 @@ const isWide = () => matchMedia("(min-width: 48rem)").matches
 /** What makes the page of a channel that the user has not joined. A public one can be read. */
 const visit = (channelId) =>
   unavailable.has(channelId)
-    ? () => emptyPage(phrases.notAvailable, element("p", {}, phrases.opensWhenBack))
+    ? () => emptyPage({ title: phrases.notAvailable, text: phrases.opensWhenBack })
     : visitedChannel(channelId).then(
       (channel) => () => channelPage(channel),
       (problem) => (problem.passes ? unloadedPage : missingPage),
