@@ -1,5 +1,6 @@
 """A Monday in the lived-in workspace: from 300 unread messages to none, by keyboard alone and by touch."""
 import pytest
+from roostkit import gestures
 from roostkit.accessibility import violations
 from roostkit.browser import Browser
 from roostkit.desk import PHONE
@@ -16,8 +17,7 @@ CENTRE = """
 arguments[0].scrollIntoView({ block: "nearest" })
 const { left, top, width, height } = arguments[0].getBoundingClientRect()
 const point = { x: left + width / 2, y: top + height / 2 }
-const isMoving = document.getAnimations().some((each) => each.effect.getComputedTiming().endTime < 1000)
-return !isMoving && arguments[0].contains(document.elementFromPoint(point.x, point.y)) && point
+return arguments[0].contains(document.elementFromPoint(point.x, point.y)) && point
 """
 
 
@@ -76,12 +76,11 @@ def jump(page, name):
 
 def tap(page, selector, text=""):
     point = page.until(lambda: page.execute_script(CENTRE, page.find(selector, text)), f"{selector} can be touched")
-    for kind, points in (("touchStart", [point]), ("touchEnd", [])):
-        page.driver.execute_cdp_cmd("Input.dispatchTouchEvent", {"type": kind, "touchPoints": points})
+    gestures.tap(page, point)
 
 
 def at_rest(page):
-    page.until(lambda: not page.all("[aria-busy=true]") and page.execute_script(CENTRE, page.find("body")))
+    page.until(lambda: not page.all("[aria-busy=true]"))
     return page
 
 

@@ -13,6 +13,7 @@ import { emptyState } from "../widgets/empty-state.js"
 import { icon } from "../widgets/icons.js"
 import { say } from "../widgets/notice.js"
 import { plainLine, plainText } from "../text/rich-text.js"
+import { channelLabel } from "../people/signed.js"
 import { openNewMessage } from "../shell/later.js"
 import { addressOf } from "../shell/route.js"
 import { changeScheduled, newReminder } from "./scheduling.js"
@@ -105,7 +106,12 @@ function waitingList(path, empty, partsOf) {
 const time = (at) => element("time", { datetime: at }, fullTime(at))
 const signOf = (id) => channels.get(id)?.sign ?? phrases.anotherChannel
 const placeLink = (href, channelId, threadId) =>
-  element("a", { href }, named(signOf(channelId)), threadId && ` · ${phrases.thread}`)
+  element(
+    "a",
+    { href },
+    channels.get(channelId)?.isDirect ? channelLabel(channels.get(channelId)) : named(signOf(channelId)),
+    threadId && ` · ${phrases.thread}`,
+  )
 const words = (text) => element("div.words", { dir: "auto" }, text.replace(/<#(chn_\w+)>/g, (_, id) => signOf(id)))
 
 function messageParts(message, reload) {

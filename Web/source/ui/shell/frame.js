@@ -81,6 +81,9 @@ export function openFrame() {
     await typeAhead(route.threadSeq && !ThreadPanel ? Promise.all([showPage(), loadThreadPanel()]) : showPage())
     setTitle({ place: channels.get(route.channelId)?.sign ?? shown.page?.ariaLabel })
     showThread()
+    // The thread makes the channel narrower, so its first message can be found only now.
+    if (shown.awaitsThread) shown.page?.list?.open(route.threadSeq)
+    shown.awaitsThread = false
   }
 
   async function showPage() {
@@ -105,7 +108,8 @@ export function openFrame() {
     replace("page", make() ?? missingPage())
     if (shown.page?.list) rememberPlace(channelId)
     shown.seq = route.seq
-    shown.page?.list?.open(route.seq ?? route.threadSeq)
+    shown.awaitsThread = Boolean(route.threadSeq)
+    if (!shown.awaitsThread) shown.page?.list?.open(route.seq)
     shown.page?.list?.reading.noticeUseOf(shown.page)
     focusIn(shown.page)
   }

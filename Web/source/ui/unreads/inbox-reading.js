@@ -22,11 +22,12 @@ export const hasAnythingUnread = () => inbox.unread > 0 || [...channels.values()
  * @param {Notification[]} entries of one row, newest first
  */
 export function readOpened(entries) {
-  const [{ channel_id, message }] = entries
+  const [{ type, channel_id, message }] = entries
   const channel = channels.get(channel_id)
-  if (message?.thread_id || channel?.isDirect) return readEntries(entries.slice(-1))
+  if (message?.thread_id) return readEntries(entries.slice(-1)) // Without a follow, a thread has no marker.
+  if (message && type === "direct") return
   // No other message is skipped.
-  if (message && channel?.unread === 1 && message.seq > channel.read_seq && entries[0].type !== "reminder") {
+  if (message && channel?.unread === 1 && message.seq > channel.read_seq && type !== "reminder") {
     readTo(channel, message.seq)
   }
   return readEntries(entries)
