@@ -26,6 +26,8 @@ const leftToDetail = [
   "refused_url",
   "in_future",
   "refused_passkey",
+  "unknown_filter",
+  "ambiguous",
   "invalid",
 ]
 

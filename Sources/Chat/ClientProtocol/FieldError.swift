@@ -4,8 +4,11 @@ import JSON
 package struct FieldError: Sendable, Hashable {
     package let field: String
     package let violation: Violation
+    /// The filter of a search that is wrong, as it was typed.
+    package let filter: String?
 
-    package init(field: String, _ violation: Violation) {
+    package init(field: String, _ violation: Violation, filter: String? = nil) {
+        self.filter = filter
         self.field = field
         self.violation = violation
     }
@@ -32,6 +35,7 @@ extension JSONWriter {
             if let min = violation.min { self.field("min", min) }
             if let max = violation.max { self.field("max", max) }
             if let unit = violation.unit { self.field("unit", unit.rawValue) }
+            if let filter = error.filter { self.field("filter", filter) }
             self.endObject()
         }
         self.endArray()

@@ -36,5 +36,7 @@ package enum FieldErrorCode: String, Sendable, Hashable, CaseIterable {
     case wrongPassword = "wrong_password"
     case wrongCredentials = "wrong_credentials"
     case refusedPasskey = "refused_passkey"
+    case unknownFilter = "unknown_filter"
+    case ambiguous
     case invalid
 }

@@ -148,6 +148,49 @@ extension Violation {
     }
 }
 
+// MARK: Filters of a search
+
+extension Violation {
+    private static let asText = "To search for this text, put it in quotes"
+
+    package static func unknownFilter(_ typed: String) -> Violation {
+        let known = SearchFilter.Name.allCases.map { "\($0.rawValue):" }.joined(separator: " ")
+        return Violation(.unknownFilter, "has '\(typed)', which is not one of the filters \(known). \(Self.asText)")
+    }
+
+    package static func unfinishedFilter(_ typed: String) -> Violation {
+        Violation(.required, "has the filter '\(typed)' without a value")
+    }
+
+    package static func filterValue(_ typed: String, allowed: String) -> Violation {
+        Violation(.notAllowedValue, "has '\(typed)', but this filter takes only \(allowed). \(Self.asText)")
+    }
+
+    package static func filterDate(_ typed: String) -> Violation {
+        Violation(
+            .invalidFormat,
+            "has '\(typed)', but this filter takes a date, such as 2026-12-05, yesterday or december. \(Self.asText)")
+    }
+
+    /// - Parameter kind: such as "user".
+    package static func unknownInFilter(_ typed: String, _ kind: String) -> Violation {
+        Violation(.invalidReference, "has '\(typed)', which names no \(kind) that you can see")
+    }
+
+    package static func ambiguousFilter(_ typed: String, usernames: [String]) -> Violation {
+        let choices = usernames.map { "@\($0)" }.joined(separator: " or ")
+        return Violation(.ambiguous, "has '\(typed)', which names several users. Use a username, such as \(choices)")
+    }
+
+    package static func filterNotExcludable(_ typed: String) -> Violation {
+        Violation(.conflictsWith, "has '\(typed)', but this filter cannot be excluded")
+    }
+
+    package static func filterNotForFiles(_ typed: String) -> Violation {
+        Violation(.notAllowedField, "has '\(typed)', which applies only to messages")
+    }
+}
+
 // MARK: Other fields and stored state
 
 extension Violation {

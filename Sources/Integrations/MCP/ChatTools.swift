@@ -12,11 +12,11 @@ package struct ChatTools: Sendable {
     package struct Lookups: Sendable {
         let channel: @Sendable (_ nameOrID: String) async throws -> ChannelID?
         /// Counts against the caller's search limit.
-        let search: @Sendable (SearchText, _ limit: UInt32) async throws -> [SearchHit]
+        let search: @Sendable (SearchText, _ limit: UInt32) async throws -> FoundMessages
 
         package init(
             channel: @escaping @Sendable (String) async throws -> ChannelID?,
-            search: @escaping @Sendable (SearchText, UInt32) async throws -> [SearchHit]
+            search: @escaping @Sendable (SearchText, UInt32) async throws -> FoundMessages
         ) {
             self.channel = channel
             self.search = search
@@ -110,15 +110,25 @@ package struct ChatTools: Sendable {
     private func searchMessages(_ arguments: FieldReader) async throws -> String {
         var fields = arguments
         guard let query = fields.string("query") else { throw fields.problem ?? Problem(.invalid) }
-        let text = try SearchText(query)
+        do {
+            return try await self.results(for: try SearchText(query))
+        } catch let problem as Problem where !problem.errors.isEmpty {
+            throw Problem(problem.errors.map { FieldError(field: "query", $0.violation) })
+        }
+    }
+
+    private func results(for text: SearchText) async throws -> String {
         guard !text.isEmpty else { throw Problem([FieldError(field: "query", .noSearchTerm)]) }
-        let hits = try await self.lookups.search(text, UInt32(Tool.limitDefault))
-        guard !hits.isEmpty else { return "No messages found." }
-        let ids = Array(Set(hits.map(\.message.id.channel)))
+        let found = try await self.lookups.search(text, UInt32(Tool.limitDefault))
+        var notes = text.filtersAsText.map { "'\($0)' is not a filter. It was searched for as text." }
+        if found.isByPrefix { notes.append("No message has these words. These have words that begin with them.") }
+        guard !found.hits.isEmpty else { return (notes + ["No messages found."]).joined(separator: "\n") }
+        let ids = Array(Set(found.hits.map(\.message.id.channel)))
         let channels = try await self.actions.channels(ids, viewer: self.actor, .linearizable).map(\.channel)
-        return hits.map { hit in
+        let lines = found.hits.map { hit in
             self.lines.message(hit.message, in: channels.first { $0.id == hit.message.id.channel }, matches: hit.files)
-        }.joined(separator: "\n")
+        }
+        return (notes + lines).joined(separator: "\n")
     }
 
     private func postMessage(_ arguments: FieldReader) async throws -> String {

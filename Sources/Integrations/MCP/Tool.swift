@@ -64,8 +64,10 @@ enum Tool: String, CaseIterable, Sendable {
             [
                 Argument(
                     name: "query",
-                    description: "Words that must all occur. Also takes \"a phrase\", -excluded, from:username, "
-                        + "in:channel, has:link, has:file, before:YYYY-MM-DD and after:YYYY-MM-DD.",
+                    description: "Words that must all occur. Also takes \"a phrase\", -excluded, and the filters "
+                        + "from:@user, to:@user, with:@user, mentions:@user, in:#channel, has:link|file|image|pin|reaction, "
+                        + "is:thread|dm|saved, and before:, after: or on: with YYYY-MM-DD, yesterday or a month. "
+                        + "A dash negates a filter, as in -from:@user.",
                     isRequired: true)
             ]
         case .postMessage:

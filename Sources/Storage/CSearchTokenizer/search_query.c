@@ -150,14 +150,22 @@ void search_query_words(search_query *query, enum search_words_kind kind, const 
     exact->is_exact = is_word;
     if (kind == search_prefix && exact->last != NULL) exact->last->stream->is_prefix = 1;
     // In a pasted command, `-rf` looks like an exclusion. The command itself, which has the dash too, stays a hit.
-    if (is_word && is_excluded) add_phrase(query, node, text, bytes, search_words_option, 1);
+    // Only a word that begins with an ASCII letter is indexed as an option.
+    int may_be_option = is_word && (text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z';
+    if (may_be_option && is_excluded) add_phrase(query, node, text, bytes, search_words_option, 1);
 }
 
-void search_query_filters(search_query *query, const search_filter *filters, int count, int is_excluded) {
-    Node *any = add_node(query, &query->root, node_any, is_excluded);
+enum { role_wanted, role_excluded, role_alias };
+
+void search_query_filters(search_query *query, const search_filter *filters, int count, int role) {
+    Node *any = role == role_alias ? query->root.last : add_node(query, &query->root, node_any, role == role_excluded);
+    if (query->code == SQLITE_OK && role == role_alias && (any == NULL || any->wanted < 0)) query->code = SQLITE_MISUSE;
     Byte term[filter_max];
-    for (int number = 0; number < count && any != NULL; number++)
+    for (int number = 0; number < count && query->code == SQLITE_OK; number++) {
         add_term(query, any, term, search_filter_term(filters[number], term));
+        // A filter has no place in the text.
+        if (query->code == SQLITE_OK) any->last->wanted = -1;
+    }
 }
 
 // MARK: Matching
@@ -249,7 +257,7 @@ static int find_places(search_query *query, int end, search_places *places) {
     if (query->code == SQLITE_OK && query->id < 0) return SQLITE_MISUSE;
     query->place_count = 0;
     for (Node *any = query->root.first; any != NULL; any = any->next)
-        for (Node *form = any->first; form != NULL && any->wanted >= 0; form = form->next) add_places(query, form, end);
+        for (Node *form = any->first; form != NULL && form->wanted >= 0; form = form->next) add_places(query, form, end);
     places->all = query->places;
     places->count = query->place_count;
     search_places_sort(places);

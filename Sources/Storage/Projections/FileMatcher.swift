@@ -17,14 +17,8 @@ struct FileMatcher {
     private var bytesLeft: Int
 
     init(_ request: SearchRequest, bytesMax: Int = Self.bytesMax) {
-        func length(_ term: SearchTerm) -> Int {
-            switch term.words {
-            case .word(let text), .prefix(let text), .phrase(let text): text.utf8.count
-            }
-        }
-        self.terms = request.terms.filter { !$0.isExcluded }.sorted { length($0) > length($1) }.map {
-            SearchMarks([$0])
-        }
+        let wanted = request.terms.filter { !$0.isExcluded }
+        self.terms = wanted.sorted { $0.words.text.utf8.count > $1.words.text.utf8.count }.map { SearchMarks([$0]) }
         self.bytesLeft = bytesMax
     }
 
@@ -32,6 +26,15 @@ struct FileMatcher {
     mutating func matches(in message: MessageView, _ db: Database) throws -> [FileMatch] {
         guard !self.terms.isEmpty, !message.content.files.isEmpty else { return [] }
         let lacking = self.terms.filter { $0.ranges(in: message.content.text).isEmpty }
+        let inside = try self.matches(inside: message, lacking: lacking, db)
+        guard inside.isEmpty else { return inside }
+        return message.content.files.filter { file in lacking.contains { !$0.ranges(in: file.name).isEmpty } }
+            .map { FileMatch(file: $0.id, excerpt: $0.name) }
+    }
+
+    private mutating func matches(inside message: MessageView, lacking: [SearchMarks], _ db: Database) throws
+        -> [FileMatch]
+    {
         guard self.bytesLeft > 0 else {
             return lacking.isEmpty
                 ? [] : try FileTexts.files(of: message.id, db).map { FileMatch(file: $0, excerpt: "") }

@@ -111,11 +111,11 @@ struct RowBatch {
         self.rowsToIndex += count
     }
 
-    /// Messages whose text, state or reactions change: the index shows all of them.
+    /// Messages whose text, state, reactions or replies change: the index shows all of them.
     private mutating func noteTouched(_ changes: [RowChange], _ db: Database) throws {
         for change in changes {
             switch change {
-            case .put(.reaction, let key, _), .delete(.reaction, let key):
+            case .put(.reaction, let key, _), .delete(.reaction, let key), .put(.thread, let key, _):
                 guard let message = ItemKey.message(key), let number = self.channelNumbers[message.channel] else {
                     continue
                 }

@@ -22,20 +22,52 @@ import Testing
             ])
     }
 
-    @Test func `operators`() throws {
-        let text = try SearchText(
-            "from:@Ada in:#general has:link HAS:pin before:2026-02-01 after:2026-01-01T10:00:00Z plan")
-        #expect(text.from == "Ada" && text.channel == "general" && text.features == 5)
-        #expect(text.before == [.day(20_485)])
-        #expect(text.after == CalendarTime("2026-01-01T10:00:00Z").map { [.moment($0.timestamp)] })
+    @Test func `filters`() throws {
+        let text = try SearchText("from:@Ada -in:#general has:link -IS:thread is:dm to:#ops before:2026-02-01 plan")
+        #expect(
+            text.filters.map(\.condition) == [
+                .from(.init("@Ada")), .place(.init("#general")), .feature(SearchFeature.link),
+                .feature(SearchFeature.thread), .direct, .place(.init("#ops")),
+                .before(.date(year: 2026, month: 2, day: 1)),
+            ])
+        #expect(text.filters.filter(\.isExcluded).map(\.typed) == ["-in:#general", "-IS:thread"])
         #expect(text.terms.map(\.words) == [.word("plan")])
     }
 
-    @Test func `what looks like an operator and is none is a word`() throws {
-        #expect(
-            try self.words("http://example.org at:noon from: \"from:me\" -in:x a:b:c") == [
-                .word("http://example.org"), .word("at:noon"), .word("from:"), .phrase("from:me"), .word("a:b:c"),
-            ])
+    @Test func `a dash negates a filter also in a command, and a space may stand before a sigil`() throws {
+        let text = try SearchText("--force -from: @ben")
+        #expect(text.filters == [SearchFilter(.from(.init("@ben")), isExcluded: true, typed: "-from: @ben")])
+    }
+
+    @Test func `a date takes the words that belong to it, and a name may take those after it`() throws {
+        let text = try SearchText("during:last week budget from:Ada Lindqvist report -x Lindqvist")
+        #expect(text.filters.first == SearchFilter(.during(.ago(1, .week)), typed: "during:last week"))
+        guard case .from(let subject) = text.filters.last?.condition else {
+            Issue.record("\(text.filters)")
+            return
+        }
+        #expect(subject.following == ["Lindqvist", "report"])
+        #expect(text.terms(without: ["Lindqvist"]).map(\.words.text) == ["budget", "report", "x", "Lindqvist"])
+        #expect(text.wantedText(without: ["Lindqvist"]) == "budget report Lindqvist")
+    }
+
+    @Test func `what looks like a filter and is none is a word, and is named`() throws {
+        let query = "http://example.org at:noon From: Ada \"from:me\" std::vector a:b:c 10:30 Error: x"
+        let text = try SearchText(query)
+        #expect(text.filters.isEmpty && text.filtersAsText == ["at:noon", "From:"])
+        #expect(text.terms.map(\.words.text) == query.split(separator: " ").map { $0.filter { $0 != "\"" } })
+    }
+
+    @Test(
+        arguments: [
+            ("form:@ben", .unknownFilter), ("-channel:general", .unknownFilter), ("von:#ops", .unknownFilter),
+            ("from:", .required), ("in:#", .required), ("has:nothing", .notAllowedValue),
+            ("is:unread", .notAllowedValue), ("before:noon", .invalidFormat), ("after:2026-13-01", .invalidFormat),
+            ("on:12/5", .invalidFormat), ("-on:today", .conflictsWith), ("-to:me", .conflictsWith),
+        ] as [(String, FieldErrorCode)])
+    func `a filter that cannot be applied is refused by name`(filter: String, code: FieldErrorCode) {
+        let problem = #expect(throws: Problem.self) { try SearchText("deploy \(filter)") }
+        #expect(problem?.errors.map(\.filter) == [filter] && problem?.errors.first?.violation.code == code)
     }
 
     @Test(arguments: ["", "   ", "-", "\"", "\"\"", "*", "!!! ??? -- \"…\"", "“”", "\u{0}\u{1}"])
@@ -54,14 +86,14 @@ import Testing
 
     @Test(
         arguments: [
-            ("in:\"Team Lounge\" budget", "Team Lounge", nil), ("in:“Team Lounge” budget", "Team Lounge", nil),
-            ("in:#\"Team Lounge\" budget", "Team Lounge", nil), ("budget in:#C", "C", nil),
-            ("IN:general budget", "general", nil),
-            ("from:me budget", nil, "me"), ("from:@\"ada\" budget", nil, "ada"),
-        ] as [(String, String?, String?)])
-    func `the value of an operator may stand in quotation marks`(text: String, channel: String?, from: String?) throws {
+            ("in:\"Team Lounge\" budget", .place(.init("Team Lounge"))),
+            ("in:“Team Lounge” budget", .place(.init("Team Lounge"))),
+            ("in:#\"Team Lounge\" budget", .place(.init("#Team Lounge"))), ("budget IN:#C", .place(.init("#C"))),
+            ("from:@\"ada\" budget", .from(.init("@ada"))), ("on:\"last month\" budget", .during(.ago(1, .month))),
+        ] as [(String, SearchFilter.Condition)])
+    func `the value of a filter may stand in quotation marks`(text: String, condition: SearchFilter.Condition) throws {
         let search = try SearchText(text)
-        #expect(search.channel == channel && search.from == from)
+        #expect(search.filters.map(\.condition) == [condition])
         #expect(search.terms == [SearchTerm(words: .word("budget"), isExcluded: false)])
     }
 
@@ -103,9 +135,9 @@ import Testing
 
     @Test(arguments: [
         (0...64).map { "w\($0)" }.joined(separator: " "), String(repeating: " ", count: 4_097),
-        "has:nothing", "before:noon", "after:2026-13-01", "from:a from:b", "in:a in:b",
+        String(repeating: "is:dm ", count: 17),
     ])
-    func `too much, and operators that can not be meant, are refused`(text: String) {
+    func `too much is refused`(text: String) {
         #expect(throws: Problem.self) { try SearchText(text) }
     }
 
@@ -113,7 +145,8 @@ import Testing
     func `any text is taken apart or refused`(seed: UInt64) throws {
         var chance = SeededGenerator(seed: seed)
         let pieces = [
-            "\"", "-", "*", ":", " ", "from:", "has:link", "before:", "a", "数", "é", "\u{301}", "\u{0}", "\n", "🎉",
+            "\"", "-", "*", ":", " ", "from:", "has:link", "before:", "on:", "5", "月", "@", "a", "数", "é", "\u{301}",
+            "\u{0}", "\n", "🎉",
         ]
         let text = (0..<Int(chance.next() % 40)).map { _ in pieces[Int(chance.next() % UInt64(pieces.count))] }.joined()
         do {
@@ -122,14 +155,6 @@ import Testing
             #expect(parsed.terms.allSatisfy { !$0.words.text.isEmpty })
         } catch {
             #expect(error.code == .invalid)
-        }
-    }
-}
-
-extension SearchWords {
-    fileprivate var text: String {
-        switch self {
-        case .word(let text), .prefix(let text), .phrase(let text): text
         }
     }
 }

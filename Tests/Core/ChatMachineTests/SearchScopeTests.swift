@@ -45,6 +45,8 @@ import Testing
         var rig = self.rooms()
         #expect(self.channels(rig, actor(ada)) { $0.author = user(grace) } == [general])
         #expect(self.channels(rig, actor(ada)) { $0.author = user(linus) } == nil)
+        #expect(self.channels(rig, actor(ada)) { $0.filters.authors = [user(linus), user(grace)] } == [general])
+        #expect(self.channels(rig, actor(ada)) { $0.filters.excludedChannels = [general] } == [secret])
         #expect(self.channels(rig, actor(ada)) { $0.after = rig.now } == nil)
         #expect(self.channels(rig, actor(ada)) { $0.before = rig.now } == [general, secret], "they were made before")
         #expect(self.channels(rig, actor(ada)) { $0.before = rig.now.advanced(byMilliseconds: -1_000) } == nil)

@@ -99,7 +99,7 @@ import Testing
         let message = history.post("oak", at: 1)
         func features() throws -> [UInt8] {
             try history.write(to: self.projection)
-            return try [SearchRow.link, SearchRow.file, SearchRow.pin].filter { feature in
+            return try [SearchFeature.link, SearchFeature.file, SearchFeature.pin].filter { feature in
                 var request = SearchRequest()
                 request.features = feature
                 return try self.seqs(request) == [1]
@@ -107,12 +107,12 @@ import Testing
         }
         #expect(try features() == [])
         history.pin(message)
-        #expect(try features() == [SearchRow.pin])
+        #expect(try features() == [SearchFeature.pin])
         history.edit(message, to: "oak", files: [FileID(high: 9, low: 1)])
-        #expect(try features() == [SearchRow.file, SearchRow.pin])
+        #expect(try features() == [SearchFeature.file, SearchFeature.pin])
         history.pin(message, false)
         history.edit(message, to: "https://example.org")
-        #expect(try features() == [SearchRow.link])
+        #expect(try features() == [SearchFeature.link])
         #expect(try self.projection.isIndexExact())
     }
 

@@ -11,7 +11,8 @@ import Testing
 @Suite struct SearchGrowthTests {
     private static let quiet = channel(2)
 
-    /// At any size, 10 messages are in the quiet channel, 10 are by user 9, and 10 are pinned.
+    /// At any size, 10 messages are in the quiet channel, 10 are by user 9, 10 are pinned, and 10 are
+    /// replies that mention user 9.
     private func filled(_ folder: Folder, _ count: Int) throws -> ShardProjection {
         let projection = try folder.projection("\(count)")
         var history = History()
@@ -19,7 +20,9 @@ import Testing
             let text = "the word\(number % 50) and the word\(number % 997) of the rare\(number)"
             let slot = number % (count / 10)
             let message = history.post(
-                text, in: slot == 0 ? Self.quiet : general, by: slot == 1 ? 9 : 1, at: Int64(number) * 20_000)
+                text, in: slot == 0 ? Self.quiet : general, by: slot == 1 ? 9 : 1, at: Int64(number) * 20_000,
+                mentions: slot == 3 ? [Mention(user: user(9), name: "nine")] : [],
+                thread: slot == 3 ? MessageID(channel: general, seq: 1) : nil)
             if slot == 2 { history.pin(message) }
             if number % 500 == 499 { try history.write(to: projection) }
         }
@@ -65,10 +68,22 @@ import Testing
 
     private func costs(_ projection: ShardProjection) throws -> [String: Int] {
         var (inChannel, fromAuthor, pinned) = (SearchRequest("the"), SearchRequest(), SearchRequest())
-        (inChannel.channels, fromAuthor.author, pinned.features) = ([Self.quiet], user(9), SearchRow.pin)
+        (inChannel.channels, fromAuthor.author, pinned.features) = ([Self.quiet], user(9), SearchFeature.pin)
         var ranked = inChannel
         ranked.order = .relevance
+        var (replies, named, saved) = (SearchRequest("the"), SearchRequest("nine"), SearchRequest("the"))
+        replies.features = SearchFeature.thread
+        named.filters.aliases = [.init(term: 0, users: [user(9)])]
+        saved.filters.messages = (1...10).map { MessageID(channel: general, seq: $0 * 100) }
+        var (authors, others) = (SearchRequest("the"), SearchRequest("the"))
+        authors.filters.authors = [user(8), user(9)]
+        (others.filters.excludedAuthors, others.filters.excludedFeatures) = ([user(9)], SearchFeature.pin)
         return [
+            "is:thread": try self.steps(projection, replies, hits: 10),
+            "a mention": try self.steps(projection, named, hits: 10),
+            "is:saved": try self.steps(projection, saved, hits: 10),
+            "several from:": try self.steps(projection, authors, hits: 10),
+            "-from: -has:": try self.steps(projection, others, hits: 20),
             "in:": try self.steps(projection, inChannel, hits: 10),
             "in:, by relevance": try self.steps(projection, ranked, hits: 10),
             "from:": try self.steps(projection, fromAuthor, hits: 10),

@@ -15,10 +15,12 @@ struct History {
     @discardableResult
     mutating func post(
         _ text: String, in room: ChannelID = general, by author: UInt64 = 1, at milliseconds: Int64,
-        files: [FileID] = []
+        files: [FileID] = [], attached: [AttachedFile] = [], mentions: [Mention] = [], thread: MessageID? = nil
     ) -> MessageID {
         self.heads[room, default: 0] += 1
-        let content = MessageContent(text: text, clientID: nil, thread: nil, files: files.map { AttachedFile($0) })
+        let content = MessageContent(
+            text: text, clientID: nil, thread: thread, mentions: mentions,
+            files: attached + files.map { AttachedFile($0) })
         let event = DurableEvent(
             channel: room, seq: self.heads[room] ?? 0, at: Timestamp(milliseconds: milliseconds), actor: user(author),
             body: .messageCreated(content))

@@ -161,7 +161,7 @@ import Testing
         request.terms = [SearchTerm(words: .word("elm"), isExcluded: true)]
         #expect(try read([2, 3, 4]) == [4])
         request.terms = []
-        request.features = SearchRow.link
+        request.features = SearchFeature.link
         #expect(try read([2, 3]) == [])
         request.features = 0
         #expect(try read([1, 2, 3]) == [2, 3])

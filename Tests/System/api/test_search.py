@@ -147,8 +147,7 @@ def test_filters_and_operators_say_the_same(cluster, ada, ben, channel, word):
     assert ids(ada, word, before=one["created_at"]) == []
     assert ids(ada, word, before="2999-01-01") == [two["id"], one["id"]]
     assert ids(ada, word, after="2999-01-01T00:00:00Z") == []
-    assert ids(ada, f"{word} from:@nobody-{word}") == []
-    assert ids(ada, f"{word} in:#no-{word}") == []
+    assert ids(ada, word, **{"from": f"nobody-{word}"}) == ids(ada, word, channel_id=f"no-{word}") == []
 
 
 @pytest.mark.parametrize("q", ['"', 'a" OR "b', "NEAR(a b)", "text:a", "^a", "a AND", "(((", ")", "NOT x", "{a}:c", "' OR 1=1 --"])
@@ -161,7 +160,7 @@ def test_the_syntax_of_an_index_is_text(ada, channel, q, word):
 @pytest.mark.parametrize("parameters", [
     {}, {"q": ""}, {"q": "!!!"}, {"q": "a" * 2049}, {"q": " ".join(f"w{i}" for i in range(65))}, {"q": "x", "has": "nothing"},
     {"q": "x", "before": "noon"}, {"q": "x", "time_zone": "Nowhere/Land"},
-    {"q": "x", "limit": 0}, {"q": "x", "limit": 201}, {"q": "x", "cursor": "zzz"}, {"q": "x", "sort": "oldest"}, {"q": "x from:a from:b"},
+    {"q": "x", "limit": 0}, {"q": "x", "limit": 201}, {"q": "x", "cursor": "zzz"}, {"q": "x", "sort": "oldest"}, {"q": "x", "fallback": "fuzzy"},
 ])
 def test_what_can_not_be_meant_is_422(ada, parameters):
     check_problem(ada.get("/v1/search/messages", params=parameters), 422, "invalid")

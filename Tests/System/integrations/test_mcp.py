@@ -118,7 +118,8 @@ def test_scopes_and_channels_limit_the_tools(room, person):
         private = call(stranger, tool, channel=channel["name"], **more)
         assert private[0] and private == call(stranger, tool, channel=unique("none"), **more)
     assert lines(stranger, "list_channels", query=channel["name"]) == ["No channels found."]
-    assert lines(stranger, "search_messages", query=f"plan in:{channel['name']}") == ["No messages found."]
+    assert lines(stranger, "search_messages", query=f"plan in:{channel['id']}") == ["No messages found."]
+    assert "names no channel" in call(stranger, "search_messages", query=f"plan in:{channel['name']}")[1]
 
 
 @pytest.mark.parametrize(

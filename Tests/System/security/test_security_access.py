@@ -304,7 +304,8 @@ def test_no_list_shows_what_is_hidden(cluster, world, where, who):
         for path, query in (
                 ("/v1/users/me/channels", {"limit": 200}), ("/v1/channels", {"query": names, "archived": "true"}),
                 ("/v1/search/messages", {"q": SECRET, "channel_id": place.channel}),
-                ("/v1/search/messages", {"q": f"{SECRET} in:#{names or 'nameless'}"}),
+                ("/v1/search/messages", {"q": f"{SECRET} in:{place.channel}"}),
+                ("/v1/search/messages", {"q": f"{SECRET} is:dm"}), ("/v1/search/messages", {"q": f"{SECRET} is:saved"}),
                 ("/v1/search/messages", {"q": SECRET, "channel_id": place.channel, "consistency": "local"}),
                 ("/v1/search/messages", {"q": "has:pin", "channel_id": place.channel}),
                 ("/v1/search/files", {"q": SECRET}), ("/v1/scheduled", {})):
@@ -326,7 +327,7 @@ def test_a_search_without_a_channel_leaves_out_what_one_is_outside_of(cluster, w
     word = unique("needle").replace("-", "")
     said = world.ada.say(place.channel, f"{word} lies here")
     name = world.ada.get(f"/v1/channels/{place.channel}").json()["name"]
-    queries = [word, f"{word[:9]}*", f'"{word} lies"', f"{word} from:@{world.ada.name}", f"{word} in:#{name}",
+    queries = [word, f"{word[:9]}*", f'"{word} lies"', f"{word} from:{world.ada.id}", f"{word} in:{place.channel}",
                f"{word} -nothing", f"{word} after:2020-01-01"]
     for node in cluster.nodes:
         for query in queries:
@@ -336,6 +337,10 @@ def test_a_search_without_a_channel_leaves_out_what_one_is_outside_of(cluster, w
                 answer = person.on(node).get("/v1/search/messages", params={"q": query})
                 assert answer.json() == {"items": [], "next_cursor": None, "complete": True}, query
                 assert word not in answer.text
+        for person in world.people.values():
+            hidden, missing = (person.on(node).get("/v1/search/messages", params={"q": f"in:#{each}"}).json()["errors"]
+                               for each in (name, word))
+            assert str(hidden).replace(name, word) == str(missing)
 
 
 @pytest.mark.serial

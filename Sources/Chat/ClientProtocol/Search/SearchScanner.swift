@@ -1,16 +1,16 @@
 /// Cuts what was typed into a search field where people put spaces and quotation marks.
 struct SearchScanner {
-    /// What stands before the colon of an operator.
-    enum Name: String {
-        case from, `in`, has, before, after
-    }
-
-    struct Piece {
-        /// Of an operator, whose value is `text`.
-        var name: Name?
+    struct Piece: Hashable, Sendable {
+        /// What stands before the colon of `name:value`, in lower case. It need not be a filter's name.
+        var name: String?
         var isExcluded = false
         var isQuoted = false
+        /// The value of a filter, or else the whole word or phrase.
         var text = ""
+        var typed = ""
+
+        var filter: SearchFilter.Name? { self.name.flatMap(SearchFilter.Name.init) }
+        var isPlainWord: Bool { self.name == nil && !self.isQuoted && !self.typed.hasPrefix("-") }
     }
 
     private typealias Scalars = Substring.UnicodeScalarView
@@ -28,12 +28,20 @@ struct SearchScanner {
         }
     }
 
-    /// The next word, phrase or operator; nil at the end. A quotation mark that is not closed goes on to the end.
+    /// The next word, phrase or filter; nil at the end. A quotation mark that is not closed goes on to the end.
     mutating func next() -> Piece? {
         self.rest = self.rest.drop(while: { $0.properties.isWhitespace })
-        guard let first = self.rest.first else { return nil }
+        guard !self.rest.isEmpty else { return nil }
+        let start = self.rest.startIndex
+        var piece = self.piece()
+        piece.typed = String(self.text[start..<self.rest.startIndex])
+        return piece
+    }
+
+    private mutating func piece() -> Piece {
         var piece = Piece()
-        if first == "-", self.isAtStart {
+        let hasDash = self.rest.first == "-" && self.isAtStart
+        if hasDash {
             self.rest.removeFirst()
             // `--force` and a dash between words are text.
             piece.isExcluded = !self.isCommand && self.rest.first != "-"
@@ -45,18 +53,31 @@ struct SearchScanner {
         }
         let word = self.word()
         piece.text = String(word)
-        guard !piece.isExcluded, let colon = word.firstIndex(of: ":"),
-            let name = Name(rawValue: String(word[..<colon]).lowercased())
+        guard let colon = word.firstIndex(of: ":"), (2...12).contains(word[..<colon].count),
+            word[..<colon].allSatisfy({ $0.isASCII && $0.properties.isAlphabetic })
         else { return piece }
-        let value = word[word.index(after: colon)...]
+        let name = String(word[..<colon]).lowercased()
+        var value = String(word[word.index(after: colon)...])
+        guard SearchFilter.Name(rawValue: name) != nil else {
+            // Not `https://…`, `std::vector` or `Error:`.
+            if let first = value.first, first != "/", first != ":" { piece.name = name }
+            return piece
+        }
+        if value.isEmpty {
+            let next = self.rest.drop(while: { $0.properties.isWhitespace })
+            if next.first == "@" || next.first == "#" {
+                self.rest = next
+                value = String(self.word())
+            }
+        }
         // In `in:"Team Lounge"` and `in:#"Team Lounge"` the value is behind the quotation mark.
-        if value.isEmpty || String(value) == "#" || String(value) == "@" {
-            guard let phrase = self.phrase(), !phrase.isEmpty else { return piece }
-            piece.text = phrase
-        } else {
-            piece.text = String(value)
+        if ["", "#", "@"].contains(value), let phrase = self.phrase() {
+            piece.isQuoted = true
+            value += phrase
         }
         piece.name = name
+        piece.text = value
+        piece.isExcluded = hasDash
         return piece
     }
 

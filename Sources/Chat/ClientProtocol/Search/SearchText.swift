@@ -2,22 +2,17 @@ import CSearchWords
 import ChatModel
 import ClusterModel
 
-/// What a person typed or pasted into a search field, taken apart: words, phrases and operators.
+/// What a person typed or pasted into a search field, taken apart: words, phrases and filters.
 ///
-///     "exact phrase"  word  pre*  -without  from:@ada  in:#general  has:link  before:2026-02-01  after:2026-01-01
+///     "exact phrase"  word  pre*  -without  from:@ada  -in:#general  has:link  is:thread  after:yesterday
 ///
 /// Anything else is a word: no syntax of an index means anything here.
 package struct SearchText: Hashable, Sendable {
-    package var terms: [SearchTerm] = []
-    /// A user's id, `me`, or a name without its `@`.
-    package var from: String?
-    /// A channel's id, or a name without its `#`.
-    package var channel: String?
-    /// See `SearchRequest.features`.
-    package var features: UInt8 = 0
-    /// All of them hold.
-    package var before: [SearchTime] = []
-    package var after: [SearchTime] = []
+    package var filters: [SearchFilter] = []
+    /// Words that look like a filter, such as `status:open`, but are searched for as text.
+    package private(set) var filtersAsText: [String] = []
+    /// All but the filters.
+    private var pieces: [SearchScanner.Piece] = []
 
     /// Different words and phrases; a long sentence has thirty.
     package static let termsMax = 64
@@ -26,46 +21,85 @@ package struct SearchText: Hashable, Sendable {
     private static let typedMax = 16
     /// A longer one is an address or a key, with no other forms.
     private static let wordBytesMax = 128
+    package static let filtersMax = 16
+    /// Filters of other products, and a common slip. Nobody means them as text.
+    private static let foreignFilters: Set<String> = [
+        "author", "by", "channel", "creator", "form", "hasmy", "sender", "since", "stream", "until",
+    ]
 
     package init() {}
 
-    /// - Throws: the 422 of a text that is too long or has an operator that can not be meant.
+    /// - Throws: the 422 of a text that is too long, or has a filter that is unknown or has no valid value.
     package init(_ text: String) throws(Problem) {
         guard text.utf8.count <= Self.bytesMax else { throw Self.problem(.tooLong(max: Self.bytesMax, .bytes)) }
         var scanner = SearchScanner(text)
-        while let piece = scanner.next() { try self.take(piece) }
+        var rest = Array(AnyIterator { scanner.next() })[...]
+        while let piece = rest.popFirst() { try self.take(piece, before: &rest) }
+        guard self.filters.count <= Self.filtersMax else {
+            throw Self.problem(.tooMany(max: Self.filtersMax, "filters"))
+        }
         guard self.terms.count <= Self.termsMax else {
             throw Self.problem(.tooMany(max: Self.termsMax, "distinct words"))
         }
-        guard self.terms.count > Self.typedMax else { return }
-        self.terms = self.terms.map { term in
+    }
+
+    /// Whether it asks for anything.
+    package var isEmpty: Bool { self.filters.isEmpty && self.terms.isEmpty }
+
+    package var terms: [SearchTerm] { self.terms(without: []) }
+
+    /// - Parameter used: words that turned out to be the rest of a name in a filter.
+    package func terms(without used: [String]) -> [SearchTerm] {
+        var seen: Set<SearchTerm> = []
+        let terms = self.pieces(without: used).compactMap(Self.term).filter { seen.insert($0).inserted }
+        guard terms.count > Self.typedMax else { return terms }
+        return terms.map { term in
             guard case .word(let text) = term.words, !term.isExcluded else { return term }
             return SearchTerm(words: .phrase(text), isExcluded: false)
         }
     }
 
-    /// Whether it asks for anything.
-    package var isEmpty: Bool {
-        self.terms.isEmpty && self.from == nil && self.channel == nil && self.features == 0 && self.before.isEmpty
-            && self.after.isEmpty
+    /// The text without filters and exclusions, with its punctuation, for the search of file names.
+    package func wantedText(without used: [String] = []) -> String {
+        self.pieces(without: used).filter { !$0.isExcluded || Self.term($0) == nil }
+            .map { $0.isQuoted ? $0.text : $0.typed }.joined(separator: " ")
     }
 
-    package static func feature(_ name: String) -> UInt8? {
-        switch name {
-        case "link": 1
-        case "file": 2
-        case "pin": 4
-        case "reaction": 8
-        default: nil
+    private func pieces(without used: [String]) -> [SearchScanner.Piece] {
+        var pieces = self.pieces
+        for word in used {
+            if let index = pieces.firstIndex(where: { $0.isPlainWord && $0.text == word }) { pieces.remove(at: index) }
         }
+        return pieces
     }
 
-    private mutating func take(_ piece: SearchScanner.Piece) throws(Problem) {
-        if let name = piece.name {
-            return try self.takeOperator(name, piece.text)
+    private mutating func take(_ piece: SearchScanner.Piece, before rest: inout ArraySlice<SearchScanner.Piece>)
+        throws(Problem)
+    {
+        guard let name = piece.name else { return self.pieces.append(piece) }
+        guard let filter = piece.filter else {
+            let value = piece.text.dropFirst(name.count + 1)
+            guard !Self.foreignFilters.contains(name), value.first != "@", value.first != "#" else {
+                throw SearchFilter.problem(piece.typed, Violation.unknownFilter)
+            }
+            self.filtersAsText.append(piece.typed)
+            return self.pieces.append(piece)
         }
-        // What leaves nothing in the index is nothing to look for.
-        guard Self.hasWords(piece.text) else { return }
+        if piece.text.isEmpty, !piece.isQuoted, rest.first?.name == nil, !rest.isEmpty {
+            // As in a pasted "From: Ada".
+            self.filtersAsText.append(piece.typed)
+            return self.pieces.append(SearchScanner.Piece(text: piece.typed, typed: piece.typed))
+        }
+        let words =
+            piece.isQuoted ? [] : rest.prefix(SearchFilter.followingMax).prefix(while: \.isPlainWord).map(\.text)
+        var following = words
+        self.filters.append(try SearchFilter(filter, piece, following: &following))
+        rest.removeFirst(words.count - following.count)
+    }
+
+    /// Nil for what leaves nothing in the index.
+    private static func term(_ piece: SearchScanner.Piece) -> SearchTerm? {
+        guard Self.hasWords(piece.text) else { return nil }
         let words: SearchWords =
             if piece.isQuoted {
                 .phrase(piece.text)
@@ -76,29 +110,7 @@ package struct SearchText: Hashable, Sendable {
             } else {
                 .word(piece.text)
             }
-        let term = SearchTerm(words: words, isExcluded: piece.isExcluded)
-        if !self.terms.contains(term) { self.terms.append(term) }
-    }
-
-    private mutating func takeOperator(_ name: SearchScanner.Name, _ value: String) throws(Problem) {
-        switch name {
-        case .from:
-            guard self.from == nil else { throw Self.problem(.duplicate("must contain 'from:' only once")) }
-            self.from = value.hasPrefix("@") ? String(value.dropFirst()) : value
-        case .in:
-            guard self.channel == nil else { throw Self.problem(.duplicate("must contain 'in:' only once")) }
-            self.channel = value.hasPrefix("#") ? String(value.dropFirst()) : value
-        case .has:
-            guard let feature = Self.feature(value.lowercased()) else {
-                throw Self.problem(.notAllowedValue("'has:' must be followed by link, file, pin or reaction"))
-            }
-            self.features |= feature
-        case .before, .after:
-            guard let time = SearchTime(value) else {
-                throw Self.problem(.invalidFormat("'\(name):' must be followed by a date or a timestamp"))
-            }
-            if name == .before { self.before.append(time) } else { self.after.append(time) }
-        }
+        return SearchTerm(words: words, isExcluded: piece.isExcluded)
     }
 
     private static func hasWords(_ text: String) -> Bool {

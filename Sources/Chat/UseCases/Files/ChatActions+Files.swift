@@ -9,7 +9,10 @@ package struct FoundFiles: Sendable {
     /// Files with lower ids were not looked at in some channel; nil if all were.
     var reached: FileID?
     /// Shards that were unavailable.
-    package var stopped: Set<ShardID> = []
+    var stopped: Set<ShardID> = []
+    package var hasAllChannels = true
+    /// What was looked for in their names.
+    package var name: String?
 
     mutating func add(_ other: FoundFiles) {
         self.files += other.files
@@ -52,20 +55,24 @@ extension ChatActions {
         return files
     }
 
-    /// Files whose names contain the words of `name`, in the viewer's channels or in the one that `filters` names.
+    /// Files whose names contain the text's words, in the viewer's channels or in those that its filters name.
     package func searchFiles(
-        named name: String?, _ filters: SearchText, before cursor: FileID?, limit: UInt32, zone: SearchZone?,
-        viewer: Principal, _ consistency: Consistency
+        _ text: SearchText, before cursor: FileID?, limit: UInt32, zone: SearchZone?, viewer: Principal,
+        _ consistency: Consistency
     ) async throws -> FoundFiles {
-        guard
-            let wanted = try await self.searchRequest(
-                for: filters, limit: limit, zone: zone, viewer: viewer.user, consistency)
-        else { return FoundFiles() }
+        try FileQuery.check(text)
+        let plan = try await SearchPlan(text, limit: limit, zone: zone, SearchNames(self, viewer: viewer, consistency))
+        guard let wanted = plan.request else { return FoundFiles(hasAllChannels: plan.hasAllShards) }
+        let query = FileQuery(text, wanted, usedWords: plan.usedWords)
+        let excluded = Set(wanted.filters.excludedChannels)
         let channels =
             wanted.channels.isEmpty
             ? try await self.answer(GetSidebar(viewer.user), consistency).channels : wanted.channels
-        let found = try await self.files(named: name, in: channels, before: cursor, wanted, viewer, consistency)
-        if !wanted.channels.isEmpty, !found.stopped.isEmpty { throw ServiceError.unavailable(retryAfterSeconds: 1) }
+        var found = try await self.files(
+            query, in: channels.filter { !excluded.contains($0) }, before: cursor, viewer, consistency)
+        if wanted.channels.count == 1, !found.stopped.isEmpty { throw ServiceError.unavailable(retryAfterSeconds: 1) }
+        found.name = query.name
+        found.hasAllChannels = plan.hasAllShards && found.stopped.isEmpty
         return found
     }
 
@@ -73,8 +80,8 @@ extension ChatActions {
     private static let askedAtOnce = 16
 
     private func files(
-        named name: String?, in channels: [ChannelID], before cursor: FileID?, _ wanted: SearchRequest,
-        _ viewer: Principal, _ consistency: Consistency
+        _ query: FileQuery, in channels: [ChannelID], before cursor: FileID?, _ viewer: Principal,
+        _ consistency: Consistency
     ) async throws -> FoundFiles {
         try await withThrowingTaskGroup(of: FoundFiles.self) { group in
             var found = FoundFiles()
@@ -84,8 +91,7 @@ extension ChatActions {
                 guard !found.stopped.contains(shard) else { continue }
                 group.addTask {
                     do {
-                        return try await self.files(
-                            named: name, in: channel, before: cursor, wanted, viewer, consistency)
+                        return try await self.files(query, in: channel, before: cursor, viewer, consistency)
                     } catch let problem as Problem where problem.code == .notFound {
                         // Nothing is found in a channel that one may not see.
                         return FoundFiles()
@@ -99,14 +105,14 @@ extension ChatActions {
         }
     }
 
-    /// Pages of a channel's files that one request looks through for those of one person.
+    /// Pages of a channel's files that one request looks through for those that pass its filters.
     private static let pagesMax = 20
 
     private func files(
-        named name: String?, in channel: ChannelID, before cursor: FileID?, _ wanted: SearchRequest,
-        _ viewer: Principal,
+        _ query: FileQuery, in channel: ChannelID, before cursor: FileID?, _ viewer: Principal,
         _ consistency: Consistency
     ) async throws -> FoundFiles {
+        let (name, wanted) = (query.name, query.wanted)
         // Ids begin with the time at which their upload began, by the clock of some node.
         let latest = wanted.before.map { time in
             FileID(high: UInt64(max(time.milliseconds + Self.clocksMilliseconds, 0)) << 16, low: 0)
@@ -118,11 +124,8 @@ extension ChatActions {
                 ListFiles(in: channel, for: viewer, before: before, matching: name, limit: Self.pageLength), consistency
             )
             for file in page {
-                if let after = wanted.after, file.createdAt < after { return FoundFiles(files: found) }
-                guard wanted.author.map({ file.uploader == $0 }) ?? true,
-                    wanted.before.map({ file.createdAt < $0 }) ?? true
-                else { continue }
-                found.append(file)
+                if let after = wanted.after, file.createdAt <= after { return FoundFiles(files: found) }
+                if query.matches(file) { found.append(file) }
             }
             guard page.count == Int(Self.pageLength) else { return FoundFiles(files: found) }
             before = page.last?.id

@@ -4,49 +4,38 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 
+/// A page of a search.
+package struct FoundMessages: Sendable {
+    package var hits: [SearchHit] = []
+    /// The newest come first if the text wants no word.
+    package var order: SearchOrder
+    package var hasAllShards: Bool
+    /// Whether the words were matched as the beginnings of words.
+    package var isByPrefix = false
+    fileprivate var request: SearchRequest?
+
+    /// Finds in a hit what it was found by.
+    package func marks(for message: MessageView) -> SearchMarks {
+        let aliased = self.request?.filters.aliases.flatMap(\.users) ?? []
+        let names = message.content.mentions.filter { aliased.contains($0.user) }.map {
+            SearchTerm(words: .phrase($0.name), isExcluded: false)
+        }
+        return names.isEmpty ? self.termMarks : SearchMarks((self.request?.terms ?? []) + names)
+    }
+
+    fileprivate var termMarks = SearchMarks([])
+}
+
+/// When a search matches its words as the beginnings of words.
+package enum PrefixMatching: Sendable {
+    case never
+    /// If the words themselves find nothing.
+    case asFallback
+    /// For the later pages of such a search.
+    case always
+}
+
 extension ChatActions {
-    /// Resolves the names and days of a search.
-    ///
-    /// - Parameter zone: where days begin. By default, that of the viewer's quiet hours.
-    /// - Returns: nil if it names an unknown user or channel, so that nothing can match.
-    package func searchRequest(
-        for text: SearchText, after position: SearchPosition? = nil, limit: UInt32, zone: SearchZone? = nil,
-        viewer: UserID, _ consistency: Consistency = .linearizable
-    ) async throws -> SearchRequest? {
-        let zone = if let zone { zone } else { try await self.zone(for: text, of: viewer, consistency) }
-        var request = SearchRequest(
-            terms: text.terms, channels: [], features: text.features,
-            before: text.before.map { $0.begin(in: zone) }.min(),
-            after: text.after.map { $0.end(in: zone) }.max(), position: position, limit: limit)
-        if let from = text.from {
-            guard let author = try await self.author(from, viewer: viewer, consistency) else { return nil }
-            request.author = author
-        }
-        if let name = text.channel {
-            guard let channel = try await self.channel(named: name, consistency) else { return nil }
-            request.channels = [channel]
-        }
-        return request
-    }
-
-    private func zone(for text: SearchText, of user: UserID, _ consistency: Consistency) async throws -> SearchZone {
-        let hasDay = (text.before + text.after).contains { if case .day = $0 { true } else { false } }
-        guard hasDay else { return .utc }
-        let settings = try await self.answer(GetSidebar(user), consistency).settings
-        guard let quiet = settings.quiet else { return .utc }
-        if let named = quiet.zone, let zone = SearchZone(named: named.name) { return zone }
-        return SearchZone(offsetMinutes: Int(quiet.offsetMinutes))
-    }
-
-    private func author(_ text: String, viewer: UserID, _ consistency: Consistency) async throws -> UserID? {
-        if let id = UserID(text) { return id }
-        if text.lowercased() == "me" { return viewer }
-        let name = UniqueName(kind: .user, name: FoldedName.username(text))
-        if let account = self.chat.directory.accounts.account(mentionedAs: name.name) { return account.id }
-        guard case .user(let id) = try await self.answer(GetNameOwner(name), consistency) else { return nil }
-        return id
-    }
-
     package func channel(named text: String, _ consistency: Consistency) async throws -> ChannelID? {
         if let id = ChannelID(text) { return id }
         for form in FoldedName.channelForms(text) {
@@ -58,18 +47,47 @@ extension ChatActions {
 
     /// The messages that match and that the viewer may see now, from the shards that are available.
     ///
-    /// - Returns: also their order, which is the newest first if the text wants no word.
+    /// - Parameter zone: where days begin. By default, that of the viewer's quiet hours.
     package func searchMessages(
         _ text: SearchText, order: SearchOrder = .newest, after position: SearchPosition? = nil, limit: UInt32,
-        zone: SearchZone? = nil, viewer: Principal, _ consistency: Consistency = .linearizable
-    ) async throws -> (hits: [SearchHit], order: SearchOrder, hasAllShards: Bool) {
-        guard
-            var request = try await self.searchRequest(
-                for: text, after: position, limit: limit, zone: zone, viewer: viewer.user, consistency)
-        else { return ([], order, true) }
-        if text.terms.contains(where: { !$0.isExcluded }) { request.order = order }
+        zone: SearchZone? = nil, prefixes: PrefixMatching = .never, viewer: Principal,
+        _ consistency: Consistency = .linearizable
+    ) async throws -> FoundMessages {
+        var plan = try await SearchPlan(text, limit: limit, zone: zone, SearchNames(self, viewer: viewer, consistency))
+        if self.hasFifthVersion {
+            try await plan.addAliases()
+        } else if let request = plan.request, request.needsPostings || !request.filters.isEmpty {
+            throw Problem(.unsupportedVersion, detail: "This filter needs data version 5. Finalize the upgrade first.")
+        }
+        guard var request = plan.request else { return FoundMessages(order: order, hasAllShards: plan.hasAllShards) }
+        request.position = position
+        if request.terms.contains(where: { !$0.isExcluded }) { request.order = order }
+        let widened = request.terms.map(\.asPrefix)
+        if prefixes != .always {
+            let found = try await self.messages(matching: request, plan, viewer, consistency)
+            guard prefixes == .asFallback, found.hits.isEmpty, widened != request.terms else { return found }
+        }
+        request.terms = widened
+        var found = try await self.messages(matching: request, plan, viewer, consistency)
+        found.isByPrefix = !found.hits.isEmpty
+        return found
+    }
+
+    private func messages(
+        matching request: SearchRequest, _ plan: SearchPlan, _ viewer: Principal, _ consistency: Consistency
+    ) async throws -> FoundMessages {
         let found = try await self.chat.searchAvailable(request, viewer: viewer, consistency: consistency)
         guard found.isIndexed else { throw Problem(.searchBehind) }
-        return (found.hits, request.order, found.hasAllShards)
+        return FoundMessages(
+            hits: found.hits, order: request.order, hasAllShards: found.hasAllShards && plan.hasAllShards,
+            request: request, termMarks: SearchMarks(request.terms))
+    }
+}
+
+extension SearchTerm {
+    /// A shorter word begins too many others.
+    fileprivate var asPrefix: SearchTerm {
+        guard case .word(let text) = self.words, !self.isExcluded, text.count >= 3 else { return self }
+        return SearchTerm(words: .prefix(text), isExcluded: false)
     }
 }

@@ -13,10 +13,14 @@ extension ShardMachine {
     {
         guard shard == self.shard else { throw .invalid }
         var channels: [ShardSearch.Channel] = []
+        let excluded = Set(searchRequest.filters.excludedChannels)
+        let authors: [UserID?] =
+            searchRequest.filters.authors.isEmpty ? [searchRequest.author] : searchRequest.filters.authors
         func take(_ entry: ChannelEntry) {
-            guard entry.isVisible(to: viewer),
-                entry.index.mayHaveMessage(
-                    by: searchRequest.author, after: searchRequest.after, before: searchRequest.before)
+            guard entry.isVisible(to: viewer), !excluded.contains(entry.record.id),
+                authors.contains(where: {
+                    entry.index.mayHaveMessage(by: $0, after: searchRequest.after, before: searchRequest.before)
+                })
             else { return }
             channels.append(ShardSearch.Channel(id: entry.record.id, head: entry.record.seq))
         }

@@ -55,10 +55,17 @@ extension SearchPosition: Wire {
 }
 
 extension SearchRequest: Wire {
+    /// In the place of the features, it announces filters, so a request without any keeps its old layout.
+    private static let hasFilters = UInt8.max
+
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.terms)
         writer.write(self.channels)
         writer.write(self.author)
+        if !self.filters.isEmpty || self.features == Self.hasFilters {
+            writer.write(Self.hasFilters)
+            writer.write(self.filters)
+        }
         writer.write(self.features)
         writer.write(self.before)
         writer.write(self.after)
@@ -67,11 +74,19 @@ extension SearchRequest: Wire {
         writer.write(self.limit)
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        self.init(
-            terms: try reader.readArray(bytesEach: 2), channels: try reader.readArray(bytesEach: 16),
-            author: try reader.readOptional(), features: try reader.read(), before: try reader.readOptional(),
-            after: try reader.readOptional(), order: try reader.read(), position: try reader.readOptional(),
-            limit: try reader.read())
+        self.terms = try reader.readArray(bytesEach: 2)
+        self.channels = try reader.readArray(bytesEach: 16)
+        self.author = try reader.readOptional()
+        self.features = try reader.read()
+        if self.features == Self.hasFilters {
+            self.filters = try reader.read()
+            self.features = try reader.read()
+        }
+        self.before = try reader.readOptional()
+        self.after = try reader.readOptional()
+        self.order = try reader.read()
+        self.position = try reader.readOptional()
+        self.limit = try reader.read()
     }
 }
 

@@ -20,6 +20,12 @@ package enum SearchWords: Hashable, Sendable {
     case word(String)
     case prefix(String)
     case phrase(String)
+
+    package var text: String {
+        switch self {
+        case .word(let text), .prefix(let text), .phrase(let text): text
+        }
+    }
 }
 
 /// One condition on the text.
@@ -46,18 +52,20 @@ package struct SearchPosition: Hashable, Sendable {
 
 /// What is looked for. All conditions must hold.
 package struct SearchRequest: Hashable, Sendable {
-    /// At most 16.
+    /// At most 64.
     package var terms: [SearchTerm]
     /// Empty: all that the viewer may see.
     package var channels: [ChannelID]
     package var author: UserID?
-    /// 1 link, 2 file, 4 pin, 8 reaction; all of them.
+    /// Bits of `SearchFeature`; all of them.
     package var features: UInt8
     package var before: Timestamp?
     package var after: Timestamp?
     package var order: SearchOrder
     package var position: SearchPosition?
     package var limit: UInt32
+    /// Empty before data version 5.
+    package var filters = SearchFilters()
 
     package init(
         terms: [SearchTerm], channels: [ChannelID], author: UserID? = nil, features: UInt8 = 0,
@@ -76,10 +84,10 @@ package struct SearchRequest: Hashable, Sendable {
     }
 }
 
-/// A file of a message whose text has what was looked for.
+/// A file of a message whose text or name has what was looked for.
 package struct FileMatch: Hashable, Sendable {
     package let file: FileID
-    /// Plain text around the first match, in one line. Empty if the page had too much text to read.
+    /// Plain text around the first match, in one line, or the name. Empty if the page had too much text to read.
     package let excerpt: String
 
     package init(file: FileID, excerpt: String) {

@@ -226,7 +226,18 @@ extension RouteDoc {
 
     static let searchMessages = RouteDoc(
         "searchMessages", .search, "Search messages in all channels that you can read.",
-        Self.searched + Parameter.page,
-        answers: [.ok(.object(Component.listFields(.ref(.searchHit)) + [Component.searchIsComplete]))],
-        refusals: [.searchBehind])
+        Self.searched + [Self.searchFallback] + Parameter.page,
+        answers: [.ok(.object(Component.listFields(.ref(.searchHit)) + Self.searchNotes))],
+        refusals: [.searchBehind, .unsupportedVersion])
+
+    private static let searchFallback = Parameter.query(
+        "fallback", .choice(["prefix"]), "If the words find nothing, match them as the beginnings of words.")
+
+    private static let searchNotes: [Schema.Field] = [
+        Component.searchIsComplete,
+        .sometimes("matched_prefixes", .described(.bool, "True if the hits come from `fallback`.")),
+        .sometimes(
+            "searched_as_text",
+            .described(.array(.text), "Words of `q` that look like filters, but were searched for as text.")),
+    ]
 }

@@ -32,16 +32,27 @@ struct SearchRoutes: Sendable {
         let page = ListPage(
             name: "messages found by \(Self.searchParameters.map { "\($0)=\(call.query[$0] ?? "")" })",
             reader: viewer.user, cursors: SignedCursors(try self.actions.secrets()))
-        let position = try page.position(call.query["cursor"], SearchPosition.init(cursor:))
-        let (hits, order, hasAllShards) = try await self.actions.searchMessages(
-            text, order: call.query["sort"] == SearchOrder.relevance.name ? .relevance : .newest, after: position,
-            limit: limit, zone: call.searchZone, viewer: viewer, call.consistency)
-        let last = hits.count == Int(limit) ? hits.last.map { SearchPosition($0, in: order).cursor } : nil
-        let marks = SearchMarks(text.terms)
-        return await .json(texts: hits.map(\.message).textBytes) { writer in
-            page.write(hits, next: last, lacks: .shards(!hasAllShards), to: &writer) {
-                $0.hit($1, marks, in: order, for: viewer.user, isBot: self.actions.chat.isBot)
+        let cursor = try page.position(call.query["cursor"]) { SearchCursor($0) }
+        let first = try Self.firstPagePrefixes(call)
+        let found = try await self.actions.searchMessages(
+            text, order: call.query["sort"] == SearchOrder.relevance.name ? .relevance : .newest,
+            after: cursor?.position, limit: limit, zone: call.searchZone,
+            prefixes: cursor.map { $0.isByPrefix ? .always : .never } ?? first, viewer: viewer, call.consistency)
+        let next = found.hits.count == Int(limit) ? SearchCursor(after: found)?.text : nil
+        return await .json(texts: found.hits.map(\.message).textBytes) { writer in
+            writer.beginObject()
+            page.writeFields(found.hits, next: next, lacks: .shards(!found.hasAllShards), to: &writer) {
+                $0.hit(
+                    $1, found.marks(for: $1.message), in: found.order, for: viewer.user, isBot: self.actions.chat.isBot)
             }
+            if found.isByPrefix { writer.field("matched_prefixes", true) }
+            if !text.filtersAsText.isEmpty {
+                writer.key("searched_as_text")
+                writer.beginArray()
+                for word in text.filtersAsText { writer.value(word) }
+                writer.endArray()
+            }
+            writer.endObject()
         }
     }
 
@@ -58,24 +69,40 @@ struct SearchRoutes: Sendable {
         }
         return text
     }
+
+    private static func firstPagePrefixes(_ call: RestCall) throws(Problem) -> PrefixMatching {
+        guard let fallback = call.query["fallback"] else { return .never }
+        guard fallback == "prefix" else {
+            throw Problem([FieldError(field: "fallback", .notAllowedValue("must be 'prefix'"))])
+        }
+        return .asFallback
+    }
 }
 
-extension SearchPosition {
-    fileprivate init(_ hit: SearchHit, in order: SearchOrder) {
+/// Where a page ended, and how its words were matched.
+private struct SearchCursor {
+    let position: SearchPosition
+    let isByPrefix: Bool
+
+    init?(after found: FoundMessages) {
+        guard let hit = found.hits.last else { return nil }
         let rank =
-            switch order {
+            switch found.order {
             case .newest: hit.message.createdAt.milliseconds
             case .relevance: hit.score
             }
-        self.init(rank: rank, message: hit.message.id)
+        self.position = SearchPosition(rank: rank, message: hit.message.id)
+        self.isByPrefix = found.isByPrefix
     }
 
-    fileprivate var cursor: String { "\(self.rank) \(self.message)" }
-    fileprivate init?(cursor: String) {
-        let parts = cursor.split(separator: " ")
-        guard parts.count == 2, let rank = Int64(parts[0]), let message = MessageID(parts[1]) else { return nil }
-        self.init(rank: rank, message: message)
+    init?(_ text: String) {
+        let parts = text.split(separator: " ")
+        guard parts.count >= 2, let rank = Int64(parts[0]), let message = MessageID(parts[1]) else { return nil }
+        self.position = SearchPosition(rank: rank, message: message)
+        self.isByPrefix = parts.count > 2
     }
+
+    var text: String { "\(self.position.rank) \(self.position.message)" + (self.isByPrefix ? " *" : "") }
 }
 
 extension JSONWriter {

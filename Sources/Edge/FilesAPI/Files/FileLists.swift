@@ -59,18 +59,20 @@ struct FileListRoutes: Sendable {
         let viewer = try call.actor
         let limit = try call.limit()
         let name = try Self.part(ofName: "q", call)
-        let filters = try call.searchFilters(with: try SearchText(""))
-        guard name != nil || !filters.isEmpty else { throw Problem([FieldError(field: "q", .required)]) }
+        let text = try call.searchFilters(with: try SearchText(name ?? ""), ignoresFeatures: true)
+        guard !text.wantedText().isEmpty || !text.isEmpty || call.query["has"] != nil else {
+            throw Problem([FieldError(field: "q", .required)])
+        }
         try self.limits.searches.spend(viewer.user, call.context)
         let list = "file search \(call.query["q"] ?? "") \(call.query["channel_id"] ?? "")"
         let page = ListPage(name: list, reader: viewer.user, cursors: SignedCursors(try self.actions.secrets()))
         let cursor = try page.position(call.query["cursor"]) { FileID($0) }
         let found = try await self.actions.searchFiles(
-            named: name, filters, before: cursor, limit: limit, zone: call.searchZone, viewer: viewer, call.consistency)
+            text, before: cursor, limit: limit, zone: call.searchZone, viewer: viewer, call.consistency)
         let (files, next) = found.page(Int(limit))
-        let search = FileNameSearch(name ?? "")
+        let search = FileNameSearch(found.name ?? "")
         return .json { writer in
-            page.write(files, next: next?.description, lacks: .shards(!found.stopped.isEmpty), to: &writer) {
+            page.write(files, next: next?.description, lacks: .shards(!found.hasAllChannels), to: &writer) {
                 writer, file in
                 writer.beginObject()
                 writer.key("file")

@@ -113,7 +113,7 @@ extension RouteDoc {
 
     static let searchFiles = RouteDoc(
         "searchFiles", .search,
-        "Search files in your channels by name. Returns the newest first; `sort` and `has` are ignored.",
+        "Search files in your channels by name. Returns the newest first; the parameters `sort` and `has` are ignored.",
         RouteDoc.searched + Parameter.page,
         answers: [
             .ok(

@@ -130,10 +130,12 @@ extension Component {
                 .array(
                     .object([
                         .init("id", .id(FileID.self)), .init("name", .text),
-                        .init("excerpt", .described(.text, "Plain text around the first match. It may be empty.")),
+                        .init(
+                            "excerpt",
+                            .described(.text, "Plain text around the first match, or the name. It may be empty.")),
                         Self.matches(in: "`excerpt`"),
                     ])),
-                "The message's files whose content matches.")),
+                "The message's files whose content or name matches.")),
         .sometimes(
             "score", .described(.integer(Int64.min...Int64.max), "The relevance score, when sorting by relevance.")),
     ])

@@ -40,6 +40,15 @@ package struct ListPage: Sendable {
         _ write: (inout JSONWriter, Item) -> Void
     ) {
         writer.beginObject()
+        self.writeFields(items, next: next, lacks: lacks, to: &writer, write)
+        writer.endObject()
+    }
+
+    /// The same without the braces, for a page that has more to say.
+    package func writeFields<Item>(
+        _ items: [Item], next: String?, lacks: Shortfall?, to writer: inout JSONWriter,
+        _ write: (inout JSONWriter, Item) -> Void
+    ) {
         writer.key("items")
         writer.beginArray()
         for item in items { write(&writer, item) }
@@ -51,7 +60,6 @@ package struct ListPage: Sendable {
         case .shards(let lacksSome): writer.field("complete", !lacksSome)
         case nil: break
         }
-        writer.endObject()
     }
 }
 

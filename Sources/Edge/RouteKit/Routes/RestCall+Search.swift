@@ -7,7 +7,7 @@ extension RestCall {
     package var searchZone: SearchZone? { self.query["time_zone"].flatMap { SearchZone(named: $0) } }
 
     /// The text, and what other parameters say beside it.
-    package func searchFilters(with text: SearchText) throws(Problem) -> SearchText {
+    package func searchFilters(with text: SearchText, ignoresFeatures: Bool = false) throws(Problem) -> SearchText {
         var text = text
         func refuse(_ field: String, _ violation: Violation) -> Problem {
             Problem([FieldError(field: field, violation)])
@@ -15,31 +15,27 @@ extension RestCall {
         if let sort = self.query["sort"], SearchOrder(name: sort) == nil {
             throw refuse("sort", .notAllowedValue("must be 'newest' or 'relevance'"))
         }
-        if let channel = self.query["channel_id"] {
-            guard text.channel == nil else { throw refuse("channel_id", .conflictsWith("'in:'")) }
-            text.channel = channel
-        }
-        if let from = self.query["from"] {
-            guard text.from == nil else { throw refuse("from", .conflictsWith("'from:'")) }
-            text.from = from
-        }
-        for name in self.query["has"]?.split(separator: ",") ?? [] {
-            guard let feature = SearchText.feature(String(name)) else {
-                throw refuse("has", .notAllowedValue("must be link, file, pin or reaction"))
+        for filter in text.filters where !filter.isExcluded {
+            switch filter.condition {
+            case .place where self.query["channel_id"] != nil: throw refuse("channel_id", .conflictsWith("'in:'"))
+            case .from where self.query["from"] != nil: throw refuse("from", .conflictsWith("'from:'"))
+            default: continue
             }
-            text.features |= feature
         }
-        if let before = self.query["before"] {
-            guard let time = SearchTime(before) else {
-                throw refuse("before", .invalidFormat("must be a date or an RFC 3339 timestamp"))
+        if let channel = self.query["channel_id"] { text.filters.append(SearchFilter(.place(.init(channel)))) }
+        if let from = self.query["from"] { text.filters.append(SearchFilter(.from(.init(from)))) }
+        for name in Set(self.query["has"]?.split(separator: ",") ?? []) {
+            guard let feature = SearchFilter.feature(String(name)) else {
+                throw refuse("has", .notAllowedValue("must be link, file, image, pin or reaction"))
             }
-            text.before.append(time)
+            if !ignoresFeatures { text.filters.append(SearchFilter(.feature(feature))) }
         }
-        if let after = self.query["after"] {
-            guard let time = SearchTime(after) else {
-                throw refuse("after", .invalidFormat("must be a date or an RFC 3339 timestamp"))
+        for field in ["before", "after"] {
+            guard let value = self.query[field] else { continue }
+            guard let time = SearchTime(value) else {
+                throw refuse(field, .invalidFormat("must be a date or an RFC 3339 timestamp"))
             }
-            text.after.append(time)
+            text.filters.append(SearchFilter(field == "before" ? .before(time) : .after(time)))
         }
         if let zone = self.query["time_zone"], SearchZone(named: zone) == nil {
             throw refuse("time_zone", .invalidTimeZone)
@@ -49,19 +45,20 @@ extension RestCall {
 }
 
 extension RouteDoc {
-    /// As `SearchText.feature` has them; commas may be too many.
+    /// Commas may be too many.
     private static let features: Schema = {
-        let feature = "(link|file|pin|reaction)"
+        let feature = "(\(SearchFilter.features.map(\.key).joined(separator: "|")))"
         return .text(pattern: "^,*(\(feature)(,+\(feature))*,*)?$")
     }()
 
     package static let searched: [Parameter] = [
         .query(
             "q", .text(bytesMax: SearchText.bytesMax),
-            "Search terms and operators. Required unless another filter is given."),
+            "Words, phrases and filters, such as `deploy -from:@ben is:thread after:yesterday`. "
+                + "Required unless another filter is given."),
         .query("channel_id", .text, "Only messages in this channel: an id or a name."),
         .query("from", .text, "Only messages from this user: an id, a username or `me`."),
-        .query("has", Self.features, "A comma-separated list of `link`, `file`, `pin` and `reaction`."),
+        .query("has", Self.features, "A comma-separated list of `link`, `file`, `image`, `pin` and `reaction`."),
         .query("before", .dayOrTime, "Only messages before this date or time."),
         .query("after", .dayOrTime, "Only messages after this date or time."),
         .query(

@@ -77,7 +77,9 @@ enum search_words_kind {
 
 void search_query_words(search_query *query, enum search_words_kind kind, const char *text, int bytes, int is_excluded);
 /// Matches messages that have any of these filters.
-void search_query_filters(search_query *query, const search_filter *filters, int count, int is_excluded);
+///
+/// - `role`: 0 if they are wanted, 1 if they are excluded, and 2 if they can stand for the wanted words that were added last.
+void search_query_filters(search_query *query, const search_filter *filters, int count, int role);
 
 /// Finds the greatest matching id up to `id`, or -1. `id` must not rise from one call to the next.
 int search_query_seek(search_query *query, long long id, long long *found);

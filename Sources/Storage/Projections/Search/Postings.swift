@@ -64,6 +64,7 @@ extension search_filter {
     static var everything: search_filter { search_filter("*", 0, 0) }
     static func channel(_ number: Int64) -> search_filter { search_filter("c", 0, UInt64(bitPattern: number)) }
     static func author(_ user: UserID) -> search_filter { search_filter("a", user.high, user.low) }
+    static func mention(_ user: UserID) -> search_filter { search_filter("m", user.high, user.low) }
 
     /// One for each bit.
     static func features(_ bits: UInt8) -> [search_filter] {
@@ -80,7 +81,11 @@ struct IndexedText {
     static let separator = String(Unicode.Scalar(UInt8(SEARCH_ATTACHED)))
 
     let author: UserID
+    let mentioned: [UserID]
     let text: String
+
+    /// The column `author` of `search_former`: the author, and then those who are mentioned.
+    var people: [UInt8] { ([self.author] + self.mentioned).flatMap(\.encoded) }
 
     /// The low 32 bits cover the message's own text, and the others its files' texts.
     var digest: Int64 {
@@ -101,6 +106,16 @@ struct IndexedText {
         var hash: UInt32 = 0x811C_9DC5
         for byte in bytes { hash = (hash ^ UInt32(byte)) &* 0x0100_0193 }
         return Int64(hash >> 1)
+    }
+}
+
+extension IndexedText {
+    init(people: [UInt8], text: String) throws {
+        var reader = ByteReader(people)
+        let author: UserID = try reader.read()
+        var mentioned: [UserID] = []
+        while !reader.isAtEnd { mentioned.append(try reader.read()) }
+        self.init(author: author, mentioned: mentioned, text: text)
     }
 }
 

@@ -8,10 +8,15 @@ import GRDBSQLite
 struct PostingsReader: IndexReader {
     /// With more channels, testing each match costs less than following all their terms.
     static let channelsMax = 32
+    /// The limit for channels that the request names, as `is:dm` does. Few of a shard's messages may be in them.
+    static let namedChannelsMax = 256
 
     let request: SearchRequest
     /// The numbers of the only channels that can have hits, or nil.
     let channels: [Int64]?
+    /// The places of the only messages that can be hits, or nil.
+    let places: [Int64]?
+    let excludedPlaces: Set<Int64>
     let db: Database
 
     private struct Stored {
@@ -22,9 +27,11 @@ struct PostingsReader: IndexReader {
 
     func scan(_ times: ClosedRange<Int64>, isScored: Bool, into newest: inout NewestMatches) throws {
         let select = try self.selectByID()
+        // Newest first, as the query must be asked.
+        var listed = try self.places?.compactMap { try self.entry(at: $0)?.id }.sorted(by: >)[...]
         try self.withQuery { query in
             var next = PostingID.long(at: times.upperBound) | PostingID.counterMax
-            while let id = try Self.seek(query, next), id >= PostingID.short(at: newest.oldest) {
+            while let id = try Self.seek(query, next, among: &listed), id >= PostingID.short(at: newest.oldest) {
                 // The rest of this second is too old, but its short id can have any time.
                 if id != PostingID.short(of: id), id < PostingID.long(at: newest.oldest) {
                     next = PostingID.short(of: id)
@@ -34,9 +41,9 @@ struct PostingsReader: IndexReader {
                 guard let stored = try Self.stored(id, select) else {
                     throw DatabaseError(resultCode: .SQLITE_CORRUPT, message: "the search index lacks an entry")
                 }
-                guard stored.entry.milliseconds <= times.upperBound, stored.entry.milliseconds >= newest.oldest else {
-                    continue
-                }
+                guard stored.entry.milliseconds <= times.upperBound, stored.entry.milliseconds >= newest.oldest,
+                    !self.excludedPlaces.contains(stored.entry.place)
+                else { continue }
                 try newest.take(stored.entry) {
                     var fit: CLongLong = 0
                     if isScored { try Postings.check(search_query_fit(query, CInt(clamping: stored.words), &fit)) }
@@ -80,7 +87,18 @@ struct PostingsReader: IndexReader {
         }
     }
 
-    private static func seek(_ query: OpaquePointer, _ id: Int64) throws -> Int64? {
+    /// The greatest match up to `id`.
+    ///
+    /// - Parameter listed: the only ids that may match, or nil. Those that were passed are removed.
+    private static func seek(_ query: OpaquePointer, _ id: Int64, among listed: inout ArraySlice<Int64>?) throws
+        -> Int64?
+    {
+        while let next = listed?.popFirst() {
+            var matches: CInt = 0
+            if next <= id { try Postings.check(search_query_test(query, next, &matches)) }
+            if matches != 0 { return next }
+        }
+        guard listed == nil else { return nil }
         var found: CLongLong = -1
         try Postings.check(search_query_seek(query, id, &found))
         return found < 0 ? nil : found
@@ -103,13 +121,39 @@ struct PostingsReader: IndexReader {
         guard let query = search_query_make(raw[0], raw[1], raw[2]) else { return try Postings.check(SQLITE_NOMEM) }
         defer { search_query_free(query) }
         // Words come first: if one of them is in no message, no filter is read.
-        for term in self.request.terms { self.add(term, to: query) }
-        var filters: [[search_filter]] = search_filter.features(self.request.features).map { [$0] }
-        if let author = self.request.author { filters.append([.author(author)]) }
-        if let channels = self.channels { filters.append(channels.map(search_filter.channel)) }
-        if filters.isEmpty, !self.request.hasWords { filters.append([.everything]) }
-        for any in filters { search_query_filters(query, any, CInt(any.count), 0) }
+        for (index, term) in self.request.terms.enumerated() {
+            self.add(term, to: query)
+            let aliases = term.isExcluded ? [] : self.request.aliases(ofTerm: index).map(search_filter.mention)
+            Self.add(aliases, as: .alias, to: query)
+        }
+        for any in self.wantedFilters { Self.add(any, as: .wanted, to: query) }
+        Self.add(self.excludedFilters, as: .excluded, to: query)
         try body(query)
+    }
+
+    /// See `search_query_filters`.
+    private enum Role: CInt { case wanted, excluded, alias }
+
+    private static func add(_ filters: [search_filter], as role: Role, to query: OpaquePointer) {
+        guard role == .wanted || !filters.isEmpty else { return }
+        search_query_filters(query, filters, CInt(filters.count), role.rawValue)
+    }
+
+    /// A hit has one term of each list.
+    private var wantedFilters: [[search_filter]] {
+        let request = self.request
+        var filters: [[search_filter]] = search_filter.features(request.features).map { [$0] }
+        if let author = request.author { filters.append([.author(author)]) }
+        if !request.filters.authors.isEmpty { filters.append(request.filters.authors.map(search_filter.author)) }
+        filters += request.filters.mentioned.map { [search_filter.mention($0)] }
+        if let channels = self.channels { filters.append(channels.map(search_filter.channel)) }
+        return filters.isEmpty && !request.hasWords ? [[.everything]] : filters
+    }
+
+    private var excludedFilters: [search_filter] {
+        let filters = self.request.filters
+        return search_filter.features(filters.excludedFeatures) + filters.excludedAuthors.map(search_filter.author)
+            + filters.excludedMentioned.map(search_filter.mention)
     }
 
     private func add(_ term: SearchTerm, to query: OpaquePointer) {

@@ -91,7 +91,7 @@ final class PostingsWriter {
                 """)
         guard let row = try Row.fetchOne(select, arguments: [places.lowerBound, places.upperBound]) else { return nil }
         let former = try (row[5] as String?).map {
-            IndexedText(author: try UserID(encoded: ShardProjection.bytes(row, 4)), text: $0)
+            try IndexedText(people: ShardProjection.bytes(row, 4), text: $0)
         }
         return Entry(
             id: row[0], place: row[1], features: UInt8(truncatingIfNeeded: row[2] as Int64), digest: row[3],
@@ -125,7 +125,7 @@ final class PostingsWriter {
     private func change(_ entry: Entry, to now: (row: SearchRow, text: IndexedText)?) throws {
         guard let old = entry.former ?? now?.text, old.digest == entry.digest else { throw Postings.Inconsistent() }
         if entry.former != nil { try self.execute("DELETE FROM search_former WHERE place = ?", [entry.place]) }
-        if let now, now.text.text.utf8.elementsEqual(old.text.utf8) {
+        if let now, now.text.text.utf8.elementsEqual(old.text.utf8), now.text.mentioned == old.mentioned {
             return try self.change(entry, features: now.row.features)
         }
         self.removals += 1
@@ -174,6 +174,7 @@ private final class Batch {
         search_batch_filter(self.pointer, .everything)
         search_batch_filter(self.pointer, .channel(place >> 32))
         search_batch_filter(self.pointer, .author(text.author))
+        for user in text.mentioned { search_batch_filter(self.pointer, .mention(user)) }
         self.add(features: features)
         return Int64(text.text.withCharacters { search_batch_text(self.pointer, $0, $1) })
     }

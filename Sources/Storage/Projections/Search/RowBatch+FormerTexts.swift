@@ -13,9 +13,9 @@ extension RowChange {
         case .put(.messageState, let key, _), .delete(.messageState, let key), .keep(.messageText, let key, _),
             .drop(.messageText, let key), .keep(.fileText, let key, _), .clear(.fileText, let key):
             ItemKey.message(key).map { ($0.channel, $0.seq...$0.seq) }
-        case .erase(let channel, let seqs): seqs.first.map { (channel, $0...$0) }
+        case .erase(let channel, let seqs), .eraseFile(let channel, let seqs, _): seqs.first.map { (channel, $0...$0) }
         case .trim(let channel, let through): (channel, 0...through)
-        case .put, .delete, .keep, .drop, .clear, .eraseFile, .event: nil
+        case .put, .delete, .keep, .drop, .clear, .event: nil
         }
     }
 }
@@ -55,7 +55,7 @@ extension RowBatch {
                 """)
         for row in try SearchRow.read(places, in: channel, db) {
             let text = try row.indexedText(in: channel, db)
-            try save.execute(arguments: [Data(text.author.encoded), text.text, row.place])
+            try save.execute(arguments: [Data(text.people), text.text, row.place])
         }
     }
 }

@@ -10,18 +10,17 @@ struct SearchRow: Equatable {
     let at: Timestamp
     let features: UInt8
     let text: String
-
-    static let link: UInt8 = 1
-    static let file: UInt8 = 2
-    static let pin: UInt8 = 4
-    static let reaction: UInt8 = 8
+    /// The people whom it mentions by name.
+    let mentioned: [UserID]
+    let fileNames: [String]
 
     /// - Returns: nil for a message with nothing to find.
     init?(_ view: MessageView, place: Int64) {
         guard view.deletedAt == nil else { return nil }
-        self.init(
-            view.content, by: view.author, at: view.createdAt, place: place,
-            (view.pinnedAt == nil ? 0 : Self.pin) | (view.reactions.isEmpty ? 0 : Self.reaction))
+        var features: UInt8 = view.pinnedAt == nil ? 0 : SearchFeature.pin
+        if !view.reactions.isEmpty { features |= SearchFeature.reaction }
+        if let thread = view.thread, thread.replyCount > 0 { features |= SearchFeature.thread }
+        self.init(view.content, by: view.author, at: view.createdAt, place: place, features)
     }
 
     /// A message that nothing has become of since it was written.
@@ -33,14 +32,22 @@ struct SearchRow: Equatable {
     }
 
     private init?(_ content: MessageContent, by author: UserID, at: Timestamp, place: Int64, _ features: UInt8) {
-        let hasFiles = !content.files.isEmpty
-        guard hasFiles || !content.text.isEmpty else { return nil }
+        let files = content.files
+        guard !files.isEmpty || !content.text.isEmpty else { return nil }
         let (isPlain, hasLink) = Self.scan(content.text)
+        var features = features
+        if hasLink { features |= SearchFeature.link }
+        if !files.isEmpty { features |= SearchFeature.file }
+        if files.contains(where: { $0.contentType.hasPrefix("image/") }) { features |= SearchFeature.image }
+        if content.thread != nil { features |= SearchFeature.thread }
         self.place = place
         self.author = author
         self.at = at
-        self.features = features | (hasLink ? Self.link : 0) | (hasFiles ? Self.file : 0)
+        self.features = features
         self.text = isPlain ? content.text : Self.plain(content.text)
+        let mentions = content.mentions
+        self.mentioned = mentions.isEmpty ? [] : Set(mentions.filter { $0.channel == nil }.map(\.user)).sorted()
+        self.fileNames = files.filter { !$0.isDeleted }.map { Self.plain($0.name) }
     }
 
     /// Without control characters: one would end a text early, two mark what was found.
@@ -81,12 +88,15 @@ extension SearchRow {
 
     var milliseconds: Int64 { min(max(self.at.milliseconds, Self.times.lowerBound), Self.times.upperBound) }
 
-    /// The message's text, and after it the texts inside its files.
+    /// The message's text, and after it the texts inside its files and their names.
     func indexedText(in channel: ChannelID, _ db: Database) throws -> IndexedText {
-        guard self.features & Self.file != 0 else { return IndexedText(author: self.author, text: self.text) }
-        let files = try FileTexts.read(of: MessageID(channel: channel, seq: EventRow.seq(self.place)), db)
-        let texts = [self.text] + files.map { Self.plain($0.text) }
-        return IndexedText(author: self.author, text: texts.joined(separator: IndexedText.separator))
+        var text = self.text
+        if self.features & SearchFeature.file != 0 {
+            let files = try FileTexts.read(of: MessageID(channel: channel, seq: EventRow.seq(self.place)), db)
+            text = ([text] + files.map { Self.plain($0.text) } + self.fileNames).joined(
+                separator: IndexedText.separator)
+        }
+        return IndexedText(author: self.author, mentioned: self.mentioned, text: text)
     }
 
     /// What is to be found of these places' messages as they are now, in the order of their places.

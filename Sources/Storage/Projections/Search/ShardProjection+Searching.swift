@@ -22,9 +22,9 @@ extension ShardProjection {
         switch search.step {
         case .messages(let messages):
             // What has changed since they were found is no hit here, and is found anew.
-            found = try self.look { db in try self.hits(messages, of: search, db) }
+            found = try self.look(for: search) { db in try self.hits(messages, of: search, db) }
         case .everything, .positions:
-            found = try self.catchUp() ? self.look { db in try self.hits(of: search, db) } : nil
+            found = try self.catchUp() ? self.look(for: search) { db in try self.hits(of: search, db) } : nil
         }
         return .hits(found ?? [], isComplete: found != nil)
     }
@@ -33,16 +33,19 @@ extension ShardProjection {
     package func positions(
         of search: ShardSearch
     ) throws(ProjectionError) -> (positions: [SearchPosition], isComplete: Bool) {
-        let found = try self.catchUp() ? self.look { db in try self.positions(of: search, db) } : nil
+        let found = try self.catchUp() ? self.look(for: search) { db in try self.positions(of: search, db) } : nil
         return (found ?? [], found != nil)
     }
 
-    /// - Returns: nil when the index is not whole, or the time was over.
-    private func look<Value>(_ body: (Database) throws -> Value) throws(ProjectionError) -> Value? {
+    /// - Returns: nil when the index is not whole or cannot test the filters yet, or the time was over.
+    private func look<Value>(for search: ShardSearch, _ body: (Database) throws -> Value) throws(ProjectionError)
+        -> Value?
+    {
         let end = Self.now() + Self.secondsMax * 1_000_000_000
         return try self.readForSearch { db in
             // In the same snapshot as the search: it may have begun since.
             guard try !SearchTodo.has(.isRebuilding, db) else { return nil }
+            if search.request.needsPostings, try SearchLayout.read(db).usesLegacy { return nil }
             return try withUnsafePointer(to: end) { end in
                 // Of this connection: whoever reads next has all the time.
                 search_deadline_set(UnsafeMutableRawPointer(db.sqliteConnection), end)
@@ -88,8 +91,19 @@ extension ShardProjection {
         guard try !SearchLayout.read(db).usesLegacy else { return LegacyReader(request, db) }
         // Someone who sees few of the shard's channels, such as a guest, searches as if with `in:`.
         let isNarrow = !request.channels.isEmpty || 4 * channels.count <= self.channelNumbers.count
-        let isFiltered = isNarrow && channels.count <= PostingsReader.channelsMax
-        return PostingsReader(request: request, channels: isFiltered ? channels.keys.sorted() : nil, db: db)
+        let channelsMax = request.channels.isEmpty ? PostingsReader.channelsMax : PostingsReader.namedChannelsMax
+        return PostingsReader(
+            request: request, channels: isNarrow && channels.count <= channelsMax ? channels.keys.sorted() : nil,
+            places: request.filters.messages.isEmpty ? nil : self.places(of: request.filters.messages),
+            excludedPlaces: Set(self.places(of: request.filters.excludedMessages)), db: db)
+    }
+
+    /// Of those that are in this shard.
+    private func places(of messages: [MessageID]) -> [Int64] {
+        Set(messages).compactMap { message in
+            guard message.seq <= UInt64(UInt32.max), let number = self.number(of: message.channel) else { return nil }
+            return EventRow.id(number, message.seq)
+        }
     }
 
     private func positions(of search: ShardSearch, _ db: Database) throws -> [SearchPosition] {

@@ -29,6 +29,7 @@ export class OptionList {
       if (isComposing(event)) return
       const way = { ArrowDown: 1, ArrowUp: -1 }[event.key]
       if (!way && event.key !== "Enter") return
+      if (way && !this.#options.length) return // The page may use the arrows then.
       event.preventDefault()
       if (way) this.#move(way)
       else onenter(event)

@@ -62,7 +62,7 @@ struct IndexChange {
                 text.withMemoryRebound(to: CChar.self) { text in
                     search_rows_add(
                         UnsafeMutableRawPointer(add.sqliteStatement), &id, new.place, author.baseAddress,
-                        Int64(new.features), text.baseAddress, Int32(text.count))
+                        new.legacyFeatures, text.baseAddress, Int32(text.count))
                 }
             }
         }
@@ -97,7 +97,7 @@ struct IndexChange {
         let isOther = !old.utf8.elementsEqual(new.text.utf8)
         if isOther { try Self.forget(self.id, old, db) }
         try db.cachedStatement(sql: "UPDATE searchable SET has = ?, text = ? WHERE id = ?")
-            .execute(arguments: [Int64(new.features), new.text, self.id])
+            .execute(arguments: [new.legacyFeatures, new.text, self.id])
         if isOther { try Self.learn(self.id, new.text, learn, db) }
     }
 

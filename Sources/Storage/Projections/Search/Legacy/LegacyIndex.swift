@@ -87,7 +87,7 @@ enum LegacyIndex {
             let (id, place, features, text): (Int64, Int64, Int64, String) = (row[0], row[1], row[2], row[3])
             while let next = rest.first?.place, next < place { changes.append(IndexChange(rest.removeFirst())) }
             let now = rest.first?.place == place ? rest.removeFirst() : nil
-            if let now, now.text.utf8.elementsEqual(text.utf8), Int64(now.features) == features { continue }
+            if let now, now.text.utf8.elementsEqual(text.utf8), now.legacyFeatures == features { continue }
             changes.append(IndexChange(id: id, old: text, new: now))
         }
         for new in rest { changes.append(IndexChange(new)) }
@@ -101,4 +101,9 @@ enum LegacyIndex {
         try IndexChange.write(rows.map { IndexChange(id: $0[0], old: $0[1], new: nil) }, db)
         return rows.count
     }
+}
+
+extension SearchRow {
+    /// The previous release may read this index again.
+    var legacyFeatures: Int64 { Int64(self.features & SearchFeature.legacy) }
 }

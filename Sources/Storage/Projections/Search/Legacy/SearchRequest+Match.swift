@@ -50,7 +50,8 @@ extension SearchRequest {
 
     /// In a pasted command `-rf` looks as if messages with `rf` were not wanted. The command itself is, which has the dash too.
     private static func unwanted(_ words: SearchWords) -> String {
-        guard case .word(let text) = words, self.isOne(text) else { return self.exact(words) }
+        guard case .word(let text) = words, self.isOne(text), let first = text.first, first.isASCII, first.isLetter
+        else { return self.exact(words) }
         return "(\(self.quoted(text)) NOT \(self.quoted(text, SEARCH_OPTION)))"
     }
 

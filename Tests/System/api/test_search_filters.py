@@ -1,0 +1,158 @@
+"""Filters of a search: each one is applied, or refused by name."""
+
+from datetime import datetime
+from types import SimpleNamespace
+
+import pytest
+
+from roostkit.files import upload
+from roostkit.rest import check_problem, register, unique
+from roostkit.rights import create_bot, ok
+
+pytestmark = pytest.mark.neighbours
+
+
+def search(person, q, kind="messages", **more):
+    return person.get(f"/v1/search/{kind}", params={"q": q, **more})
+
+
+def refusal(person, q, kind="messages"):
+    [error] = check_problem(search(person, q, kind), 422, "invalid")["errors"]
+    return error["code"], error["filter"]
+
+
+@pytest.fixture(scope="module")
+def team(cluster):
+    """Each message has `word` and then its own name."""
+    word = unique("w").replace("-", "")
+    ada, ben, maya, twin = (register(cluster.nodes[0], unique(name)) for name in ("ada", "ben", "mc", "twin"))
+    for person, name in ((ben, f"Ben Okafor{word}"), (maya, f"Maya Chen{word}"), (twin, f"Ben Okafor{word}")):
+        ok(person.patch("/v1/users/me", {"display_name": name}))
+    room, other = ada.channel(f"Team {word}"), ada.channel()
+    for person in (ben, maya):
+        ok(person.post(f"/v1/channels/{room['id']}/join"))
+    direct, group = (
+        ok(ada.post("/v1/dms", {"user_ids": [person.id for person in people]})) for people in ([ben], [ben, maya])
+    )
+    root = ben.say(room["id"], f"{word} root")
+    maya.say(room["id"], f"{word} reply", thread_id=root["id"])
+    ada.say(room["id"], f"{word} mention @{maya.name}")
+    saved = ada.say(other["id"], f"{word} saved ECONNRESET{word} 🎉")
+    ok(ada.put(f"/v1/saved/{saved['id']}"))
+    ben.say(direct["id"], f"{word} received")
+    ada.say(direct["id"], f"{word} sent")
+    maya.say(group["id"], f"{word} group")
+    names = {"ada": ada.name, "ben": ben.name, "maya": maya.name, "other": other["name"], "word": word}
+    return SimpleNamespace(ada=ada, ben=ben, maya=maya, word=word, names=names, room=room, root=root)
+
+
+def found(team, q, **more):
+    page = ok(search(team.ada, f"{team.word} {q.format(**team.names)}", **more))
+    return {hit["message"]["text"].split()[1] for hit in page["items"]}
+
+
+def test_each_filter_narrows_the_search(team):
+    cases = {
+        "-from:@{ben} -from:me": "reply group",
+        "from:@{ben} from:@{maya}": "root reply received group",
+        "from:@{ben} -from:@{ben}": "",
+        "from:Maya Chen{word} reply": "reply",
+        "from:chen{word}": "reply group",
+        "in:Team {word} -is:thread": "mention",
+        '-in:"Team {word}" -is:dm': "saved",
+        "in:#{other} in:@{ben}": "saved received sent",
+        "in:@{ben},@{maya}": "group",
+        "in:@{maya}": "",
+        "is:thread": "root reply",
+        "is:saved": "saved",
+        "-is:saved from:me": "mention sent",
+        "is:dm": "received sent group",
+        "to:me": "received group",
+        "to:@{ben}": "sent group",
+        "with:@{maya}": "group",
+        "with:@{ben} -with:@{maya}": "received sent",
+        "mentions:@{maya}": "mention",
+        "from:me -🎉": "mention sent",
+    }
+    assert {q: found(team, q) for q in cases} == {q: set(names.split()) for q, names in cases.items()}
+
+
+def test_dates_in_words(team):
+    day = datetime.fromisoformat(team.root["created_at"])
+    # Read in a zone where it is about noon, so that no day ends during the test.
+    zone = f"Etc/GMT{day.hour - 12:+d}" if day.hour != 12 else "UTC"
+    for q in ("on:today", "after:yesterday", f"during:{day:%B}", f"on:{day:%d %b %Y}", "-before:heute", "during:year"):
+        assert found(team, f"{q} root", time_zone=zone) == {"root"}, q
+    for q in ("on:yesterday", "before:today", "during:last week", "-after:gestern"):
+        assert found(team, f"{q} root", time_zone=zone) == set(), q
+
+
+def test_a_mention_is_found_by_the_name_that_readers_see(team):
+    [hit] = ok(search(team.ada, f"Maya Chen{team.word}"))["items"]
+    [match] = hit["matches"]
+    assert hit["message"]["text"][match["offset"] :] == team.maya.name
+    assert found(team, "from:me -chen{word}") == {"saved", "sent"}
+
+
+def test_prefixes_are_a_fallback_on_every_page(team):
+    begun = team.word[:-1]
+    assert ok(search(team.ada, begun))["items"] == []
+    first = ok(search(team.ada, begun, fallback="prefix", limit=4))
+    rest = ok(search(team.ada, begun, fallback="prefix", limit=4, cursor=first["next_cursor"]))
+    assert first["matched_prefixes"] and (len(first["items"]), len(rest["items"])) == (4, 3)
+    assert "matched_prefixes" not in ok(search(team.ada, team.word, fallback="prefix"))
+
+
+def test_what_cannot_be_applied_is_named(team):
+    hidden = team.ben.channel(kind="private")["name"]
+    cases = {
+        f"in:#{hidden}": "invalid_reference",
+        f"-in:#no-{team.word}": "invalid_reference",
+        f"with:@nobody-{team.word}": "invalid_reference",
+        f"from:Ben Okafor{team.word}": "ambiguous",
+        "form:@ben": "unknown_filter",
+        "is:unread": "not_allowed_value",
+        "after:noon": "invalid_format",
+    }
+    assert {q: refusal(team.ada, f"deploy {q}") for q in cases} == {q: (code, q) for q, code in cases.items()}
+    assert ok(search(team.ada, f"{team.word} status:open"))["searched_as_text"] == ["status:open"]
+
+
+def test_a_guest_cannot_tell_a_stranger_from_nobody(team, person):
+    guest, leaver = person("guest"), person()
+    room = leaver.channel()["id"]
+    ok(leaver.put(f"/v1/channels/{room}/members/{guest.id}"))
+    leaver.say(room, "goodbye")
+    ok(leaver.post(f"/v1/channels/{room}/leave"))
+    for q in (f"from:@{team.maya.name}", f"from:chen{team.word}", f"in:#{team.names['other']}"):
+        assert refusal(guest, q) == ("invalid_reference", q)
+    assert len(ok(search(guest, f"from:@{leaver.name}"))["items"]) == 1
+
+
+def test_the_assistant_s_tool_has_the_same_filters_and_errors(team):
+    def ask(query):
+        call = {"name": "search_messages", "arguments": {"query": query}}
+        body = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call}
+        return ok(create_bot(team.ada).post("/mcp", body))["result"]["content"][0]["text"].splitlines()
+
+    [line] = ask(f"{team.word} is:thread -from:@{team.ben.name}")
+    assert line.endswith("reply")
+    note, line = ask(f"econnreset{team.word[:-1]}")
+    assert "begin with" in note and "ECONNRESET" in line
+    assert ask("in:#enginering-x") == ["The argument 'query' has 'in:#enginering-x', which names no channel that you can see."]
+
+
+def test_files_are_found_by_name_in_both_searches(team):
+    name = f"tide{team.word}"
+    for person, ending in ((team.ada, "draft.txt"), (team.ben, "final.txt")):
+        file = upload(person, team.room["id"], f"{name} {ending}", b"nothing")
+        ok(person.post("/v1/messages", {"channel_id": team.room["id"], "text": "papers", "file_ids": [file["id"]]}))
+
+    def names(q):
+        return [hit["file"]["name"].split()[1] for hit in ok(search(team.ada, f"{name} {q}", "files"))["items"]]
+
+    assert names("-from:me") == names("-draft") == names(f"from:@{team.ben.name} after:2020") == ["final.txt"]
+    assert names("is:dm") == names("has:image") == []
+    assert refusal(team.ada, f"{name} is:thread", "files") == ("not_allowed_field", "is:thread")
+    [hit] = ok(search(team.ada, f"{name} final"))["items"]
+    assert [file["excerpt"] for file in hit["files"]] == [f"{name} final.txt"]

@@ -1,0 +1,129 @@
+"""Search and Ctrl+K in the web client."""
+
+import pytest
+from selenium.webdriver.common.keys import Keys
+
+from roostkit.desk import reload
+from roostkit.gestures import control
+from roostkit.inbox import counts
+from roostkit.rest import register, unique
+
+pytestmark = pytest.mark.usefixtures("chromium")
+
+OPTIONS = ".search-form [role=option]"
+ERROR = ".search-form [role=alert]"
+
+
+def hits(page):
+    return page.execute_script("return [...document.querySelectorAll('.results li p')].map((p) => p.textContent)")
+
+
+def search(page, query):
+    page.fill("q", query + Keys.ENTER)
+
+
+def test_a_search_from_its_shortcut_to_the_message(scene):
+    page, ada, ben, room = scene
+    root = ben.say(room, "deploy failed with ECONNRESET")
+    ada.say(room, "deploy again", thread_id=root["id"])
+    page.enter(room)
+    control(page, "f", "KeyF")
+    page.find("[name=q]:focus")
+    page.type("deploy -from:Car")
+    page.sees("Ben Carter", OPTIONS)
+    page.type(Keys.ENTER)
+    page.until(lambda: hits(page) == ["deploy again"])
+    page.sees("Reply in a thread", ".results")
+    assert page.find("[name=q]").get_attribute("value").endswith(" deploy -from:@ben ")
+
+    page.type(Keys.ARROW_DOWN)
+    page.sees("ECONNRESET", ".detail .thread")
+
+    search(page, "deploy is:unread")
+    page.sees("is not a filter", ERROR)
+    page.sees("Earlier results", ".result-count")
+    search(page, "econn")
+    page.sees("No exact matches", ".search-notes")
+    page.sees("ECONNRESET", ".results mark")
+
+
+@pytest.mark.long
+def test_a_shared_name_and_a_date_are_chosen_from_lists(scene):
+    page, ada, ben, room = scene
+    twins = [register(ada.node, unique("alex")) for _ in range(2)]
+    for twin in twins:
+        twin.patch("/v1/users/me", {"display_name": "Alex Kim"})
+        twin.post(f"/v1/channels/{room}/join")
+        twin.say(room, f"budget {twin.name}")
+    page.go("#/search")
+    search(page, "budget from:Alex Kim")
+    page.sees("fits several people", ERROR)
+    page.click(twins[1].name, OPTIONS)
+    page.until(lambda: hits(page) == [f"budget {twins[1].name}"])
+
+    page.click("Add filter")
+    page.click("Before a date", ".menu button")
+    page.click("Choose a date", OPTIONS)
+    page.execute_script("arguments[0].value = '2020-01-02'", page.find("dialog [name=day]"))
+    page.click("Search", "dialog button")
+    page.sees("No results")
+    assert "before%3A2020-01-02" in page.driver.current_url
+
+
+@pytest.mark.long
+def test_without_the_server_the_loaded_messages_are_searched(scene):
+    page, _, ben, room = scene
+    word = unique("tide")
+    ben.say(room, f"{word} is loaded")
+    page.enter(room)
+    page.sees(word, ".channel")
+    page.go("#/search")
+    page.find("[name=q]")
+    page.execute_script("""
+        window.realFetch = fetch
+        window.fetch = (url, options) => url.includes('/v1/search/') ? Promise.reject(new Error()) : realFetch(url, options)
+    """)
+    search(page, f"{word} during:december")
+    page.sees("needs the server’s search", ERROR)
+    search(page, f"from:@ben {word}")
+    page.sees("Only the messages that are loaded", ".search-notes")
+    assert hits(page) == [f"{word} is loaded"]
+    page.execute_script("window.fetch = realFetch")
+    page.click("Try again")
+    page.until(lambda: not page.all(".search-notes p") and hits(page) == [f"{word} is loaded"])
+
+
+@pytest.mark.long
+def test_a_result_is_read_beside_the_list_and_leaves_its_channel_unread(scene):
+    page, ada, ben, room = scene
+    word = unique("needle")
+    for text in ("before", word, "after"):
+        ben.say(room, text)
+    page.go(f"#/search?q={word}")
+    page.find(".results a").click()
+    page.sees("after", ".detail")
+    reload(page)
+    page.sees(word, ".results a[aria-current]")
+    assert counts(ada, room) == (3, 0)
+
+
+@pytest.mark.long
+def test_the_switcher_has_recent_places_searches_pages_and_actions(scene):
+    page, ada, _, room = scene
+    other = ada.channel()
+    page.go("#/search?q=marmalade")
+    page.sees("No results")
+    for channel in (other["id"], room):
+        page.enter(channel)
+    control(page, "k", "KeyK")
+    page.sees("marmalade", ".switcher li")
+    page.type(Keys.ENTER)
+    page.sees(other["name"], ".channel h1")
+
+    for typed, shown in (("settings", "main[aria-label=Settings]"), ("password", "[aria-current][href$=security]"),
+                         ("new channel", "dialog [name=name]")):
+        control(page, "k", "KeyK")
+        page.find(".switcher input:focus")
+        page.type(typed, Keys.ENTER)
+        page.find(shown)
+    page.type(Keys.ESCAPE)

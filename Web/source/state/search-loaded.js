@@ -1,0 +1,164 @@
+// @ts-check
+// Searches the messages that this device has loaded, while the server cannot search.
+
+/** @import { Message } from "../../types/api.js" */
+/** @import { Token } from "./search-query.js" */
+
+import { channels } from "./channel.js"
+import { fold } from "./name-match.js"
+import { me, people } from "./people.js"
+import { saved } from "./saved.js"
+import { dateFilters, tokensOf } from "./search-query.js"
+
+/** @typedef {(message: Message) => boolean} Test */
+
+/** A filter that only the server can interpret. Ignoring it would give wrong results. */
+export class NeedsServer extends Error {
+  /** @param {string} filter */
+  constructor(filter) {
+    super(`The filter ${filter} needs the server.`)
+    this.filter = filter
+  }
+}
+
+/**
+ * Hits in the form of the server's, the newest first. A word matches any part of a text.
+ * @param {string} query
+ * @param {boolean} isForFiles
+ */
+export function searchLoaded(query, isForFiles) {
+  const { words, tests } = interpret(tokensOf(query))
+  /** @param {string} text */
+  const hasWords = (text) => words.every(({ value, isExcluded }) => text.includes(value) !== isExcluded)
+  /** @type {Message[]} */
+  const messages = [...channels.values()].flatMap(({ pages }) => pages.messages)
+    .filter((message) => !message.deleted_at && tests.every((test) => test(message)))
+    .sort((one, other) => other.created_at.localeCompare(one.created_at))
+  if (isForFiles) return messages.flatMap(filesOf).filter(({ file }) => hasWords(fold(file.name)))
+  const wanted = words.filter(({ isExcluded }) => !isExcluded).map(({ value }) => value)
+  return messages.filter((message) => hasWords(fold(shownText(message))))
+    .map((message) => ({ message, matches: places(message.text, wanted) }))
+}
+
+/** @param {Message} message */
+const filesOf = ({ id, channel_id, user_id, created_at, files }) =>
+  files.filter(({ deleted }) => !deleted).map((file) => ({
+    file: { ...file, message_id: id, channel_id, user_id, created_at },
+  }))
+
+/** @param {Message} message */
+const shownText = ({ text, parsed, files }) =>
+  [text, ...parsed.mentions.map((id) => `@${people.name(id)}`), ...files.map(({ name }) => name)].join("\n")
+
+/** @param {Token[]} tokens */
+function interpret(tokens) {
+  /** @type {{ value: string, isExcluded: boolean }[]} */
+  const words = []
+  /** @type {Test[]} */
+  const tests = []
+  /** @type {Record<string, Test[]>} */
+  const alternatives = { from: [], in: [] }
+  for (const token of tokens) {
+    const { name, value, isExcluded, typed } = token
+    if (!name) {
+      if (/^[a-z]+:[@#]/i.test(value) && !token.isQuoted) throw new NeedsServer(typed)
+      words.push({ value: fold(value.replace(/\*$/, "")), isExcluded })
+      continue
+    }
+    const test = testFor(name, value)
+    if (!test) throw new NeedsServer(typed)
+    if (isExcluded) tests.push((message) => !test(message))
+    else (alternatives[name] ?? tests).push(test)
+  }
+  for (const any of Object.values(alternatives).filter(({ length }) => length)) {
+    tests.push((message) => any.some((test) => test(message)))
+  }
+  return { words: words.filter(({ value }) => value), tests }
+}
+
+/** @type {Record<string, Test>} */
+const features = {
+  "has:link": ({ text }) => /https?:\/\//.test(text),
+  "has:file": ({ files }) => files.length > 0,
+  "has:image": ({ files }) => files.some(({ content_type }) => content_type.startsWith("image/")),
+  "has:pin": ({ pinned_at }) => Boolean(pinned_at),
+  "has:reaction": ({ reactions }) => reactions.length > 0,
+  "is:pinned": ({ pinned_at }) => Boolean(pinned_at),
+  "is:thread": ({ thread_id, reply_count }) => Boolean(thread_id || reply_count),
+  "is:dm": ({ channel_id }) => channels.get(channel_id).isDirect,
+  "is:saved": ({ id }) => saved.ids.has(id),
+}
+
+/** @type {(name: string, value: string) => Test | undefined} */
+function testFor(name, value) {
+  if (name === "has" || name === "is") return features[`${name}:${value.toLowerCase()}`]
+  if (dateFilters.includes(name)) return dayTest(name, value.toLowerCase())
+  if (name === "in" || (name === "to" && value.startsWith("#"))) {
+    const place = channelNamed(value)
+    return place && (({ channel_id }) => channel_id === place.id)
+  }
+  const id = personId(value)
+  if (!id) return undefined
+  if (name === "from") return ({ user_id }) => user_id === id
+  if (name === "mentions") return ({ parsed }) => parsed.mentions.includes(id)
+  return ({ channel_id, user_id }) => {
+    const { isDirect, others } = channels.get(channel_id)
+    return isDirect && (id === me.id || others.includes(id)) && (name === "with" || user_id !== id)
+  }
+}
+
+/**
+ * Only the server knows whether a display name is unique.
+ * @type {(value: string) => string | undefined}
+ */
+function personId(value) {
+  if (/^@?me$/i.test(value)) return me.id
+  return people.accounts.find(({ username }) => `@${username}` === value.toLowerCase())?.id
+}
+
+/** @param {string} value */
+function channelNamed(value) {
+  const all = [...channels.values()]
+  if (!value.startsWith("@")) {
+    return all.find(({ isDirect, name }) => !isDirect && fold(name) === fold(value.replace(/^#/, "")))
+  }
+  const ids = [...new Set(value.split(",").map(personId))].filter((id) => id !== me.id)
+  return all.find(({ isDirect, others }) =>
+    isDirect && others.length === ids.length && ids.every((id) => others.includes(id))
+  )
+}
+
+/** @type {(name: string, value: string) => Test | undefined} */
+function dayTest(name, value) {
+  const daysAgo = ["today", "yesterday"].indexOf(value)
+  const day = daysAgo >= 0 ? new Date() : new Date(`${value}T00:00`)
+  if (daysAgo < 0 && !(/^\d{4}-\d\d-\d\d$/.test(value) && day.getDate() === Number(value.slice(8)))) return undefined
+  day.setHours(0, 0, 0, 0)
+  const start = day.setDate(day.getDate() - Math.max(daysAgo, 0))
+  const end = day.setDate(day.getDate() + 1)
+  const [from, to] = { before: [-Infinity, start], after: [end, Infinity] }[name] ?? [start, end]
+  return ({ created_at }) => Date.parse(created_at) >= from && Date.parse(created_at) < to
+}
+
+/**
+ * Where the text has these folded words, in order and apart.
+ * @type {(text: string, words: string[]) => { offset: number, length: number }[]}
+ */
+function places(text, words) {
+  // Folding can change a length, so each folded unit remembers where it came from.
+  /** @type {number[][]} */
+  const sources = []
+  let folded = ""
+  for (const { 0: character, index } of text.matchAll(/\P{M}\p{M}*/gu)) {
+    folded += fold(character)
+    while (sources.length < folded.length) sources.push([index, index + character.length])
+  }
+  const found = []
+  for (let at = 0; at < folded.length; at += 1) {
+    const length = Math.max(0, ...words.filter((word) => folded.startsWith(word, at)).map((word) => word.length))
+    const last = found.at(-1)
+    if (!length || (last && sources[at][0] < last.offset + last.length)) continue
+    found.push({ offset: sources[at][0], length: sources[at + length - 1][1] - sources[at][0] })
+  }
+  return found
+}

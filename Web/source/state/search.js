@@ -1,0 +1,89 @@
+// @ts-check
+// One search with the hits that it has found so far.
+
+import { Problem } from "./http.js"
+import { people, peopleIn } from "./people.js"
+import { get } from "./rest.js"
+import { searchLoaded } from "./search-loaded.js"
+import { needsNewerNode } from "./search-query.js"
+
+const pageSize = 50
+/** A page of files may be empty and still have a next one. */
+const emptyPagesMax = 5
+
+/** @typedef {{ q: string, kind: string, sort: string }} Asked */
+
+export class Search {
+  /** @type {any[]} */
+  hits = []
+  /** Whether unavailable channels were left out. */
+  isPartial = false
+  isByPrefix = false
+  /** @type {string[]} */
+  searchedAsText = []
+  /**
+   * Why the server did not search, if the hits are from loaded messages.
+   * @type {Problem | null}
+   */
+  outage = null
+  /** @type {string | null} */
+  #cursor = null
+  /** @type {any[]} */
+  #loadedRest = []
+
+  /** @param {Asked} asked */
+  constructor(asked) {
+    this.asked = asked
+  }
+
+  get hasMore() {
+    return Boolean(this.#cursor) || this.#loadedRest.length > 0
+  }
+
+  /** Rejects if the server refuses the query, or cannot be asked about one of its filters. */
+  async begin() {
+    try {
+      await this.more()
+    } catch (problem) {
+      if (!(problem instanceof Problem && (problem.passes || problem.code === "search_behind"))) throw problem
+      this.outage = problem
+      this.#cursor = null
+      this.#loadedRest = searchLoaded(this.asked.q, this.asked.kind === "files")
+      await this.more()
+    }
+  }
+
+  /** Resolves with the new hits. */
+  async more() {
+    let found = this.#loadedRest.splice(0, pageSize)
+    for (let pages = 0; !this.outage && !found.length && pages < emptyPagesMax; pages += 1) {
+      found = await this.#readPage()
+      if (!this.#cursor) break
+    }
+    this.hits.push(...found)
+    return found
+  }
+
+  async #readPage() {
+    const { q, kind, sort } = this.asked
+    const page = await get(`/v1/search/${kind}`, {
+      q,
+      limit: pageSize,
+      ...(kind === "messages" && { sort, fallback: "prefix" }),
+      ...(/(before|after|on|during):/i.test(q) && { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone }),
+      ...(this.#cursor && { cursor: this.#cursor }),
+    })
+    // Only a node of an earlier release leaves `complete` out. Its search for files knows no filters at all.
+    if (page.complete === undefined && needsNewerNode(q, kind === "files")) {
+      throw new Problem({ code: "unsupported_version", reason: undefined, detail: "" })
+    }
+    /** @type {any[]} */
+    const items = page.items
+    await people.know(items.flatMap(({ message, file }) => peopleIn(message ?? file)))
+    this.#cursor = page.next_cursor
+    this.isPartial ||= page.complete === false
+    this.isByPrefix ||= Boolean(page.matched_prefixes)
+    this.searchedAsText = page.searched_as_text ?? []
+    return items
+  }
+}

@@ -1,0 +1,58 @@
+// @ts-check
+// The rows of a search's results. Each links to a message.
+
+import { people } from "../../state/people.js"
+import { phrases } from "../../all-phrases.js"
+import { badge, sizeOf } from "../files/naming.js"
+import { byline, messageLink } from "../people/signed.js"
+import { excerpt } from "../text/excerpt.js"
+import { linePieces } from "../text/plain-line.js"
+import { element } from "../widgets/element.js"
+import { icon } from "../widgets/icons.js"
+import { timeLabel } from "../widgets/times.js"
+
+/** @typedef {{ name: string, excerpt: string, matches: object[] }} FileMatch */
+
+/** @param {any} hit */
+export const hitRow = (hit) => element("li", {}, hit.file ? fileLink(hit) : messageHit(hit))
+
+/** @param {{ message: any, matches: object[], files?: FileMatch[] }} hit */
+function messageHit({ message, matches, files = [] }) {
+  people.meetSender(message)
+  // Without a text, the excerpt would only repeat the files' names.
+  const link = messageLink(message, message.text || !files.length ? excerpt(message, matches) : [])
+  link.append(...files.map(foundInFile))
+  if (message.thread_id) link.append(element("small.quiet.is-reply", {}, icon("reply"), phrases.searching.reply))
+  return link
+}
+
+/** @param {FileMatch} match */
+function foundInFile({ name, excerpt: text, matches }) {
+  const marked = linePieces({ text, parsed: { entities: [] } }, { matches })
+  const title = element("span.quiet", {}, icon("clip"), element("bdi", {}, text === name ? marked : name))
+  return element("small.found-in-file", {}, title, text !== name && element("span", { dir: "auto" }, marked))
+}
+
+/** @param {{ file: any, highlight?: string }} hit */
+function fileLink({ file, highlight }) {
+  const { channel_id, message_id, created_at } = file
+  return element(
+    "a.file-hit",
+    { href: `#/c/${channel_id}/${message_id?.split(".").at(-1) ?? ""}` },
+    badge(file),
+    element("p", { dir: "auto" }, highlight ? marksOf(highlight) : file.name),
+    timeLabel(created_at),
+    element("small.quiet", {}, byline(file), element("span", {}, sizeOf(file))),
+  )
+}
+
+/** @type {Record<string, string>} */
+const escapes = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&quot;": '"' }
+
+/**
+ * The server marks a name in HTML, which the client never parses.
+ * @param {string} html
+ */
+const marksOf = (html) =>
+  html.split(/<\/?mark>/).map((part) => part.replace(/&\w+;/g, (escape) => escapes[escape] ?? escape))
+    .map((text, index) => (index % 2 ? element("mark", {}, text) : text))

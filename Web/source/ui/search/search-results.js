@@ -1,0 +1,107 @@
+// @ts-check
+// The list of a search's hits, with what the user must know about how they were found.
+
+/** @import { Search } from "../../state/search.js" */
+
+import { phrases } from "../../all-phrases.js"
+import { attempt } from "../messages/actions.js"
+import { element } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
+import { isolated } from "./search-errors.js"
+import { hitRow } from "./search-hits.js"
+
+const texts = phrases.searching
+
+export class SearchResults {
+  /** @type {Search | null} */
+  #search = null
+  #count = element("p.result-count.quiet")
+  #notes = element("div.search-notes")
+  #list = element("ol.results")
+  #instead = element("div")
+  #more = element(
+    "button.secondary",
+    { type: "button", hidden: true, onclick: () => this.#showMore() },
+    phrases.showMore,
+  )
+
+  /** @param {{ onretry: () => unknown, onkind: (kind: string) => unknown }} handlers */
+  constructor(handlers) {
+    this.handlers = handlers
+    this.element = element(
+      "div.search-results",
+      {},
+      element("div", { role: "status" }, this.#notes, this.#count),
+      element("div.paged", {}, this.#list, this.#more),
+      this.#instead,
+    )
+  }
+
+  wait() {
+    this.element.ariaBusy = "true"
+  }
+
+  /** After a failure, says which search the hits belong to. Returns whether there are any. */
+  keep() {
+    this.element.ariaBusy = null
+    if (!this.#search?.hits.length) return false
+    this.#count.textContent = texts.earlier(isolated(this.#search.asked.q))
+    return true
+  }
+
+  /** @param {Search} search */
+  show(search) {
+    this.showInstead(search.hits.length || search.hasMore ? null : this.#nothing(search))
+    this.#search = search
+    this.#list.append(...search.hits.map(hitRow))
+    this.#describe(search)
+  }
+
+  /** @param {Element | null} content */
+  showInstead(content) {
+    this.#search = null
+    this.element.ariaBusy = null
+    for (const part of [this.#count, this.#notes, this.#list]) part.replaceChildren()
+    this.#more.hidden = true
+    this.#instead.replaceChildren(...content ? [content] : [])
+    this.element.parentElement?.scrollTo({ top: 0 })
+  }
+
+  async #showMore() {
+    const search = this.#search
+    if (!search || this.element.ariaBusy) return
+    this.wait()
+    /** @type {HTMLElement[]} */
+    const rows = (await attempt(search.more()))?.map(hitRow) ?? []
+    if (search !== this.#search) return
+    this.element.ariaBusy = null
+    this.#list.append(...rows)
+    // With J, the focus is on the last row and stays there.
+    if (document.activeElement === this.#more) rows[0]?.querySelector("a")?.focus()
+    this.#describe(search)
+  }
+
+  /** @param {Search} search */
+  #describe({ hits, hasMore, isPartial, isByPrefix, searchedAsText, outage }) {
+    const found = hasMore ? phrases.firstResults(hits.length) : phrases.resultCount(hits.length)
+    this.#count.textContent = isPartial ? `${found} · ${phrases.searchIncomplete}` : found
+    this.#count.classList.toggle("unseen", !hits.length && !hasMore && !isPartial)
+    this.#more.hidden = !hasMore
+    const retry = element("button.link", { type: "button", onclick: this.handlers.onretry }, phrases.tryAgain)
+    const cause = outage?.code === "unreachable" ? texts.offline : outage?.message
+    this.#notes.replaceChildren(
+      ...outage ? [element("p.is-partial", {}, `${cause} ${texts.onlyLoaded} `, retry)] : [],
+      ...isByPrefix ? [element("p", {}, texts.byPrefix)] : [],
+      ...searchedAsText.map((word) => element("p", {}, texts.asText(isolated(word)))),
+    )
+  }
+
+  /** @param {Search} search */
+  #nothing({ asked, outage, isPartial }) {
+    if (asked.kind === "messages") {
+      return emptyState({ title: texts.nothing, text: outage || isPartial ? texts.tryLater : texts.tryFewer })
+    }
+    const action = { text: phrases.searchMessages, act: () => this.handlers.onkind("messages") }
+    return emptyState({ title: texts.noFile, text: texts.insideFiles, action })
+  }
+}
