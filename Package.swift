@@ -175,7 +175,7 @@ let package = Package(
             "Chat", "UseCases",
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "JSON",
-                "Markdown", crypto, log,
+                "Markdown", crypto, hashTrees, log,
             ]),
         module("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),
         module(

@@ -105,6 +105,7 @@ const summaries = {
     reminder: "Reminder",
     scheduled_failed: "Scheduled message not sent",
     provisioning_stopped: "SCIM provisioning has stopped",
+    report: "A message was reported",
     test: "Test notification",
   },
   de: {
@@ -112,6 +113,7 @@ const summaries = {
     reminder: "Erinnerung",
     scheduled_failed: "Geplante Nachricht nicht gesendet",
     provisioning_stopped: "SCIM-Bereitstellung angehalten",
+    report: "Eine Nachricht wurde gemeldet",
     test: "Testbenachrichtigung",
   },
   ja: {
@@ -119,6 +121,7 @@ const summaries = {
     reminder: "リマインダー",
     scheduled_failed: "予約メッセージを送信できませんでした",
     provisioning_stopped: "SCIM プロビジョニングが停止しました",
+    report: "メッセージが報告されました",
     test: "テスト通知",
   },
 }

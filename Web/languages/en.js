@@ -360,6 +360,7 @@ export default {
   askAlerts: "Get notifications for new messages on this device?",
   reasonReminder: "Reminder",
   reasonScheduled: "Could not be posted",
+  reasonReport: "A message was reported",
   reasonProvisioning: "SCIM provisioning has stopped",
   provisioningStopped: "People who leave are not deactivated. Create a new SCIM token.",
   inGroup: (reason, names) => `${reason} in the group with ${names}`,

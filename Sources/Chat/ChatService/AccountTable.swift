@@ -13,6 +13,7 @@ package struct AccountTable: Sendable {
     private let appsByBot: TreeDictionary<UserID, BotApp>
     private let verifiedSessions: TreeDictionary<UserID, [SessionID]>
     private let identityTable: IdentityTable
+    private let traits: AccountTraits
     package let hasSCIMToken: Bool
     package let scimActivity: SCIMActivity
 
@@ -29,7 +30,7 @@ package struct AccountTable: Sendable {
         bots: TreeDictionary<UserID, BotRecord> = [:], apps: TreeDictionary<UserID, BotApp> = [:],
         verifiedSessions: TreeDictionary<UserID, [SessionID]> = [:],
         identities: IdentityTable = IdentityTable(), hasSCIMToken: Bool = false,
-        scimActivity: SCIMActivity = SCIMActivity(), version: UInt64
+        scimActivity: SCIMActivity = SCIMActivity(), traits: AccountTraits = AccountTraits(), version: UInt64
     ) {
         self.byID = accounts
         self.byName = usernames
@@ -37,6 +38,7 @@ package struct AccountTable: Sendable {
         self.appsByBot = apps
         self.verifiedSessions = verifiedSessions
         self.identityTable = identities
+        self.traits = traits
         self.hasSCIMToken = hasSCIMToken
         self.scimActivity = scimActivity
         self.version = version
@@ -61,6 +63,11 @@ package struct AccountTable: Sendable {
     package func mention(among names: [String]) -> Mention? {
         names.lazy.compactMap { name in self.account(mentionedAs: name).map { Mention(user: $0.id, name: name) } }.first
     }
+
+    /// The active ones.
+    package var guests: TreeSet<UserID> { self.traits.guests }
+
+    package func hasNamesake(_ user: UserID) -> Bool { self.byID[user].map(self.traits.hasNamesake) ?? false }
 
     package func hasSecondFactor(_ user: UserID) -> Bool { self.verifiedSessions[user] != nil }
 
@@ -100,6 +107,9 @@ package struct AccountTable: Sendable {
 
     /// The bots that a person owns and has not ended, sorted.
     package func bots(of owner: UserID) -> [UserID] { self.activeBots.filter { $0.owner == owner }.map(\.id).sorted() }
+
+    /// Including those that were ended.
+    package var botIDs: [UserID] { Array(self.bots.keys) }
 
     /// All bots that have not been ended, including those whose owner may no longer have them.
     package var activeBots: [BotRecord] { self.bots.values.filter { self.byID[$0.id]?.deactivatedAt == nil } }

@@ -126,6 +126,7 @@ extension ShardRouter: ReplicationObserver {
                     machine.accounts, usernames: machine.usernames, bots: machine.bots, apps: machine.apps,
                     verifiedSessions: machine.verifiedSessions, identities: machine.identities,
                     hasSCIMToken: machine.scimToken != nil, scimActivity: machine.scimActivity,
+                    traits: machine.accountTraits,
                     version: machine.lastApplied.rawValue)
                 : self.directory.accounts,
             workspace: machine.workspace, emoji: machine.emoji, userGroups: machine.userGroups,

@@ -9,7 +9,7 @@ extension RouteTable {
     /// What moderators, administrators and operators do.
     package static func admin(
         _ dispatcher: RouteDispatcher, storage: FileStorage, signOn: SignOnActions, mail mailAccess: MailAccess,
-        scim: (any SCIMService)?, backups: (any BackupOperations)?
+        scim: (any SCIMService)?, backups: (any BackupOperations)?, version: String
     ) -> RouteTable {
         let (actions, limits) = (dispatcher.actions, dispatcher.limits)
         let provisioning = SCIMRoutes(actions: actions, scim: scim)
@@ -19,7 +19,8 @@ extension RouteTable {
                 provisioning.routes,
                 AccountRoutes(actions: actions).routes,
                 AccountAccessRoutes(actions: actions, signOn: signOn).routes,
-                WorkspaceRoutes(actions: actions).routes,
+                WorkspaceRoutes(actions: actions, version: version).routes,
+                TableRoutes(actions: actions).routes,
                 AuditRoutes(actions: actions).routes,
                 FlagQueueRoutes(actions: actions).routes,
                 EmojiRoutes(actions: actions).routes,

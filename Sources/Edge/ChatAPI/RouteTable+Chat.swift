@@ -29,6 +29,7 @@ extension RouteTable {
                 ChannelRoutes(actions: actions).routes,
                 MemberRoutes(actions: actions).routes,
                 ChannelChangeRoutes(actions: actions).routes,
+                OverviewRoutes(actions: actions).routes,
                 DirectRoutes(actions: actions).routes,
                 ReadRoutes(actions: actions).routes,
                 messages.routes,

@@ -22,6 +22,7 @@ package struct ResolvedNotification: Sendable, Hashable {
 
     /// Where the web client shows it, to be appended to the workspace's URL: `/#/c/CHANNEL/SEQ`.
     package var path: String {
+        if self.record.kind == .report { return "/#/admin/reports" }
         guard let message = self.record.message, self.channel != nil else { return "/#/inbox" }
         if let thread = self.thread { return "/#/c/\(message.channel)/t/\(thread.seq)/\(message.seq)" }
         return message.seq > 0 ? "/#/c/\(message.channel)/\(message.seq)" : "/#/c/\(message.channel)"

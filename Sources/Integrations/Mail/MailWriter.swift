@@ -118,6 +118,7 @@ struct MailWriter: Sendable {
     private func describe(_ found: ResolvedNotification, _ phrases: MailPhrases) -> (author: String, text: String) {
         let record = found.record
         if record.kind == .provisioningStopped { return (phrases.provisioningStopped, "") }
+        if record.kind == .report { return (phrases.report, "") }
         if record.kind == .scheduledFailed { return (phrases.scheduledFailed, "") }
         guard self.showsText else { return (record.kind == .reminder ? phrases.reminder : phrases.newMessage, "") }
         if record.kind == .reminder {

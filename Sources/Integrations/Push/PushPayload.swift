@@ -88,7 +88,7 @@ extension PushPayload {
         }
         let titles: [NotificationKind: String] = [
             .reminder: phrases.reminder, .scheduledFailed: phrases.scheduledFailed,
-            .provisioningStopped: phrases.provisioningStopped,
+            .provisioningStopped: phrases.provisioningStopped, .report: phrases.report,
         ]
         if let title = titles[record.kind] {
             fallback = title

@@ -4,6 +4,7 @@ struct PushPhrases: Sendable {
     let reminder: String
     let scheduledFailed: String
     let provisioningStopped: String
+    let report: String
     let test: String
     let testBody: String
 
@@ -14,16 +15,19 @@ struct PushPhrases: Sendable {
             PushPhrases(
                 newMessage: "Neue Nachricht", reminder: "Erinnerung",
                 scheduledFailed: "Geplante Nachricht nicht gesendet",
-                provisioningStopped: "SCIM-Bereitstellung angehalten", test: "Testbenachrichtigung",
+                provisioningStopped: "SCIM-Bereitstellung angehalten", report: "Eine Nachricht wurde gemeldet",
+                test: "Testbenachrichtigung",
                 testBody: "Push-Benachrichtigungen funktionieren auf diesem Gerät.")
         case "ja":
             PushPhrases(
                 newMessage: "新しいメッセージ", reminder: "リマインダー", scheduledFailed: "予約メッセージを送信できませんでした",
-                provisioningStopped: "SCIM プロビジョニングが停止しました", test: "テスト通知", testBody: "このデバイスでプッシュ通知を受信できます。")
+                provisioningStopped: "SCIM プロビジョニングが停止しました", report: "メッセージが報告されました", test: "テスト通知",
+                testBody: "このデバイスでプッシュ通知を受信できます。")
         default:
             PushPhrases(
                 newMessage: "New message", reminder: "Reminder", scheduledFailed: "Scheduled message not sent",
-                provisioningStopped: "SCIM provisioning has stopped", test: "Test notification",
+                provisioningStopped: "SCIM provisioning has stopped", report: "A message was reported",
+                test: "Test notification",
                 testBody: "Push notifications work on this device.")
         }
     }

@@ -79,7 +79,7 @@ extension ItemAnswer {
         case .audit(_, let limit), .notifications(_, _, let limit, _), .deliveries(_, _, _, let limit),
             .keptFiles(let limit):
             limit
-        case .flags, .drafts, .filePieces, .surface, .keyed: nil
+        case .flags, .drafts, .filePieces, .surface, .keyed, .channelChanges: nil
         }
     }
 

@@ -124,7 +124,9 @@ package struct MemoryProjection: Sendable {
 
 extension ItemKind {
     /// Whose keys begin with a channel and a seq.
-    fileprivate static let ofMessages: Set<UInt16> = [Self.messageText.rawValue, Self.edit.rawValue]
+    fileprivate static let ofMessages: Set<UInt16> = [
+        Self.messageText.rawValue, Self.edit.rawValue, Self.channelChange.rawValue,
+    ]
 }
 
 extension RecordKind {

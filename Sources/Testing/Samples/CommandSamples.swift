@@ -171,6 +171,8 @@ extension ValueGenerator {
         case .replaceMessage: return ReplaceMessage(Self.blocksEdit)
         case .putSurface: return PutSurface(self.id(), Self.surface, lifeSeconds: 60, replacing: self.number())
         case .announceSurface: return AnnounceSurface(self.id(), frame: Array("{}".utf8))
+        case .putSettingsWithPreferences: return PutSettingsWithPreferences(self.id(), OverviewSamples.settings)
+        case .setBookmark: return SetBookmark(OverviewSamples.bookmark, in: self.id(), by: self.actor())
         case .setSaved: return SetSaved(self.id(), MessageID(channel: self.id(), seq: self.number()), isSaved: true)
         case .readNotifications:
             return ReadNotifications(self.id(), [self.number(), self.number()], through: self.optional(self.number()))

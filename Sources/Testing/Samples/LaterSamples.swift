@@ -14,6 +14,7 @@ extension ValueGenerator {
         .putBotCommands, .configureWorkspace,
         .updateProfileDetails, .createUserGroup, .changeUserGroup, .deleteUserGroup, .changeSidebarLayout,
         .setSaved, .endTokenSession, .replaceMessage, .putSurface, .announceSurface,
+        .putSettingsWithPreferences, .setBookmark,
         .recordFailedCall,
         .registerDevice, .removeDevice, .reportPushes, .reportPushTest,
         .requestMail, .confirmAddress, .resetPasswordByLink, .claimAddress, .mailInvite, .reportMails,
@@ -38,10 +39,10 @@ extension ValueGenerator {
         .settled, .ownChannels, .followedThreads, .messages, .historyPage, .hooks, .hook, .bots,
         .userGroups, .namedUserGroups, .userGroupMembers, .sidebarLayout,
         .outgoingHooks, .hookEvents, .deliveries, .offers, .checkInvite,
-        .saved, .earlierReplies, .surface,
+        .saved, .earlierReplies, .surface, .channelLinks, .channelChanges,
         .devices,
         .mailAccount, .addressClaim, .inviteMails,
-        .backupLease, .exportPart,
+        .backupLease, .exportPart, .peopleTable, .channelTable, .hookTable,
         .botApp,
         .planAccountImport, .importProgress, .unclaimedAccounts,
         .scimToken, .scimResources,
@@ -275,6 +276,7 @@ extension ValueGenerator {
         samples.append(Sample("any", bots.botRecord()))
         samples.append(Sample("bots", QueryAnswer.bots([bots.botRecord(), bots.botRecord()])))
         samples += Self.savedSamples
+        samples += OverviewSamples.all
         samples += Self.surfaceSamples
         samples += Self.pushSamples
         samples += Self.mailSamples
@@ -286,6 +288,7 @@ extension ValueGenerator {
         samples.append(Sample("shardRecreated", ShardEffect.shardRecreated(ShardID(7), GroupIncarnation(9))))
         samples += SCIMSamples.all
         samples += ManagedAccountSamples.all
+        samples += TableSamples.all
         samples += BotAppSamples.all
         samples += Self.certificateSamples
         samples += SignOnSamples.all

@@ -39,6 +39,9 @@ extension ValueGenerator {
             return ListAudit(
                 self.auditFilter(), before: self.optional(self.number()), limit: UInt32(self.number(200)),
                 by: self.actor())
+        case .peopleTable: return TableSamples.people
+        case .channelTable: return TableSamples.channels
+        case .hookTable: return TableSamples.hooks
         case .offers: return ListOffers(viewer: self.actor())
         case .bots:
             return ListBots(
@@ -71,6 +74,9 @@ extension ValueGenerator {
         case .scheduled: return ListScheduled(self.id())
         case .devices: return ListDevices(self.id())
         case .reminders: return ListReminders(self.id())
+        case .channelLinks: return GetChannelLinks(self.id(), viewer: self.actor())
+        case .channelChanges:
+            return ListChannelChanges(self.id(), viewer: self.actor(), before: self.number(), limit: 6)
         case .saved: return ListSaved(self.id())
         case .surface: return GetSurface(self.id(), Self.surface.key)
         case .earlierReplies:

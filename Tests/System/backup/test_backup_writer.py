@@ -193,10 +193,10 @@ def test_a_broken_archive_is_reported_and_the_backup_recovers(archive):
         refused = archive.ctl(ada, "backup", "now")
         assert refused.returncode == 1 and str(archive.folder) in refused.stderr
 
-        with Browser(f"{node.http}/#/admin/cluster") as page:
+        with Browser(f"{node.http}/#/admin") as page:
             page.sign_in(ada.name)
+            page.find(".findings a", "Backup is failing").click()
             page.sees("Backup is failing", ".backup h2")
-            page.sees("Backup is failing", ".cluster > .caution:first-child")
             page.click("Back up now")
             page.sees("No restore point was written.", ".backup")
             assert page.find(".backup").text.count("Not a directory") == 1

@@ -141,11 +141,14 @@ VIEWS = {
     "keys": (CHANNEL, ("body", Keys.CONTROL + "/")),
     "nowhere": ("nowhere",),
     **{f"admin-{part}": (f"admin/{part}",) for part in
-       ("people", "invites", "reports", "settings", "sign-on", "mail", "emoji", "webhooks", "audit", "cluster")},
+       ("overview", "people", "invites", "channels", "integrations", "emoji", "reports", "sign-on", "audit", "settings", "mail",
+        "backup", "cluster", "manual")},
     "setup": ("setup",),
     "invite-new": ("", ".workspace", ".menu button"),
-    "invite-created": ("admin/invites", ".column .primary", "dialog .primary"),
-    "admin-deactivate": ("admin/people", ".rows li:last-child button:last-child"),
+    "invite-created": ("admin/invites", ".admin-actions .primary", "dialog .primary"),
+    "admin-person-menu": ("admin/people?role=member", ".row-menu button"),
+    "admin-deactivate": ("admin/people?role=member", ".row-menu button", ".menu .grave"),
+    "admin-audit-person": ("admin/audit", ".chosen-filter button"),
     "offline": ("c/{notes}", OFFLINE, (FIELD, ANEW + "Is anybody there?"), SEND),
 }
 CLOSE = """

@@ -46,9 +46,10 @@ def test_an_administrator_repairs_an_account(node, page):
     employee = Employee(node)
     ada = employee.sign_in("oidc")
     page.go("#/admin/people")
-    edit = page.find(f"[aria-label='Account of @{ada.name}']")
+    edit = page.find(f"[aria-label='Actions for @{ada.name}']")
     inspect(page, "people")
     edit.click()
+    page.click("Edit account…", "[role=menuitem]")
     page.sees(employee.subject, "dialog code")
     inspect(page, "account")
 
@@ -76,7 +77,7 @@ def test_an_administrator_repairs_an_account(node, page):
     assert (identity["provider"], identity["subject"]) == ("ldap", None)
 
     page.click("Close", "dialog button")
-    page.sees("@ada", ".rows .quiet")
+    page.sees("@ada", ".subject .quiet")
     page.go("#/admin/audit")
     page.sees(f"from @{ada.name} to @ada")
     page.sees("vouched for the email address")
@@ -98,8 +99,8 @@ def test_an_erased_person_is_called_deleted_user(node, page):
     page.driver.refresh()  # The device has stored the old name.
     page.sees("Deleted user", ".message .author")
     page.sees("@Deleted user", ".message .mention")
-    page.go("#/admin/people")
-    page.sees("Deleted user", "li.gone strong")
+    page.go("#/admin/people?status=deactivated")
+    page.sees("Deleted user", ".subject strong")
 
 
 def test_guests_keep_passwords_and_sessions_get_shorter(node, page):

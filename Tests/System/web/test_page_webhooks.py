@@ -10,10 +10,9 @@ from selenium.webdriver.common.keys import Keys
 pytestmark = pytest.mark.usefixtures("chromium")
 FAKE = Path(__file__).with_name("fake_webhooks.js").read_text()
 LACKING = """
-const real = fetch, lacked = []
+const real = fetch
 fetch = (address, request) => {
-  if (!/webhooks.outgoing|v1.bots/.test(address)) return real(address, request)
-  lacked.push(address)
+  if (!/v1.admin.(users\\?|channels|webhooks)/.test(address)) return real(address, request)
   return Promise.resolve(new Response('{"code": "not_found", "detail": "There is no such route."}', { status: 404 }))
 }
 """
@@ -124,8 +123,9 @@ def test_an_outgoing_webhook_is_made_tested_and_repeated(cluster):
 @pytest.mark.long
 def test_administrators_make_one_for_all_channels(cluster):
     with open_page(cluster.nodes[0], cluster.admin, "#/admin/people", FAKE) as page:
-        page.click("Webhooks", ".tabs a")
-        page.click("New webhook…")
+        page.click("Integrations", ".admin-nav a")
+        page.click("Add")
+        page.click("New outgoing webhook", "[role=menuitem]")
         page.fill("url", "http://hooks.example/")
         page.click("Create", "dialog button")
         page.sees("url must begin with https:", "dialog .refusal")
@@ -139,7 +139,7 @@ def test_administrators_make_one_for_all_channels(cluster):
 def test_a_bot_gets_a_token(cluster):
     person = register(cluster.nodes[0], unique("ada"))
     channel, name = person.channel()["id"], unique("ferry")
-    with open_page(cluster.nodes[0], person, "#/settings") as page:
+    with open_page(cluster.nodes[0], person, "#/settings/integrations") as page:
         page.click("New bot…")
         page.fill("username", name)
         page.click("Create", "dialog button")
@@ -166,17 +166,16 @@ def test_a_bot_gets_a_token(cluster):
 
 
 @pytest.mark.long
-def test_what_a_node_lacks_is_hidden(cluster):
+def test_the_tables_say_what_a_node_lacks(cluster):
     """A node of the version before, in the middle of an upgrade."""
-    with open_page(cluster.nodes[0], cluster.admin, "#/settings", LACKING) as page:
-        page.sees("Where you are signed in")
+    with open_page(cluster.nodes[0], cluster.admin, "#/admin/integrations", LACKING) as page:
+        page.sees("Incoming webhooks are listed here after", ".table-note")
         page.go("#/admin/people")
-        page.find(".admin .rows li")
-        page.until(lambda: len(page.driver.execute_script("return lacked")) == 2)
-        assert not page.find("a[href='#/admin/webhooks']").is_displayed()
-        page.go("#/settings")
-        page.sees("Where you are signed in")
-        assert "Bots" not in page.find("main").text
+        page.find(".data-table tbody tr")
+        page.sees("The full table is available after", ".caution")
+        assert not page.find(".admin .filters").is_displayed()
+        page.go("#/admin/channels")
+        page.sees("The full table is available after", ".empty-state")
 
 
 @pytest.mark.long

@@ -36,14 +36,18 @@ const recount = () => countReports().catch(() => {})
 
 let wasFollowing = false
 
-listen((/** @type {object} */ thing) => {
+/** @param {object} thing */
+function follow(thing) {
   if (thing !== connection && thing !== people) return
   const isFollowing = connection.state === "live" && isModerator()
   if (isFollowing ? !wasFollowing : !isModerator() && openReports.count > 0) recount()
   wasFollowing = isFollowing
-})
+}
+listen(follow)
 
-inbox.listen((/** @type {{ type: string }} */ { type }) => type === "report" && recount())
+/** @param {{ type: string }} notification */
+const hear = ({ type }) => type === "report" && recount()
+inbox.listen(hear)
 
 // No event says that another moderator has resolved a report, and none comes during quiet hours.
 setInterval(() => wasFollowing && !document.hidden && recount(), period)

@@ -1,6 +1,7 @@
 import ChatModel
 import ClusterModel
 import JSON
+import Markdown
 
 // The JSON forms of what administrators and moderators look at.
 
@@ -47,6 +48,8 @@ extension JSONWriter {
         self.field("default_role", settings.defaultRole.name)
         self.number("session_max_age_seconds", settings.sessionLimits.maxAgeSeconds)
         self.number("provider_session_max_age_seconds", settings.sessionLimits.providerMaxAgeSeconds)
+        self.field("icon_file_id", settings.icon?.description)
+        self.field("icon_url", settings.iconPath)
         self.endObject()
     }
 
@@ -79,6 +82,8 @@ extension JSONWriter {
         self.field("message_id", flag.message)
         self.field("reason", flag.reason)
         self.field("excerpt", flag.excerpt)
+        self.key("parsed")
+        self.value(MessageParser.parse(flag.excerpt, mentions: [], broadcast: nil))
         self.field("user_id", flag.author)
         self.field("reporter_id", flag.reporter)
         self.field("created_at", flag.at)
@@ -129,4 +134,9 @@ extension JSONWriter {
         self.key(name)
         if let number { self.value(number) } else { self.null() }
     }
+}
+
+extension WorkspaceSettings {
+    /// The same on every node, and open without a token.
+    package var iconPath: String? { self.icon.map { "/media/\($0)" } }
 }

@@ -29,6 +29,8 @@ extension JSONWriter {
         self.field("push", settings.wantsPush)
         self.field("mail", settings.wantsMail)
         self.endObject()
+        self.key("preferences")
+        self.preferences(settings.preferences)
         self.field("theme", settings.theme)
         self.field("language", settings.language)
         self.endObject()

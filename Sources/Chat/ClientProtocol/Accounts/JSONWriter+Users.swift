@@ -21,14 +21,16 @@ extension JSONWriter {
     ///   - profile: nil where nobody has asked for it: the user then has no status.
     ///   - bot: nil for people.
     ///   - hasSecondFactor: shown in the full view only; nil where the caller does not know.
+    ///   - hasNamesake: nil where the caller does not know, or the viewer may not.
     package mutating func user(
         _ user: UserRecord, _ profile: ProfileExtra? = nil, bot: BotRecord? = nil,
-        hasSecondFactor: Bool? = nil, view: UserView
+        hasSecondFactor: Bool? = nil, hasNamesake: Bool? = nil, view: UserView
     ) {
         self.beginObject()
         self.field("id", user.id)
         self.field("username", user.username)
         self.field("display_name", user.displayName)
+        if let hasNamesake { self.field("has_namesake", hasNamesake) }
         if view == .full { self.field("email", user.email) }
         if view == .full, let profile { self.field("email_verified", profile.isEmailVerified) }
         if view == .full, let hasSecondFactor { self.field("second_factor", hasSecondFactor) }

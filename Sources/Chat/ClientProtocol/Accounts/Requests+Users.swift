@@ -33,8 +33,8 @@ extension ProfilePatch {
 }
 
 extension UserSettings {
-    /// `{notifications?: {level?, channels?, quiet_hours?, keywords?, push?, mail?}, theme?, language?}`; what is absent
-    /// gets its default.
+    /// `{notifications?: {level?, channels?, quiet_hours?, keywords?, push?, mail?}, preferences?, theme?, language?}`.
+    /// What is absent gets its default.
     ///
     /// - Parameter now: from when on a zone's changes matter.
     package init(_ object: JSONObject, now: Timestamp) throws(Problem) {
@@ -45,6 +45,7 @@ extension UserSettings {
         case .object(let notifications): settings.readNotifications(notifications, now, &fields)
         default: fields.refuse("notifications", .wrongType("an object"))
         }
+        settings.preferences = fields.preferences(object["preferences"])
         for name in ["theme", "language"] {
             guard let text = fields.optionalString(name, .topic), text.utf8.count > FormLimits.tokenBytesMax else {
                 continue

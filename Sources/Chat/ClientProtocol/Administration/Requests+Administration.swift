@@ -91,6 +91,7 @@ package struct WorkspaceRequest: Sendable, Hashable {
                 .map { .defaultRole($0) },
             fields.sessionAge("session_max_age_seconds") { .sessionMaxAge(seconds: $0) },
             fields.sessionAge("provider_session_max_age_seconds") { .providerSessionMaxAge(seconds: $0) },
+            fields.icon("icon_file_id"),
         ]
         if let problem = fields.problem { throw problem }
         self.patch = patch
@@ -189,6 +190,16 @@ extension FieldReader {
         case .clear: return option(nil)
         case .set(let seconds): return option(seconds)
         }
+    }
+
+    fileprivate mutating func icon(_ field: String) -> WorkspaceOption? {
+        if self.object[field] == .null { return .icon(nil) }
+        guard let text = self.optionalString(field) else { return nil }
+        guard let file = FileID(text) else {
+            self.refuse(field, .notOwnFile)
+            return nil
+        }
+        return .icon(file)
     }
 
     /// A number, null to clear it, or nothing to leave it.

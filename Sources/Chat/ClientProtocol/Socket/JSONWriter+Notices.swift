@@ -40,6 +40,13 @@ extension ServerFrame {
                 writer.field("seq", seq)
                 writer.field("unread", unread)
             }
+        case .seen(let channel, let user, let seq):
+            JSONWriter.object { writer in
+                writer.field("type", "seen.updated")
+                writer.field("channel_id", channel)
+                writer.field("user_id", user)
+                writer.field("read_seq", seq)
+            }
         case .surfaceChanged(let frame): frame
         case .commandInvoked(let invocation):
             JSONWriter.object { writer in

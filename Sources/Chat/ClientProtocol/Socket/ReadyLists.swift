@@ -64,11 +64,13 @@ package struct WorkspaceSummary: Sendable, Equatable {
     private let name: String
     private let registration: String
     private let passwordLogin: String
+    private let iconPath: String?
 
     package init(_ settings: WorkspaceSettings, _ registration: Registration) {
         self.name = settings.name
         self.registration = registration.name
         self.passwordLogin = settings.passwordLogin.name
+        self.iconPath = settings.iconPath
     }
 
     package func write(to writer: inout JSONWriter) {
@@ -76,6 +78,7 @@ package struct WorkspaceSummary: Sendable, Equatable {
         writer.field("name", self.name)
         writer.field("registration", self.registration)
         writer.field("password_login", self.passwordLogin)
+        if let iconPath { writer.field("icon_url", iconPath) }
         writer.endObject()
     }
 }

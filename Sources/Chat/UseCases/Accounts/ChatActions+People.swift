@@ -55,6 +55,11 @@ extension ChatActions {
     /// For user objects in lists. This node's copy of the directory can be a moment old.
     package func hasSecondFactor(_ user: UserID) -> Bool { self.chat.directory.accounts.hasSecondFactor(user) }
 
+    /// nil for a guest, who must not learn of people outside their channels.
+    package func hasNamesake(_ user: UserID, viewer: Principal) -> Bool? {
+        viewer.role == .guest ? nil : self.chat.directory.accounts.hasNamesake(user)
+    }
+
     /// The directory forgets a revoked session long before an access key expires, so this also asks the user's shard.
     package func isSignedIn(_ actor: Principal) async throws -> Bool {
         let directory = self.chat.directory

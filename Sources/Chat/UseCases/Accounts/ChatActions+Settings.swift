@@ -17,6 +17,9 @@ extension ChatActions {
             // While the cluster is upgraded, the last of two changes wins.
             guard self.chat.directory.registry.activeVersion >= .third else { return try await self.put(new, of: user) }
             do {
+                if new.hasPreferences {
+                    return try await self.performRepeatedly(PutSettingsWithPreferences(user, new, replacing: old))
+                }
                 return new.isExtended
                     ? try await self.performRepeatedly(PutExtendedSettings(user, new, replacing: old))
                     : try await self.performRepeatedly(ChangeSettings(user, new, replacing: old))
@@ -28,6 +31,9 @@ extension ChatActions {
     }
 
     package func put(_ settings: UserSettings, of user: UserID) async throws -> UserSettings {
+        if settings.hasPreferences {
+            return try await self.performRepeatedly(PutSettingsWithPreferences(user, settings))
+        }
         if settings.isExtended { return try await self.performRepeatedly(PutExtendedSettings(user, settings)) }
         return settings.quiet?.zone == nil
             ? try await self.performRepeatedly(UpdateSettings(user, settings))

@@ -7,7 +7,7 @@ import ClusterModel
 extension ChatActions {
     package func putEmoji(_ request: EmojiRequest, by actor: Principal) async throws -> EmojiRecord {
         try self.checkName(of: request)
-        if let picture = request.picture { try await self.checkPicture(picture, by: actor) }
+        if let picture = request.picture { try await self.checkPicture(picture, field: "file_id", by: actor) }
         let emoji = EmojiRecord(name: request.name, alias: request.alias, createdBy: actor.user, createdAt: self.now())
         return try await self.performRepeatedly(PutEmoji(emoji, by: actor))
     }
@@ -21,8 +21,8 @@ extension ChatActions {
     }
 
     /// Everybody loads it from now on, so it has to be one, and nothing bad may be in it.
-    private func checkPicture(_ id: FileID, by actor: Principal) async throws {
-        func unusable(_ violation: Violation) -> Problem { Problem([FieldError(field: "file_id", violation)]) }
+    func checkPicture(_ id: FileID, field: String, by actor: Principal) async throws {
+        func unusable(_ violation: Violation) -> Problem { Problem([FieldError(field: field, violation)]) }
         // People's pictures are in other shards.
         guard id.shard == .directory else {
             throw unusable(.invalidReference("must be a file with the purpose 'emoji'"))

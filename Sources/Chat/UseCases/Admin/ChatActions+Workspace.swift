@@ -21,6 +21,11 @@ extension ChatActions {
             return try await self.performRepeatedly(UpdateWorkspace(request.patch, by: actor))
         }
         for case .defaultChannels(let channels) in options { try await self.checkDefaults(channels, by: actor) }
+        for case .icon(let file?) in options {
+            // Another administrator may have uploaded the present one.
+            guard try await self.answer(GetWorkspace()).icon != file else { continue }
+            try await self.checkPicture(file, field: "icon_file_id", by: actor)
+        }
         return try await self.performRepeatedly(ConfigureWorkspace(request.patch, options: options, by: actor))
     }
 

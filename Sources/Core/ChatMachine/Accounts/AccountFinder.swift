@@ -107,6 +107,12 @@ struct AccountFinder: Sendable, Equatable {
         return page
     }
 
+    /// A display name as a search sees it. One without words, such as a symbol, stays as it is.
+    static func folded(_ name: String) -> [UInt8] {
+        let words = name.utf8.count <= FormLimits.displayNameBytesMax ? Self.words(of: name) : []
+        return words.isEmpty ? Array(name.utf8) : Array(words.joined(separator: [0x20]))
+    }
+
     private static func hasAll(_ wanted: [[UInt8]], _ account: AccountRecord) -> Bool {
         let words = Self.words(of: account)
         return wanted.allSatisfy { prefix in words.contains { $0.starts(with: prefix) } }
@@ -124,7 +130,7 @@ struct AccountFinder: Sendable, Equatable {
     }
 
     /// - Parameter isName: whether it is found by more than its words: O'Brien by `obrien`.
-    private static func words(of text: String, isName: Bool = false) -> [[UInt8]] {
+    static func words(of text: String, isName: Bool = false) -> [[UInt8]] {
         var words: [[UInt8]] = []
         var text = text
         text.withUTF8 { bytes in

@@ -18,7 +18,7 @@ package struct ChangeSettings: UserCommand {
         self.settings = settings
     }
 
-    package var isWellFormed: Bool { self.settings.isWellFormed && !self.settings.isExtended }
+    package var isWellFormed: Bool { self.settings.isWellFormed && self.settings.isBasic }
 
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.user)

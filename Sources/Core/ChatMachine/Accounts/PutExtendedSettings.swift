@@ -18,7 +18,7 @@ package struct PutExtendedSettings: UserCommand {
         self.settings = settings
     }
 
-    package var isWellFormed: Bool { self.settings.isWellFormed }
+    package var isWellFormed: Bool { self.settings.isWellFormed && !self.settings.hasPreferences }
 
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.user)

@@ -23,7 +23,10 @@ extension ShardMachine {
         defer { self.recountDeliveries(for: user) }
         guard isLeaving else { return }
         self.endSessionsNow(user, nil, &effects)
-        if standing.policy != .keep { self.removeSecondFactors(of: user, &effects) }
+        if standing.policy != .keep {
+            self.removeSecondFactors(of: user, &effects)
+            self.eraseLastActive(of: user, &effects)
+        }
         self.dropWaiting(of: user, &effects)
         if standing.policy == .redact { self.redactEverywhere(user, &effects) }
     }
@@ -67,6 +70,7 @@ extension ShardMachine {
         self.anonymise(&record, &profile, &effects)
         self.set(record, profile, of: user, &effects)
         self.removeSecondFactors(of: user, &effects)
+        self.eraseLastActive(of: user, &effects)
         if policy == .redact { self.redactEverywhere(user, &effects) }
     }
 

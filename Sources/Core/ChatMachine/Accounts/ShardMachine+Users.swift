@@ -7,6 +7,8 @@ struct UserEntry: Sendable, Equatable {
     var record: UserRecord
     /// Sorted by id.
     var sessions: [SessionRecord] = []
+    /// Stored from the first sign-in on, and again when a session ends. See `lastActiveAt`.
+    var lastSessionUse: Timestamp?
     /// Sorted by channel; those that ended stay, since an older change may still arrive.
     var memberships: [MembershipCopy] = []
     var extras = UserExtras()

@@ -1,7 +1,7 @@
 import ChatModel
 import ClusterModel
 
-/// Tells a person's or a bot's own sockets, wherever they are, of a command or its answer. Nothing is kept of it.
+/// Tells a person's or a bot's own sockets, wherever they are, of a command, its answer or a read marker. Nothing is kept.
 package struct TellUser: UserCommand {
     package static let kind = CommandKind.tellUser
     package static var introducedIn: FeatureVersion { .third }

@@ -16,7 +16,7 @@ package struct UpdateSettings: UserCommand {
 
     /// Nodes of the first version can not read a zone.
     package var isWellFormed: Bool {
-        self.settings.isWellFormed && self.settings.quiet?.zone == nil && !self.settings.isExtended
+        self.settings.isWellFormed && self.settings.quiet?.zone == nil && self.settings.isBasic
     }
 
     package func encode(into writer: inout ByteWriter) {

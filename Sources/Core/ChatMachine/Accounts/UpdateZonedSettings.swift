@@ -16,7 +16,7 @@ package struct UpdateZonedSettings: UserCommand {
     }
 
     package var isWellFormed: Bool {
-        self.settings.isWellFormed && !self.settings.isExtended
+        self.settings.isWellFormed && self.settings.isBasic
     }
 
     package func encode(into writer: inout ByteWriter) {

@@ -36,6 +36,10 @@ package struct ConfigureWorkspace: DirectoryCommand {
     package func decide(on machine: inout ShardMachine, _ effects: inout ApplyEffects) throws(Refusal)
         -> WorkspaceSettings
     {
+        if let refusal = machine.refusal(of: self.actor, below: .admin) { throw refusal }
+        for case .icon(let file?) in self.options where file != machine.workspace.icon {
+            try machine.checkPicture(file, of: .workspace, by: self.actor)
+        }
         _ = try machine.updateWorkspace(self.patch, self.actor, &effects)
         machine.setWorkspaceOptions(self.options, by: self.actor, &effects)
         return machine.workspace

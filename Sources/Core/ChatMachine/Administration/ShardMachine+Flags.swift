@@ -5,6 +5,7 @@ import ClusterModel
 
 extension ShardMachine {
     static let flagsMax = 10_000
+    private static let burstMilliseconds: Int64 = 10 * 60_000
 
     /// A moderator closes a flag. One that is not open is not found here: it was resolved, which is in its row, or it
     /// never was.
@@ -27,8 +28,22 @@ extension ShardMachine {
         if self.directory.flags.count >= Self.flagsMax { self.closeOldestFlag(&effects) }
         var flag = flag
         flag.resolution = nil
+        self.notifyModerators(of: flag, &effects)
         self.directory.flags.insert(flag, at: self.directory.flags.place(of: flag.id, by: \.id).index)
         self.record(.put(kind: .flag, key: RecordKey.of(flag.id), value: flag.encoded), &effects)
+    }
+
+    /// Once for a message, and once for a burst of one person's reports, so that nobody can flood the moderators.
+    private mutating func notifyModerators(of flag: FlagRecord, _ effects: inout ApplyEffects) {
+        guard self.rules >= .fifth, self.registry.activeVersion >= .fifth else { return }
+        let burstStart = flag.at.advanced(byMilliseconds: -Self.burstMilliseconds)
+        let isKnown = self.directory.flags.contains {
+            $0.message == flag.message || ($0.reporter == flag.reporter && $0.at > burstStart)
+        }
+        guard !isKnown else { return }
+        for user in self.directory.moderators.subtracting([flag.reporter, flag.author]).sorted() {
+            self.send(.reportFiled(user), to: .user(user), &effects)
+        }
     }
 
     /// Nobody has looked at it while thousands came after it.

@@ -41,6 +41,7 @@ extension ShardMachine {
             .flatMap { [("\($0.name).from", $0.text), ("\($1.name).to", $1.text)] }
         guard !details.isEmpty else { return }
         self.directory.workspaceOptions = new.changedOptions
+        self.showPicture(new.icon, insteadOf: old.icon, &effects)
         var writer = ByteWriter(reservingCapacity: 64)
         writer.write(self.directory.workspaceOptions)
         self.record(.put(kind: .workspaceOptions, key: [], value: writer.bytes), &effects)
@@ -56,6 +57,8 @@ extension ShardMachine {
     mutating func restoreWorkspaceOptions(_ key: [UInt8], _ value: [UInt8]) throws(WireError) -> Bool {
         var reader = ByteReader(value)
         self.directory.workspaceOptions = try reader.readArray(bytesEach: 2)
+        // Files are restored before this record, so the icon has the timer of an unused file.
+        if let icon = self.workspace.icon { self.cancelUnusedTimer(of: icon) }
         return key.isEmpty && reader.isAtEnd
     }
 

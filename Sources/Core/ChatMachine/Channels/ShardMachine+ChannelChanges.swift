@@ -37,8 +37,13 @@ extension ShardMachine {
         self.emitChange(in: index, by: actor.user, key: key.stored, &effects) { .channelUpdated($0, $1) }
         if !changed.record.topic.utf8.elementsEqual(entry.record.topic.utf8) {
             self.noteUpdate(.topic, in: index, &effects)
+            self.keepChange(.topicChanged, in: index, by: actor.user, text: changed.record.topic, &effects)
         }
-        if changesType { self.tellDirectory(ofTypeIn: index, by: actor.user, &effects) }
+        if changesType {
+            self.keepChange(
+                changed.record.type == .public ? .madePublic : .madePrivate, in: index, by: actor.user, &effects)
+            self.tellDirectory(ofTypeIn: index, by: actor.user, &effects)
+        }
         return self.view(of: index, for: actor)
     }
 
@@ -83,6 +88,7 @@ extension ShardMachine {
         self.emitChange(in: index, by: actor.user, key: key.stored, &effects) {
             isArchived ? .channelArchived($0, $1) : .channelUnarchived($0, $1)
         }
+        self.keepChange(isArchived ? .archived : .unarchived, in: index, by: actor.user, &effects)
         return self.view(of: index, for: actor)
     }
 
@@ -157,7 +163,7 @@ extension ShardMachine {
 
 extension ChannelEntry {
     /// Channels of a few people have a topic and nothing else to change.
-    fileprivate func refusal(of patch: ChannelPatch, by actor: Principal) -> Refusal? {
+    func refusal(of patch: ChannelPatch, by actor: Principal) -> Refusal? {
         let isMember = self.member(actor.user) != nil
         let isOwned = self.isModerated(by: actor)
         let isTopicOnly = patch.type == nil && patch.broadcastRight == nil && patch.retentionDays == .keep

@@ -9,6 +9,7 @@ struct ChannelEntry: Sendable, Equatable {
     var index: MessageIndex
     var extra: ChannelExtra
     var content: ChannelContent
+    var bookmarks: [Bookmark] = []
     /// nil unless an import created the channel.
     var imported: ChannelImport?
 

@@ -60,7 +60,9 @@ extension ShardMachine {
             return (record, seq: record.seq)
         }
         guard !self.isCongested else { throw .congested }
-        return self.dismiss(member, at: index, by: actor.user, key: key, &effects)
+        let result = self.dismiss(member, at: index, by: actor.user, key: key, &effects)
+        self.keepChange(.memberRemoved, in: index, by: actor.user, user: user, &effects)
+        return result
     }
 
     /// nil for someone who is not a member.
@@ -91,6 +93,7 @@ extension ShardMachine {
         guard !self.channels.values[index].isFull else { throw .quota }
         guard !self.isCongested else { throw .congested }
         self.admit(user, .member, to: before.id, by: actor.user, key: key, &effects)
+        self.keepChange(.memberAdded, in: index, by: actor.user, user: user, &effects)
         let after = self.channels.values[index].record
         if let key { self.messageKeys.insert(key, seq: after.seq, at: self.clock) }
         return (after, seq: after.seq)

@@ -34,6 +34,7 @@ extension ShardMachine {
         self.channels.values[index].extra.nameEpoch += 1
         self.emitChange(in: index, by: actor.user, key: key.stored, &effects) { .channelUpdated($0, $1) }
         self.noteUpdate(.name, in: index, &effects)
+        self.keepChange(.renamed, in: index, by: actor.user, text: name, previous: entry.record.name, &effects)
         if isOther {
             self.tellDirectory(keeping: folded, in: index, &effects)
             self.tellDirectory(leaving: old, channel, epoch: entry.extra.nameEpoch + 1, &effects)

@@ -189,12 +189,13 @@ extension ShardMachine {
         return isInfected ? record.createdAt.advanced(byMilliseconds: Self.infectedFileMilliseconds) : nil
     }
 
-    /// Whether a profile or a custom emoji uses it.
+    /// Whether a profile, a custom emoji or the workspace's icon uses it.
     private func isShown(_ record: FileRecord) -> Bool {
         switch record.home {
         case .channel: return false
         case .person(let person): return self.users[person]?.extras.profile.avatar == record.id
         case .workspace:
+            if self.directory.workspaceOptions.contains(.icon(record.id)) { return true }
             let text = record.id.description
             return self.directory.emoji.contains { $0.alias.utf8.elementsEqual(text.utf8) }
         }

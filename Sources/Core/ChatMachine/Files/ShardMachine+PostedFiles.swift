@@ -83,14 +83,17 @@ extension ShardMachine {
         }
     }
 
-    /// A profile or an emoji shows `new` now and `old` no longer.
+    /// A profile, an emoji or the workspace shows `new` now and `old` no longer.
     mutating func showPicture(_ new: FileID?, insteadOf old: FileID?, _ effects: inout ApplyEffects) {
         guard new != old else { return }
-        if let new, let record = self.files[new], self.due(record) == nil {
-            self.retentionTimers.remove(.file, RecordKey.of(new), due: record.unusedUntil)
-        }
+        if let new { self.cancelUnusedTimer(of: new) }
         // Another emoji may show the same one.
         if let old, let record = self.files[old], self.due(record) != nil { self.erase(record, &effects) }
+    }
+
+    mutating func cancelUnusedTimer(of file: FileID) {
+        guard let record = self.files[file], self.due(record) == nil else { return }
+        self.retentionTimers.remove(.file, RecordKey.of(file), due: record.unusedUntil)
     }
 }
 

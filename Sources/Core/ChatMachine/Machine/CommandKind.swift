@@ -115,6 +115,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case putBotCommands = 57
     case updateZonedSettings = 60
     case putExtendedSettings = 138
+    case putSettingsWithPreferences = 93
     // A channel's shard.
     case joinChannel = 66
     case leaveChannel = 67
@@ -132,6 +133,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case unpin = 77
     case flagMessage = 78
     case updateChannel = 79
+    case setBookmark = 108
     case renameChannel = 80
     case settleChannelName = 81
     case archiveChannel = 82
@@ -286,6 +288,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .putBotCommands: PutBotCommands.self
         case .updateZonedSettings: UpdateZonedSettings.self
         case .putExtendedSettings: PutExtendedSettings.self
+        case .putSettingsWithPreferences: PutSettingsWithPreferences.self
         case .joinChannel: JoinChannel.self
         case .leaveChannel: LeaveChannel.self
         case .addMember: AddMember.self
@@ -300,6 +303,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .unpin: Unpin.self
         case .flagMessage: FlagMessage.self
         case .updateChannel: UpdateChannel.self
+        case .setBookmark: SetBookmark.self
         case .renameChannel: RenameChannel.self
         case .settleChannelName: SettleChannelName.self
         case .archiveChannel: ArchiveChannel.self

@@ -14,7 +14,10 @@ struct DirectoryState: Sendable, Equatable {
     private(set) var listings: [UserID: UInt64] = [:]
     /// Accounts that may administrate now.
     private(set) var activeAdministrators = 0
+    /// Active moderators and administrators.
+    private(set) var moderators: Set<UserID> = []
     private(set) var finder = AccountFinder()
+    private(set) var traits = AccountTraits()
     /// Persistent, as the accounts are.
     var bots: TreeDictionary<UserID, BotRecord> = [:]
     /// By bot: who issued its current token, if that was not its owner.
@@ -71,6 +74,7 @@ struct DirectoryState: Sendable, Equatable {
     }
 
     mutating func set(_ account: AccountRecord, listing: UInt64?) {
+        self.traits.replace(self.accounts[account.id], with: account)
         if let old = self.accounts.updateValue(account, forKey: account.id) {
             if old.isActiveAdministrator { self.activeAdministrators -= 1 }
             let isRenamed = !old.username.utf8.elementsEqual(account.username.utf8)
@@ -84,6 +88,11 @@ struct DirectoryState: Sendable, Equatable {
             self.finder.insert(account)
         }
         if account.isActiveAdministrator { self.activeAdministrators += 1 }
+        if account.role >= .moderator, account.deactivatedAt == nil {
+            self.moderators.insert(account.id)
+        } else {
+            self.moderators.remove(account.id)
+        }
         if let listing { self.listings[account.id] = listing }
     }
 

@@ -131,6 +131,9 @@ extension ItemAnswer {
             for row in rows { pieces.append(try FilePiece(encoded: row.value)) }
             return .filePieces(file, pieces)
         case .keptFiles(let limit): return .keptFiles(try ItemPage.keptFiles(rows, limit: limit))
+        case .channelChanges:
+            return ListChannelChanges.result.wrap(
+                try rows.map { (row) throws(WireError) in try ChannelChange(encoded: row.value) })
         case .surface:
             return .surface(try rows.first.map { (row) throws(WireError) in try Surface(encoded: row.value) })
         case .keyed:

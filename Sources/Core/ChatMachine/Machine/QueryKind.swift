@@ -23,6 +23,9 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case scimResources = 250
     case flags = 8
     case audit = 9
+    case peopleTable = 12
+    case channelTable = 13
+    case hookTable = 14
     case exportPart = 141
     case backupLease = 214
     case certificates = 230
@@ -62,6 +65,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case edits = 72
     case reactions = 73
     case pins = 74
+    case channelLinks = 17
+    case channelChanges = 18
     case thread = 75
     case earlierReplies = 161
     case sharing = 76
@@ -109,6 +114,9 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .scimResources: FindSCIMResources.self
         case .flags: ListFlags.self
         case .audit: ListAudit.self
+        case .peopleTable: ListPeopleTable.self
+        case .channelTable: ListChannelTable.self
+        case .hookTable: ListHookTable.self
         case .exportPart: GetExportPart.self
         case .backupLease: GetBackupLease.self
         case .certificates: GetCertificates.self
@@ -149,6 +157,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .edits: ListEdits.self
         case .reactions: ListReactions.self
         case .pins: ListPins.self
+        case .channelLinks: GetChannelLinks.self
+        case .channelChanges: ListChannelChanges.self
         case .thread: GetThread.self
         case .earlierReplies: GetEarlierReplies.self
         case .sharing: FindSharing.self

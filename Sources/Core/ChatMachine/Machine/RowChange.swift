@@ -57,6 +57,7 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case sessionDetail = 27
     case sessionLimits = 72
     case sessionTerm = 73
+    case lastActive = 41
     case secondFactors = 192
     /// The directory's copy of which sessions have shown a second factor.
     case verifiedSessions = 193
@@ -73,6 +74,7 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     // Channels.
     case channelExtra = 34
     case channelImport = 123
+    case bookmarks = 57
     case messageState = 35
     case reaction = 36
     case thread = 37
@@ -131,6 +133,7 @@ package enum ItemKind: UInt16, Hashable, Sendable, CaseIterable {
     case hookDelivery = 9
     case filePiece = 10
     case fileText = 11
+    case channelChange = 12
     case surface = 162
 }
 

@@ -74,6 +74,8 @@ extension ShardMachine {
         case .revokeSession(let session, let user, let until):
             try self.revoke(session, user, until, &effects)
         case .setVerifiedSessions(let user, let sessions): self.setVerifiedSessions(sessions, of: user, &effects)
+        case .reportFiled(let user):
+            self.deliver(.report, nil, from: nil, text: "", at: self.clock, to: user, isLoud: false, &effects)
         case .provisioningStopped(let user):
             self.deliver(
                 .provisioningStopped, nil, from: nil, text: "", at: self.clock, to: user, isLoud: false, &effects)

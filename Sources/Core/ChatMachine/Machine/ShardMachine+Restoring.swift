@@ -184,6 +184,7 @@ extension ShardMachine {
         case .sessionDetail: return try self.restoreUserExtra(.sessionDetail, key, value)
         case .sessionLimits: self.sessionEnds.limits = try SessionLimits(encoded: value)
         case .sessionTerm: return try self.restoreSessionTerm(key, value)
+        case .lastActive: return try self.restoreLastActive(key, value)
         case .formerUsernames: return try self.restoreFormerUsernames(key, value)
         case .secondFactors: return try self.restoreSecondFactors(key, value)
         case .verifiedSessions: return try self.restoreVerifiedSessions(key, value)
@@ -201,6 +202,7 @@ extension ShardMachine {
         case .pushDevice: return try self.restoreDevice(key, value)
         case .pushClaim: return try self.restorePushClaim(key, value)
         case .channelExtra: return try self.restoreChannelExtra(.channelExtra, key, value)
+        case .bookmarks: return try self.restoreBookmarks(key, value)
         case .floor: return try self.restoreChannelExtra(.floor, key, value)
         case .messageState, .reaction, .thread, .follow:
             return try self.restoreMessageState(.ofMessage(kind), key, value)

@@ -53,6 +53,7 @@ package enum ItemAnswer: Hashable, Sendable {
     case drafts([Draft])
     case keyed
     case surface
+    case channelChanges
     case deliveries(before: Timestamp?, since: Timestamp?, HookDelivery.State?, limit: Int)
     case filePieces(FileRecord)
     case keptFiles(limit: Int)

@@ -152,7 +152,9 @@ extension ShardMachine {
 
     /// Push devices go with their sessions. No revocations are sent: the new keys reject all old tokens.
     private mutating func dropSessions(of user: UserID, _ effects: inout ApplyEffects) {
-        for session in self.users[user]?.sessions ?? [] { self.drop(user, session.id, &effects) }
+        // The backup may be of data version 4, which has no record of the last activity.
+        let notesUse = self.users[user]?.lastSessionUse != nil
+        for session in self.users[user]?.sessions ?? [] { self.drop(user, session.id, notesUse: notesUse, &effects) }
     }
 
     /// The old cluster may have sent an overdue message, so its author decides. A repeated reminder does no harm.

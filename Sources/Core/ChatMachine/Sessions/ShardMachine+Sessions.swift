@@ -27,6 +27,7 @@ extension ShardMachine {
         }
         self.users.values[index].sessions.insert(session, at: place)
         self.put(session, &effects)
+        if self.users.values[index].lastSessionUse == nil { self.noteUse(of: session, &effects) }
         self.scheduleEnd(of: session)
         self.endSuperfluous(of: session.user, keeping: session.id, &effects)
         return self.limited(session)
@@ -102,11 +103,14 @@ extension ShardMachine {
     }
 
     @discardableResult
-    mutating func drop(_ user: UserID, _ session: SessionID, _ effects: inout ApplyEffects) -> Bool {
+    mutating func drop(_ user: UserID, _ session: SessionID, notesUse: Bool = true, _ effects: inout ApplyEffects)
+        -> Bool
+    {
         guard let index = self.users.index(forKey: user) else { return false }
         let (place, isPresent) = self.users.values[index].sessions.place(of: session, by: \.id)
         guard isPresent else { return false }
-        self.users.values[index].sessions.remove(at: place)
+        let ended = self.users.values[index].sessions.remove(at: place)
+        if notesUse { self.noteUse(of: ended, &effects) }
         self.record(.delete(kind: .session, key: RecordKey.of(user, session)), &effects)
         self.dropDevices(of: user, &effects) { $0.session == session }
         self.forgetEnd(of: session, of: user, &effects)

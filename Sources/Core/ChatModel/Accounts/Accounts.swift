@@ -132,6 +132,7 @@ package struct WorkspaceSettings: Hashable, Sendable {
     /// The role of a new account, unless an invite or a provider names one.
     package var defaultRole = Role.member
     package var sessionLimits = SessionLimits.initial
+    package var icon: FileID?
 
     package init(
         name: String, registration: Registration, allowedOrigins: [String], retentionDays: UInt32?,

@@ -96,13 +96,17 @@ extension QuietHours: Wire {
 extension UserSettings: Wire {
     /// Set in the level's tag if the fields of data version 4 follow.
     private static let extendedFlag: UInt16 = 0x80
+    /// Set there if preferences follow the language.
+    private static let preferencesFlag: UInt16 = 0x40
 
     package func encode(into writer: inout ByteWriter) {
-        writer.write(tag: self.isExtended ? self.level.rawValue | Self.extendedFlag : self.level.rawValue)
+        let flags = (self.isExtended ? Self.extendedFlag : 0) | (self.hasPreferences ? Self.preferencesFlag : 0)
+        writer.write(tag: self.level.rawValue | flags)
         writer.write(self.overrides)
         writer.write(self.quiet)
         writer.write(self.theme)
         writer.write(self.language)
+        if self.hasPreferences { writer.write(self.preferences) }
         guard self.isExtended else { return }
         writer.write(keywords: self.keywords)
         writer.write(self.wantsPush)
@@ -111,10 +115,14 @@ extension UserSettings: Wire {
     package init(from reader: inout ByteReader) throws(WireError) {
         let first = try reader.readTag()
         self.init(
-            level: try NotifyLevel(tag: first & ~Self.extendedFlag),
+            level: try NotifyLevel(tag: first & ~(Self.extendedFlag | Self.preferencesFlag)),
             overrides: try reader.readArray(bytesEach: 18), quiet: try reader.readOptional(),
             theme: try reader.read(String.self, max: WireLimits.name),
             language: try reader.read(String.self, max: WireLimits.name))
+        if first & Self.preferencesFlag != 0 {
+            self.preferences = try reader.read()
+            guard self.hasPreferences else { throw .invalid("user settings") }
+        }
         guard first & Self.extendedFlag != 0 else { return }
         self.keywords = try reader.readKeywords()
         self.wantsPush = try reader.read()

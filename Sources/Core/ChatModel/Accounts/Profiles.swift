@@ -141,6 +141,7 @@ package struct UserSettings: Hashable, Sendable {
     package var wantsPush = true
     /// Whether unread notifications are also sent by mail.
     package var wantsMail = true
+    package var preferences = Preferences()
 
     package init(level: NotifyLevel, overrides: [ChannelOverride], quiet: QuietHours?, theme: String, language: String)
     {
@@ -224,6 +225,11 @@ extension UserSettings {
 
     /// True if a field of data version 4 differs from its default. Older nodes cannot decode such settings.
     package var isExtended: Bool { !self.keywords.isEmpty || !self.wantsPush || !self.wantsMail }
+    /// The same for data version 5.
+    package var hasPreferences: Bool { self.preferences != Preferences() }
+
+    /// Whether the commands of data versions 1 to 3 may carry them.
+    package var isBasic: Bool { !self.isExtended && !self.hasPreferences }
 
     /// Those of a person who has set nothing.
     package static let initial = UserSettings(level: .mentions, overrides: [], quiet: nil, theme: "", language: "")

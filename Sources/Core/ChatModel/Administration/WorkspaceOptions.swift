@@ -72,6 +72,7 @@ package enum WorkspaceOption: Hashable, Sendable {
     case defaultRole(Role)
     case sessionMaxAge(seconds: UInt32?)
     case providerSessionMaxAge(seconds: UInt32?)
+    case icon(FileID?)
 
     package static let defaultChannelsMax = 20
     /// Anybody may get the default role, so it is never one with power over others.
@@ -80,7 +81,7 @@ package enum WorkspaceOption: Hashable, Sendable {
     /// The first data version whose nodes can read this value.
     package var introducedIn: FeatureVersion {
         switch self {
-        case .passwordLogin(.adminsAndGuests), .defaultRole, .sessionMaxAge, .providerSessionMaxAge: .fifth
+        case .passwordLogin(.adminsAndGuests), .defaultRole, .sessionMaxAge, .providerSessionMaxAge, .icon: .fifth
         case .defaultChannels, .secondFactor, .pushText, .passwordLogin: .fourth
         }
     }
@@ -95,6 +96,7 @@ package enum WorkspaceOption: Hashable, Sendable {
         case .defaultRole: "default_role"
         case .sessionMaxAge: "session_max_age_seconds"
         case .providerSessionMaxAge: "provider_session_max_age_seconds"
+        case .icon: "icon_file_id"
         }
     }
 
@@ -107,6 +109,7 @@ package enum WorkspaceOption: Hashable, Sendable {
         case .passwordLogin(let policy): policy.name
         case .defaultRole(let role): role.name
         case .sessionMaxAge(let seconds), .providerSessionMaxAge(let seconds): seconds.map { "\($0)" } ?? "none"
+        case .icon(let file): file?.description ?? "none"
         }
     }
 
@@ -114,7 +117,7 @@ package enum WorkspaceOption: Hashable, Sendable {
         switch self {
         case .defaultChannels(let channels):
             channels.count <= Self.defaultChannelsMax && Set(channels).count == channels.count
-        case .secondFactor, .pushText, .passwordLogin: true
+        case .secondFactor, .pushText, .passwordLogin, .icon: true
         case .defaultRole(let role): Self.defaultRoles.contains(role)
         case .sessionMaxAge(let seconds), .providerSessionMaxAge(let seconds):
             seconds.map(SessionLimits.seconds.contains) ?? true
@@ -129,7 +132,7 @@ extension WorkspaceSettings {
             .defaultChannels(self.defaultChannels), .secondFactor(self.secondFactor), .pushText(self.pushText),
             .passwordLogin(self.passwordLogin),
             .defaultRole(self.defaultRole), .sessionMaxAge(seconds: self.sessionLimits.maxAgeSeconds),
-            .providerSessionMaxAge(seconds: self.sessionLimits.providerMaxAgeSeconds),
+            .providerSessionMaxAge(seconds: self.sessionLimits.providerMaxAgeSeconds), .icon(self.icon),
         ]
     }
 
@@ -149,6 +152,7 @@ extension WorkspaceSettings {
             case .defaultRole(let role): settings.defaultRole = role
             case .sessionMaxAge(let seconds): settings.sessionLimits.maxAgeSeconds = seconds
             case .providerSessionMaxAge(let seconds): settings.sessionLimits.providerMaxAgeSeconds = seconds
+            case .icon(let file): settings.icon = file
             }
         }
         return settings
@@ -160,6 +164,7 @@ extension WorkspaceOption: Wire {
         case defaultChannels = 1
         case secondFactor = 2
         case pushText = 3
+        case icon = 4
         case passwordLogin = 240
         case defaultRole = 127
         case sessionMaxAge = 128
@@ -178,6 +183,9 @@ extension WorkspaceOption: Wire {
         case .pushText(let policy):
             writer.write(Kind.pushText)
             writer.write(policy)
+        case .icon(let file):
+            writer.write(Kind.icon)
+            writer.write(file)
         case .passwordLogin(let policy):
             writer.write(Kind.passwordLogin)
             writer.write(policy)
@@ -198,6 +206,7 @@ extension WorkspaceOption: Wire {
         case .defaultChannels: self = .defaultChannels(try reader.readArray(bytesEach: 16))
         case .secondFactor: self = .secondFactor(try reader.read())
         case .pushText: self = .pushText(try reader.read())
+        case .icon: self = .icon(try reader.readOptional())
         case .passwordLogin: self = .passwordLogin(try reader.read())
         case .defaultRole: self = .defaultRole(try reader.read())
         case .sessionMaxAge: self = .sessionMaxAge(seconds: try reader.readAge())

@@ -146,6 +146,8 @@ package enum UserNotice: Hashable, Sendable {
     indirect case readUpdated(ReadState)
     /// An aside, as `readUpdated`.
     case threadReadUpdated(MessageID, seq: UInt64, unread: UInt32)
+    /// How far another member of a direct conversation has read. Since data version 5.
+    case seen(ChannelID, by: UserID, through: UInt64)
     /// For a bot.
     indirect case commandInvoked(CommandInvocation)
     /// For who asked.
@@ -184,6 +186,7 @@ extension UserNotice {
                 && invocation.text.fits(0...MessageContent.textBytesMax)
         case .commandAnswered(let answer):
             answer.id.fits(1...CommandInvocation.idBytesMax) && answer.text.fits(1...MessageContent.textBytesMax)
+        case .seen: true
         default: false
         }
     }

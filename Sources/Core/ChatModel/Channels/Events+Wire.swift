@@ -137,6 +137,7 @@ extension UserNotice: Wire {
         case userUpdated = 7
         case readUpdated = 8
         case threadReadUpdated = 9
+        case seen = 10
         case commandInvoked = 20
         case commandAnswered = 21
         case surfaceChanged = 161
@@ -182,6 +183,11 @@ extension UserNotice: Wire {
             writer.write(message)
             writer.writeVariable(seq)
             writer.write(unread)
+        case .seen(let channel, let user, let seq):
+            writer.write(Kind.seen)
+            writer.write(channel)
+            writer.write(user)
+            writer.writeVariable(seq)
         case .commandInvoked(let invocation):
             writer.write(Kind.commandInvoked)
             writer.write(invocation)
@@ -209,6 +215,7 @@ extension UserNotice: Wire {
         case .readUpdated: self = .readUpdated(try reader.read())
         case .threadReadUpdated:
             self = .threadReadUpdated(try reader.read(), seq: try reader.readVariable(), unread: try reader.read())
+        case .seen: self = .seen(try reader.read(), by: try reader.read(), through: try reader.readVariable())
         case .commandInvoked: self = .commandInvoked(try reader.read())
         case .commandAnswered: self = .commandAnswered(try reader.read())
         case .surfaceChanged: self = .surfaceChanged(frame: try reader.readBytes(max: Surface.bytesMax))

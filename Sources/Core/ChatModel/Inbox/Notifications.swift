@@ -16,6 +16,8 @@ package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
     case message = 7
     /// For administrators: the SCIM token has ended without their doing. Since data version 5.
     case provisioningStopped = 8
+    /// For moderators: a message was reported. It names neither the message nor anybody. Since data version 5.
+    case report = 9
 
     /// True for the kinds that a busy channel produces in bulk. They never push other unread entries out of an inbox.
     package var isBulk: Bool { self == .keyword || self == .message }
@@ -30,6 +32,7 @@ package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
         case .keyword: "keyword"
         case .message: "message"
         case .provisioningStopped: "provisioning_stopped"
+        case .report: "report"
         }
     }
 }

@@ -21,6 +21,7 @@ extension ShardEffect: Wire {
         case setVerifiedSessions = 192
         case setProviderSessions = 240
         case provisioningStopped = 241
+        case reportFiled = 19
         case listAccount = 3
         case setStanding = 4
         case setUsername = 127
@@ -76,6 +77,9 @@ extension ShardEffect: Wire {
         case .sessionLimitsChanged(let limits):
             writer.write(Kind.sessionLimitsChanged)
             writer.write(limits)
+        case .reportFiled(let user):
+            writer.write(Kind.reportFiled)
+            writer.write(user)
         case .provisioningStopped(let user):
             writer.write(Kind.provisioningStopped)
             writer.write(user)
@@ -215,6 +219,7 @@ extension ShardEffect: Wire {
         case .revokeSession: self = .revokeSession(try reader.read(), try reader.read(), until: try reader.read())
         case .setUsername: self = .setUsername(try reader.read(), try reader.read(String.self, max: WireLimits.name))
         case .sessionLimitsChanged: self = .sessionLimitsChanged(try reader.read())
+        case .reportFiled: self = .reportFiled(try reader.read())
         case .provisioningStopped: self = .provisioningStopped(try reader.read())
         case .setProviderSessions: self = .setProviderSessions(try reader.read(), try reader.readArray(bytesEach: 17))
         case .setVerifiedSessions:

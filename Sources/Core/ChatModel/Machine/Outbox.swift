@@ -56,6 +56,8 @@ package enum ShardEffect: Hashable, Sendable {
     case shardRecreated(ShardID, GroupIncarnation)
     indirect case audit(AuditNote)
     indirect case fileFlag(FlagRecord)
+    /// Tells a moderator that a message was reported. Since data version 5.
+    case reportFiled(UserID)
     indirect case postScheduled(ScheduledMessage, by: Principal)
     indirect case scheduledFailed(UserID, ScheduledMessage, Refusal)
     indirect case setNameListed(UniqueName, NameOwner, isListed: Bool)

@@ -6,6 +6,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import RouteKit
 import UseCases
 
@@ -16,6 +17,11 @@ struct FlagQueueRoutes: Sendable {
     var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/admin/flags", .moderator(.account), doc: .listFlags) { try await self.listFlags($0) },
+            RestRoute(.get, "/v1/admin/flags/count", .moderator(.account), doc: .countFlags) { call in
+                let query = ListFlags(isOpen: true, after: nil, limit: UInt32(ShardMachine.pageMax), by: try call.actor)
+                let messages = Set(try await self.actions.answer(query, call.consistency).map(\.message))
+                return .json(.ok, JSONWriter.object { $0.field("open", messages.count) })
+            },
             RestRoute(.post, "/v1/admin/flags/:id/resolve", .moderator(.account), doc: .resolveFlag) {
                 try await self.resolveFlag($0)
             },
@@ -35,7 +41,9 @@ struct FlagQueueRoutes: Sendable {
         let query = ListFlags(isOpen: state == "open", after: after, limit: limit, by: actor)
         let flags = try await self.actions.answer(query, call.consistency)
         let next = flags.count == Int(limit) ? flags.last?.id.description : nil
-        return .json { writer in page.write(flags, next: next, to: &writer) { $0.flag($1) } }
+        return await .json(texts: flags.count * FormLimits.excerptBytesMax) { writer in
+            page.write(flags, next: next, to: &writer) { $0.flag($1) }
+        }
     }
 
     private func resolveFlag(_ call: RestCall) async throws -> RestAnswer {

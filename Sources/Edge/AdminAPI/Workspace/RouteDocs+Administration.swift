@@ -63,6 +63,10 @@ extension RouteDoc {
         refusals: [.conflict],
         details: .init(subject: "user"))
 
+    static let getVersion = RouteDoc(
+        "getVersion", .administration, "Get the release that this node runs.",
+        answers: [.ok(.object([.init("version", .text)]))])
+
     static let getWorkspaceSettings = RouteDoc(
         "getWorkspaceSettings", .administration, "Get the workspace settings.", [.consistency],
         answers: [.ok(.ref(.workspaceSettings))])
@@ -86,6 +90,8 @@ extension RouteDoc {
             .optional("default_role", .defaultRole),
             .optional("session_max_age_seconds", .nullable(.sessionAgeSeconds)),
             .optional("provider_session_max_age_seconds", .nullable(.sessionAgeSeconds)),
+            .optional(
+                "icon_file_id", .described(.id(FileID.self), "An image that you uploaded with `purpose: \"emoji\"`.")),
         ]),
         answers: [.ok(.ref(.workspaceSettings), "The updated settings.")], refusals: [.unsupportedVersion])
 
@@ -96,7 +102,7 @@ extension RouteDoc {
             .query("action", .text(bytesMax: FormLimits.nameBytesMax), "Only actions that start with this prefix."),
             .query("target", .text(bytesMax: FormLimits.auditTargetBytesMax), "Only actions on this target."),
             .query("since", .time, "Only entries at or after this time."),
-            .query("until", .time, "Only entries before this time."),
+            .query("until", .time, "Only entries at or before this time."),
         ] + Parameter.page,
         answers: [.ok(.list(.auditEntry))])
 
@@ -105,6 +111,10 @@ extension RouteDoc {
         [.query("state", .choice(["open", "resolved"]), "Only reports in this state. Default: `open`.")]
             + Parameter.page,
         answers: [.ok(.list(.flag))])
+
+    static let countFlags = RouteDoc(
+        "countFlags", .administration, "Count the messages that have an open report.", [.consistency],
+        answers: [.ok(.object([.init("open", .described(.count, "At most \(ShardMachine.pageMax)."))]))])
 
     static let resolveFlag = RouteDoc(
         "resolveFlag", .administration, "Resolve a report. The first resolution is final.",

@@ -5,15 +5,20 @@ import ClientProtocol
 import ClusterModel
 import HTTPTypes
 import Hummingbird
+import JSON
 import RouteKit
 import UseCases
 
 /// What administrators set for all.
 struct WorkspaceRoutes: Sendable {
     let actions: ChatActions
+    let version: String
 
     var routes: [RestRoute] {
         [
+            RestRoute(.get, "/v1/admin/version", .admin(.account), doc: .getVersion) { _ in
+                .json(.ok, JSONWriter.object { $0.field("version", self.version) })
+            },
             RestRoute(.get, "/v1/admin/settings", .admin(.account), doc: .getWorkspaceSettings) { call in
                 let settings = try await self.actions.answer(GetWorkspace(), call.consistency)
                 return .json { $0.workspace(settings) }

@@ -21,6 +21,9 @@ struct HookRoutes: Sendable {
                 try await self.createHook($0)
             },
             RestRoute(.get, path, .bearer([.read, .manage]), doc: .listHooks) { try await self.listHooks($0) },
+            RestRoute(.get, "/v1/admin/webhooks/incoming", .admin(.account), doc: .listHookTable) {
+                try await self.listAllHooks($0)
+            },
             RestRoute(.post, "\(path)/:id/rotate", .bearer(HookRecord.scopes), keying: .byCommand, doc: .rotateHook) {
                 call in
                 try await self.rotateHook(call)
@@ -88,16 +91,41 @@ struct HookRoutes: Sendable {
         return .onePage { writer in
             for (hook, lostRight) in hooks {
                 writer.beginObject()
-                writer.field("id", HookPlace(channel, hook.id).description)
-                writer.field("channel_id", channel)
-                writer.field("name", hook.name)
-                writer.field("enabled", lostRight == nil)
-                writer.field("disabled_reason", lostRight?.reason)
-                writer.field("created_by", hook.createdBy)
-                writer.field("created_at", hook.createdAt)
+                writer.hookFields(hook, in: channel, lostRight)
                 writer.endObject()
             }
         }
+    }
+
+    /// Each row can take a query for its creator's rights.
+    static let tableLimitMax: UInt64 = 200
+
+    private func listAllHooks(_ call: RestCall) async throws -> RestAnswer {
+        let actor = try call.actor
+        let request = try TableRequest("hooks", call, self.actions, limitMax: Self.tableLimitMax)
+        let table = try await self.actions.table(request.range, call.consistency) {
+            ListHookTable($0, request.range, viewer: actor)
+        }
+        let lostRights = try await self.actions.lostRights(of: table.page.rows)
+        let counts = [(name: "hidden", count: table.page.hiddenCount)]
+        return await request.response(table, total: table.page.visibleCount, counts: counts) { writer, row in
+            writer.beginObject()
+            writer.hookFields(row.hook, in: row.channel.id, lostRights[row.hook.id])
+            writer.field("channel_name", row.channel.name)
+            writer.endObject()
+        }
+    }
+}
+
+extension JSONWriter {
+    fileprivate mutating func hookFields(_ hook: HookRecord, in channel: ChannelID, _ lostRight: LostRight?) {
+        self.field("id", HookPlace(channel, hook.id).description)
+        self.field("channel_id", channel)
+        self.field("name", hook.name)
+        self.field("enabled", lostRight == nil)
+        self.field("disabled_reason", lostRight?.reason)
+        self.field("created_by", hook.createdBy)
+        self.field("created_at", hook.createdAt)
     }
 }
 

@@ -11,6 +11,12 @@ extension RouteDoc {
     private static let hookFields: [Schema.Field] = [
         .init("id", .text), .init("channel_id", .id(ChannelID.self)), .init("name", .text),
     ]
+    private static let listedHookFields: [Schema.Field] =
+        hookFields + [
+            .init("enabled", .bool), .init("disabled_reason", .nullable(.text)),
+            .init("created_by", .described(.id(UserID.self), "The account whose rights the webhook uses.")),
+            .init("created_at", .time),
+        ]
     private static let newHook = Schema.object(
         hookFields + [
             .init("token", .described(.text, "Shown only once.")),
@@ -32,27 +38,24 @@ extension RouteDoc {
         "listHooks", .webhooks, "List a channel's incoming webhooks. Allowed for the channel's owners.",
         [.required("channel_id", .id(ChannelID.self), "The channel."), .consistency],
         answers: [
-            .ok(
-                .object([
-                    .init(
-                        "items",
-                        .array(
-                            .object(
-                                hookFields + [
-                                    .init("enabled", .bool), .init("disabled_reason", .nullable(.text)),
-                                    .init(
-                                        "created_by",
-                                        .described(.id(UserID.self), "The account whose rights the webhook uses.")),
-                                    .init("created_at", .time),
-                                ]))),
-                    .init("next_cursor", .nullable(.text)),
-                ]))
+            .ok(.object([.init("items", .array(.object(listedHookFields))), .init("next_cursor", .nullable(.text))]))
         ],
         refusals: [.notFound, .forbidden],
         details: .init(
             subject: "channel",
             forbidden: "Only the channel's owners and moderators can manage its incoming webhooks. Direct "
                 + "conversations cannot have any."))
+
+    static let listHookTable = RouteDoc(
+        "listHookTable", .administration,
+        "List the incoming webhooks of the public channels and of your private ones, by name.",
+        TableRequest.parameters(limitMax: HookRoutes.tableLimitMax),
+        answers: [
+            .ok(
+                TableRequest.schema(
+                    .object(listedHookFields + [.init("channel_name", .text)]), counts: ["hidden"],
+                    about: "`hidden` counts the webhooks of private channels that you are not in."))
+        ], refusals: [.unsupportedVersion])
 
     static let rotateHook = RouteDoc(
         "rotateHook", .webhooks, "Issue a new token for an incoming webhook and revoke the old one.", [hook],

@@ -32,6 +32,7 @@ extension RouteDoc {
                         "setup_code_required",
                         .described(.bool, "True if the first account needs `setup_code`.")),
                     .init("workspace_name", .described(.text, "Empty until an administrator has set it.")),
+                    .init("workspace_icon_url", .nullable(.text(pattern: "^/media/"))),
                 ]))
         ],
         refusals: [.notReady])

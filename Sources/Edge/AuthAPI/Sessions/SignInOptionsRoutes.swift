@@ -41,6 +41,7 @@ struct SignInOptionsRoutes: Sendable {
             writer.field("first_account", directory.accounts.count == 0)
             writer.field("setup_code_required", SetupCode(requiredIn: directory) != nil)
             writer.field("workspace_name", directory.workspace.name)
+            writer.field("workspace_icon_url", directory.workspace.iconPath)
             writer.endObject()
         }
         if try call.flag("cookie") {

@@ -39,8 +39,8 @@ struct NotificationRoutes: Sendable {
         var kind: NotificationKind?
         if let name = call.query["type"] {
             kind = NotificationKind(name: name)
-            // A node of the previous release could not read the newest kind in a query.
-            if kind == .provisioningStopped, !self.actions.hasFifthVersion { kind = nil }
+            // A node of the previous release could not read the newest kinds in a query.
+            if kind == .provisioningStopped || kind == .report, !self.actions.hasFifthVersion { kind = nil }
             if kind == nil {
                 throw Problem([FieldError(field: "type", .notAllowedValue("is not a notification type"))])
             }

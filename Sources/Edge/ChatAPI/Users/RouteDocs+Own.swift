@@ -11,13 +11,14 @@ extension RouteDoc {
 
     static let putSettings = RouteDoc(
         "putSettings", .own, "Replace your settings. Omitted fields are reset to their defaults.",
-        body: .json(Self.settingsFields(isPatch: false)), answers: [.ok(.ref(.settings), "The updated settings.")])
+        body: .json(Self.settingsFields(isPatch: false)), answers: [.ok(.ref(.settings), "The updated settings.")],
+        refusals: [.unsupportedVersion])
 
     static let changeSettings = RouteDoc(
         "changeSettings", .own,
         "Update your settings with a JSON Merge Patch (RFC 7396). Omitted fields are unchanged; null removes a value.",
         body: .json(Self.settingsFields(isPatch: true)), answers: [.ok(.ref(.settings), "The updated settings.")],
-        refusals: [.conflict])
+        refusals: [.conflict, .unsupportedVersion])
 
     /// - Parameter isPatch: whether they are merged into what there is: then every value may be left out or removed.
     private static func settingsFields(isPatch: Bool) -> [Schema.Field] {
@@ -53,6 +54,7 @@ extension RouteDoc {
         ]
         return [
             .optional("notifications", .object(notifications)),
+            .optional("preferences", .object(Component.preferenceFields.map { .optional($0.name, $0.schema) })),
             .optional("theme", Self.token),
             .optional("language", Self.token),
         ]

@@ -35,7 +35,9 @@ struct UserRoutes: Sendable {
         let factors =
             view == .full ? try await self.actions.chat.secondFactors(of: id, consistency: call.consistency) : nil
         return .json {
-            $0.user(user, profile, bot: self.actions.bot(id), hasSecondFactor: factors?.isEnrolled, view: view)
+            $0.user(
+                user, profile, bot: self.actions.bot(id), hasSecondFactor: factors?.isEnrolled,
+                hasNamesake: self.actions.hasNamesake(id, viewer: viewer), view: view)
         }
     }
 

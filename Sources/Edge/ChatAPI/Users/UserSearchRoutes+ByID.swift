@@ -25,6 +25,7 @@ extension UserSearchRoutes {
                 writer.user(
                     person.user, person.profile, bot: self.actions.bot(person.user.id),
                     hasSecondFactor: self.actions.hasSecondFactor(person.user.id),
+                    hasNamesake: self.actions.hasNamesake(person.user.id, viewer: actor),
                     view: UserView(of: person.user.id, by: actor))
             }
         }

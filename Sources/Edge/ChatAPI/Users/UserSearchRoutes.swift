@@ -47,6 +47,7 @@ struct UserSearchRoutes: Sendable {
                 $0.user(
                     $1.user, $1.profile, bot: self.actions.bot($1.user.id),
                     hasSecondFactor: self.actions.hasSecondFactor($1.user.id),
+                    hasNamesake: self.actions.hasNamesake($1.user.id, viewer: actor),
                     view: UserView(of: $1.user.id, by: actor))
             }
         }

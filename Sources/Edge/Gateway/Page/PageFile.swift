@@ -19,6 +19,7 @@ struct PageFile: Sendable {
     private static let contentTypes = [
         "html": "text/html; charset=utf-8", "js": "text/javascript; charset=utf-8", "css": "text/css; charset=utf-8",
         "svg": "image/svg+xml", "png": "image/png", "webmanifest": "application/manifest+json",
+        "md": "text/plain; charset=utf-8",
     ]
 
     /// - Returns: nil if files with such a name are not served.

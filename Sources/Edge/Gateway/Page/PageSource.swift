@@ -101,7 +101,7 @@ struct FolderPage: PageFiles {
     }
 
     func file(_ name: String) -> PageFile? {
-        if BuiltInPage.isVendored(name) { return BuiltInPage.shared.file(name) }
+        if BuiltInPage.isVendored(name) || name.hasPrefix("manual/") { return BuiltInPage.shared.file(name) }
         // No name leads out of the folder or to hidden files.
         guard !name.split(separator: "/", omittingEmptySubsequences: false).contains(where: { $0.first ?? "." == "." })
         else { return nil }

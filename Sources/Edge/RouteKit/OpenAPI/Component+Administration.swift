@@ -33,6 +33,8 @@ extension Component {
         .init("default_role", .defaultRole),
         .init("session_max_age_seconds", .nullable(.sessionAgeSeconds)),
         .init("provider_session_max_age_seconds", .nullable(.sessionAgeSeconds)),
+        .init("icon_file_id", .nullable(.id(FileID.self))),
+        .init("icon_url", .nullable(.text(pattern: "^/media/"))),
     ])
 
     static let auditEntrySchema = Schema.object([
@@ -51,6 +53,7 @@ extension Component {
         .init("message_id", .messageID),
         .init("reason", .text),
         .init("excerpt", .text),
+        .init("parsed", .described(.ref(.parsedText), "The formatting of `excerpt`.")),
         .init("user_id", .described(.id(UserID.self), "The author of the message.")),
         .init("reporter_id", .id(UserID.self)),
         .init("created_at", .time),

@@ -18,9 +18,17 @@ extension Component {
                 .init("push", .described(.bool, "Whether notifications are sent to your push devices.")),
                 .init("mail", .described(.bool, "Whether unread notifications are sent by mail.")),
             ])),
+        .init("preferences", .object(Self.preferenceFields.map { .init($0.name, $0.schema) })),
         .init("theme", .text),
         .init("language", .text),
     ])
+
+    package static let preferenceFields: [(name: String, schema: Schema)] = [
+        ("clock", .described(.choice(Preferences.Clock.allCases.map(\.name)), "Default: `auto`, by the language.")),
+        ("enter", .described(.choice(Preferences.Enter.allCases.map(\.name)), "What Enter does. Default: `send`.")),
+        ("density", .described(.choice(Preferences.Density.allCases.map(\.name)), "Default: `comfortable`.")),
+        ("seen", .described(.bool, "Share read markers of direct conversations with others who do. Default: false.")),
+    ]
 
     private static let quietHoursFields: [Schema.Field] = [
         .init("from", .minuteOfDay),

@@ -40,6 +40,9 @@ extension Component {
         .init("id", .id(UserID.self)),
         .init("username", TextRule.username.schema),
         .init("display_name", .text),
+        .sometimes(
+            "has_namesake",
+            .described(.bool, "Whether another active user has this display name. Only in reads, and not for guests.")),
         .sometimes("email", .nullable(.described(.text, "Visible only to the user and to administrators."))),
         .sometimes("email_verified", .described(.bool, "Visible only to the user and to administrators.")),
         .sometimes(

@@ -34,7 +34,9 @@ extension Features {
             .apps(
                 dispatcher, storage: storage, posts: service.posts, webhooks: service, apps: self.apps,
                 socketMode: self.apps.socketMode, version: RoostVersion.text),
-            .admin(dispatcher, storage: storage, signOn: self.signOn, mail: mail, scim: self.scim, backups: service),
+            .admin(
+                dispatcher, storage: storage, signOn: self.signOn, mail: mail, scim: self.scim, backups: service,
+                version: RoostVersion.text),
         ])
     }
 

@@ -62,7 +62,7 @@ final class RestNode: Sendable {
             .chat(dispatcher, push: nil, links: nil),
             .files(dispatcher, storage: storage),
             .apps(dispatcher, storage: storage, posts: nil, webhooks: nil, apps: nil, socketMode: nil, version: "test"),
-            .admin(dispatcher, storage: storage, signOn: signOn, mail: mail, scim: nil, backups: nil),
+            .admin(dispatcher, storage: storage, signOn: signOn, mail: mail, scim: nil, backups: nil, version: "test"),
         ])
         let metrics = Metrics()
         self.routes = NodeRoutes(actions: actions, authenticator: self.authenticator, metrics: metrics)

@@ -1,95 +1,171 @@
-// Everybody who has an account, with role and access.
+// The table of people, with role, activity and access.
 
-import { me, people } from "../../state/people.js"
-import { post, put } from "../../state/rest.js"
+import { me, nameOf, people } from "../../state/people.js"
+import { get, post, put } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
+import { numeral } from "../../phrases.js"
 import { attempt } from "../messages/actions.js"
 import { avatar } from "../people/avatar.js"
 import { confirm } from "../widgets/confirm.js"
-import { element, iconButton, named } from "../widgets/element.js"
-import { resetFactorButton } from "../factors/reset.js"
+import { element, named } from "../widgets/element.js"
+import { askToResetFactor } from "../factors/reset.js"
+import { filterPills } from "../widgets/filters.js"
 import { field } from "../widgets/form.js"
 import { icon } from "../widgets/icons.js"
 import { askToResetPassword } from "../settings/password.js"
+import { go } from "../shell/route.js"
 import { signed } from "../people/signed.js"
 import { openAccountDialog } from "./account-dialog.js"
+import { exportButton } from "./export.js"
+import { openInviteDialog } from "./invite-dialog.js"
 import { roles } from "./roles.js"
 import { select } from "./select.js"
-import { pagedList } from "./paged-list.js"
+import { dataTable, isTooNew, nothingMatches, queryOf, subject, timeCell } from "./table.js"
 
-export function peoplePart() {
-  const list = pagedList("/v1/users", {
-    query: { deactivated: true },
-    row: (person) => {
-      people.learn(person)
-      return row(person, () => list.reload())
+const texts = phrases.adminPages
+const statuses = ["active", "inactive", "never_signed_in", "deactivated"]
+
+export function peoplePart(filters, keep) {
+  const table = dataTable({
+    label: phrases.people,
+    columns,
+    filters,
+    keep,
+    async read(limit, cursor) {
+      const page = await readPeople(filters, limit, cursor)
+      for (const { user } of page.items) people.learn(user)
+      return page
     },
-    empty: phrases.nobodyFound,
+    onpage: showCounts,
+    menu: {
+      key: ({ user }) => user.id,
+      name: ({ user }) => `@${user.username}`,
+      items: ({ user }) => menuOf(user, table.reload),
+    },
+    empty: () => nothingMatches("people"),
   })
-  const look = ({ target }) => list.reload({ deactivated: true, ...(target.value && { query: target.value }) })
-  const search = element("input", {
-    type: "search",
-    "aria-label": phrases.findPeople,
-    placeholder: phrases.findPeople,
-    oninput: look,
-  })
-  return element("div", {}, element("label.search-field", {}, icon("search"), search), list)
+  const options = (counts) => statuses.map((value) => ({ value, text: texts.statuses[value], count: counts?.[value] }))
+  const pills = filterPills(texts.status, options(), filters.status ?? "active", (status) => table.change({ status }))
+  const onchange = () => table.change({ role: role.value })
+  const role = select({ "": texts.allRoles, ...roles }, filters.role, { "aria-label": texts.role, onchange })
+  const caution = element("p.caution", { hidden: true }, texts.afterUpgrade)
+
+  function showCounts({ counts }) {
+    pills.hidden = role.hidden = !counts
+    caution.hidden = Boolean(counts)
+    if (!counts) return
+    pills.update(options(counts))
+    for (const option of role.options) {
+      if (option.value) option.textContent = `${roles[option.value]} (${numeral(counts[option.value])})`
+    }
+  }
+
+  const tools = element("div.table-tools", {}, table.searchField(texts.searchPeople), role, pills)
+  const reader = (chosen = { ...filters }) => (cursor) => readPeople(chosen, 1000, cursor)
+  const invite = element("button.primary", { type: "button", onclick: () => openInviteDialog() }, phrases.invitePeople)
+  const actions = [exportButton("people", exported, reader), invite]
+  return Object.assign(element("div", {}, caution, tools, table.element), { actions })
 }
 
-function row(person, reload) {
-  const { id, username, is_bot, deactivated_at } = person
-  let { role } = person
-  const isMe = id === me.id
-  const setRole = async ({ target }) => {
-    const isChanged = await confirm({
-      title: phrases.changeRoleOf(person.display_name, roles[target.value]),
-      text: phrases.roleHints[target.value],
-      verb: phrases.changeRole,
-      act: () => put(`/v1/admin/users/${id}/role`, { role: target.value }),
-    })
-    if (isChanged) role = target.value
-    else target.value = role
-  }
-  const readmit = async () => {
-    if ((await attempt(post(`/v1/admin/users/${id}/reactivate`))) !== undefined) reload()
-  }
-  const handle = element("span", {}, named(`@${username}`))
-  const edit = () =>
-    openAccountDialog(person, (changed) => {
-      people.learn(person = changed)
-      handle.replaceChildren(named(`@${changed.username}`))
-    })
-  return element(
-    deactivated_at ? "li.gone" : "li",
-    {},
-    avatar(id),
-    element(
-      "div.what",
-      {},
-      element("strong", {}, signed(person)),
-      element("p.quiet", {}, handle, deactivated_at && ` · ${phrases.deactivated}`),
-    ),
-    !deactivated_at && !isMe && resetFactorButton(person),
-    !deactivated_at && !is_bot &&
-      select(roles, role, { "aria-label": phrases.roleOf(username), disabled: isMe, onchange: setRole }),
-    !deactivated_at && !isMe && !is_bot &&
-      element(
-        "button.secondary",
-        { type: "button", onclick: () => askToResetPassword(person) },
-        phrases.askForNewPassword,
+/** Until the upgrade is finalized there is only the plain list, without activity or counts. */
+const readPeople = (filters, limit, cursor) =>
+  get("/v1/admin/users", queryOf(filters, limit, cursor)).catch(async (problem) => {
+    if (!isTooNew(problem)) throw problem
+    const page = await get(
+      "/v1/users",
+      queryOf({ query: filters.query, deactivated: true }, Math.min(limit, 200), cursor),
+    )
+    return { ...page, items: page.items.filter(({ is_bot }) => !is_bot).map((user) => ({ user })) }
+  })
+
+const columns = [
+  {
+    title: phrases.name,
+    sort: "name",
+    cell: ({ user }) =>
+      subject(
+        avatar(user.id),
+        element("a", { href: `#/people/${user.id}` }, signed(user, { showsUsername: true })),
+        [named(`@${user.username}`), element("span.instead", {}, ` · ${roles[user.role]}`)],
       ),
-    deactivated_at &&
-      element("button.secondary", { type: "button", onclick: () => askToErase(person, reload) }, phrases.askToErase),
-    deactivated_at
-      ? element("button.secondary", { type: "button", onclick: readmit }, phrases.reactivate)
-      : !isMe && element(
-        "button.secondary",
-        { type: "button", onclick: () => askToDeactivate(person, reload) },
-        phrases.askToDeactivate,
-      ),
-    iconButton("pencil", phrases.accountAdmin.accountOf(`@${username}`), edit, { class: "icon-button edit-account" }),
-  )
+  },
+  {
+    title: texts.email,
+    kind: "detail broad",
+    cell: ({ user }) => (user.email ? element("bdi", { title: user.email }, user.email) : "–"),
+  },
+  {
+    title: texts.role,
+    kind: "detail",
+    cell: ({ user }) => [
+      roles[user.role],
+      user.second_factor &&
+      element("span.has-factor", { role: "img", "aria-label": texts.hasFactor, title: texts.hasFactor }, icon("lock")),
+    ],
+  },
+  {
+    title: texts.lastActive,
+    sort: "last_active",
+    isHighestFirst: true,
+    cell: ({ last_active_at }) => timeCell(last_active_at, last_active_at === null ? texts.never : "–"),
+  },
+  {
+    title: texts.joined,
+    kind: "minor",
+    sort: "created",
+    isHighestFirst: true,
+    cell: ({ user }) => timeCell(user.created_at),
+  },
+]
+
+const fields = [
+  "id",
+  "username",
+  "display_name",
+  "email",
+  "title",
+  "role",
+  "second_factor",
+  "created_at",
+  "deactivated_at",
+]
+const exported = {
+  ...Object.fromEntries(fields.map((name) => [name, ({ user }) => user[name]])),
+  last_active_at: ({ last_active_at }) => last_active_at,
 }
+
+function menuOf(person, reload) {
+  const { id, deactivated_at, second_factor } = person
+  const isOther = id !== me.id && !deactivated_at
+  const roleItem = ([role, text]) => ({
+    text,
+    isChosen: role === person.role,
+    act: () => role !== person.role && askToSetRole(person, role, reload),
+  })
+  const readmit = () => attempt(post(`/v1/admin/users/${id}/reactivate`).then(reload))
+  return [
+    isOther && { text: phrases.changeRole, icon: "people", items: Object.entries(roles).map(roleItem) },
+    { text: texts.editAccount, icon: "pencil", act: () => openAccountDialog(person, reload) },
+    { text: texts.showInAuditLog, icon: "bullets", act: () => go(`admin/audit?target=${id}`) },
+    "-",
+    isOther && { text: phrases.askForNewPassword, icon: "reload", act: () => askToResetPassword(person) },
+    isOther && second_factor &&
+    { text: phrases.askToResetFactor, icon: "lock", act: () => askToResetFactor(person, reload) },
+    "-",
+    isOther &&
+    { text: phrases.askToDeactivate, icon: "leave", isGrave: true, act: () => askToDeactivate(person, reload) },
+    deactivated_at && { text: phrases.reactivate, icon: "personAdd", act: readmit },
+    deactivated_at && { text: phrases.askToErase, icon: "trash", isGrave: true, act: () => askToErase(person, reload) },
+  ]
+}
+
+const askToSetRole = (person, role, reload) =>
+  confirm({
+    title: phrases.changeRoleOf(nameOf(person), roles[role]),
+    text: phrases.roleHints[role],
+    verb: phrases.changeRole,
+    act: () => put(`/v1/admin/users/${person.id}/role`, { role }).then(reload),
+  })
 
 const policies = {
   "": phrases.asSettings,

@@ -1,67 +1,135 @@
-// What administrators and moderators see: one part at a time, named in the address (`#/admin/invites`).
+// What administrators and moderators see: one part at a time, named in the address with its filters
+// (`#/admin/people?role=guest`).
 
+import { watch } from "../../state/changes.js"
 import { me } from "../../state/people.js"
+import { openReports } from "../../state/reports.js"
 import { phrases } from "../../all-phrases.js"
+import { numeral } from "../../phrases.js"
 import { backButton } from "../shell/back-button.js"
 import { emojiSection } from "../emoji/custom-emoji.js"
 import { element } from "../widgets/element.js"
-import { hasOutgoing, outgoingSection } from "../hooks/outgoing.js"
-import { route } from "../shell/route.js"
-import { auditPart } from "./audit.js"
+import { icon } from "../widgets/icons.js"
+import { openMenu } from "../widgets/popover.js"
+import { go, replaceWith, route } from "../shell/route.js"
+import { auditPart } from "./audit-table.js"
+import { backupPart } from "./backup.js"
+import { channelsPart } from "./channels.js"
 import { clusterPart } from "./cluster.js"
+import { integrationsPart } from "./integrations.js"
 import { invitesPart } from "./invites.js"
 import { mailPart } from "./mail.js"
+import { manualPart } from "./manual.js"
+import { overviewPart } from "./overview.js"
 import { peoplePart } from "./accounts.js"
 import { reportsPart } from "./reports.js"
 import { signOnPart } from "./sign-on.js"
 import { workspacePart } from "./workspace.js"
 
+const texts = phrases.adminPages
+
+/**
+ * `make` gets the address's filters and a function that changes them. It returns an element, whose `actions` go into the
+ * header. A part without a `group` is not in the navigation.
+ */
 const parts = {
-  people: { title: phrases.people, make: peoplePart },
-  invites: { title: phrases.invites, make: invitesPart },
-  reports: { title: phrases.reports, make: reportsPart, isForModerators: true },
-  settings: { title: phrases.settings, make: workspacePart },
-  "sign-on": { title: phrases.signOnAdmin.title, make: signOnPart },
-  mail: { title: phrases.mail.title, make: mailPart },
-  emoji: { title: phrases.emoji, make: emojiSection, isForModerators: true },
-  webhooks: { title: phrases.webhooks, make: () => outgoingSection(null), isThere: hasOutgoing },
-  audit: { title: phrases.auditLog, make: auditPart },
-  cluster: { title: phrases.cluster, make: clusterPart },
+  overview: { group: "", icon: "home", title: texts.overview, make: overviewPart, width: "wide" },
+  people: { group: "manage", icon: "people", title: phrases.people, make: peoplePart, width: "full" },
+  invites: { group: "manage", icon: "personAdd", title: phrases.invites, make: invitesPart },
+  channels: { group: "manage", icon: "hash", title: phrases.channels, make: channelsPart, width: "full" },
+  integrations: { group: "manage", icon: "bolt", title: texts.integrations, make: integrationsPart, width: "full" },
+  emoji: { group: "manage", icon: "smile", title: phrases.emoji, make: emojiSection, isForModerators: true },
+  reports: { group: "security", icon: "flag", title: phrases.reports, make: reportsPart, isForModerators: true },
+  "sign-on": { group: "security", icon: "lock", title: phrases.signOnAdmin.title, make: signOnPart },
+  audit: { group: "security", icon: "bullets", title: phrases.auditLog, make: auditPart, width: "full" },
+  settings: { group: "system", icon: "sliders", title: phrases.settings, make: workspacePart },
+  mail: { group: "system", icon: "mail", title: phrases.mail.title, make: mailPart },
+  backup: { group: "system", icon: "archive", title: texts.backup, make: backupPart },
+  cluster: { group: "system", icon: "server", title: phrases.cluster, make: clusterPart, width: "wide" },
+  manual: { title: texts.manual, make: manualPart },
 }
 
-const isAllowed = (part) => me.role === "admin" || (me.role === "moderator" && part?.isForModerators)
+/** The addresses of earlier releases. */
+const formerNames = { webhooks: "integrations" }
+
+const isAllowed = (part) => me.role === "admin" || (me.role === "moderator" && part.isForModerators)
 
 /** Nothing for those who have no business here. */
 export function adminPage() {
-  const part = parts[route.part]
+  const asked = route.part
+  const name = asked ? formerNames[asked] ?? asked : me.role === "admin" ? "overview" : "reports"
+  const part = Object.hasOwn(parts, name) && parts[name]
   if (!part || !isAllowed(part)) return null
-  const links = Object.entries(parts).filter(([, each]) => isAllowed(each)).map(([name, { title, isThere }]) => {
-    const isHere = name === route.part
-    const link = element(
-      "a",
-      { href: `#/admin/${name}`, "aria-current": isHere && "page", hidden: Boolean(isThere) },
-      title,
-    )
-    isThere?.().then((found) => (link.hidden = !found))
-    // A phone has no room for all of them.
-    if (isHere) requestAnimationFrame(() => link.scrollIntoView({ block: "nearest", inline: "center" }))
-    return link
-  })
-  return element(
+  const listed = Object.entries(parts).filter(([, each]) => "group" in each && isAllowed(each))
+  const groups = Map.groupBy(listed, ([, { group }]) => group)
+  const actions = element("div.admin-actions")
+  // Some parts have nothing else to focus, and keys must be able to scroll them.
+  const column = element("div.column", { "data-width": part.width, tabindex: 0 })
+  const made = element(
     "main.plain.admin",
     { "aria-label": phrases.administration },
-    element(
-      "header.head",
-      {},
-      backButton(),
-      element("h1", {}, phrases.administration),
-    ),
-    element("nav.tabs", { "aria-label": phrases.administration }, links),
-    // The audit log has nothing else to focus, and keys must be able to scroll it.
-    element(
-      route.part === "cluster" ? "div.column.wide" : "div.column",
-      route.part === "audit" ? { tabindex: 0 } : {},
-      part.make(),
-    ),
+    element("header.head", {}, backButton(), heading(groups, name), actions),
+    element("div.admin-body", {}, navigation(groups, name), column),
   )
+
+  let shown = null
+  function keep(filters) {
+    shown = String(new URLSearchParams(Object.entries(filters).filter(([, value]) => value)))
+    replaceWith(`admin/${asked ?? name}${shown && `?${shown}`}`)
+  }
+  // A link can lead to the same part with other filters.
+  watch(route, made, () => {
+    const wanted = String(new URLSearchParams(route.query))
+    if (route.page !== "admin" || route.part !== asked || wanted === shown) return
+    shown = wanted
+    const content = part.make({ ...route.query }, keep)
+    column.replaceChildren(content)
+    column.scrollTop = 0
+    actions.replaceChildren(...content.actions ?? [])
+  })
+  return made
+}
+
+/** Where the navigation has no room, the title opens it as a menu. */
+function heading(groups, here) {
+  const item = ([name, { title, icon }]) => ({
+    text: title,
+    icon,
+    note: name === "reports" && openReports.count > 0 && numeral(openReports.count),
+    isChosen: name === here,
+    act: () => go(`admin/${name}`),
+  })
+  const onclick = () =>
+    openMenu(button, phrases.administration, [...groups.values()].flatMap((group) => ["-", ...group.map(item)]))
+  const { title } = parts[here]
+  const button = element(
+    "button.admin-switch",
+    { type: "button", "aria-haspopup": "menu", onclick },
+    element("span", {}, title),
+    icon("expand"),
+  )
+  const path = [element("span.quiet", {}, phrases.administration), icon("forward"), title]
+  return element("h1", {}, element("span.admin-path", {}, path), button)
+}
+
+function navigation(groups, here) {
+  const link = ([name, part]) =>
+    element(
+      "a",
+      { href: `#/admin/${name}`, "aria-current": name === here && "page" },
+      icon(part.icon),
+      element("span", {}, part.title),
+      name === "reports" && reportBadge(),
+    )
+  const blocks = [...groups].map(([group, members]) => {
+    const title = texts.groups[group]
+    return element("div", { role: "group", "aria-label": title }, title && element("p", {}, title), members.map(link))
+  })
+  return element("nav.admin-nav", { "aria-label": phrases.administration }, blocks)
+}
+
+function reportBadge() {
+  const badge = element("span.badge.calls")
+  watch(openReports, badge, () => Object.assign(badge, { hidden: !openReports.count, textContent: openReports.count }))
+  return badge
 }

@@ -1,20 +1,24 @@
-// The audit log as sentences, newest first.
+// An entry of the audit log in words.
 
 import { people } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
 import { element, named } from "../widgets/element.js"
-import { channelName } from "../hooks/channel-name.js"
-import { briefTime, dateOf, fullTime } from "../widgets/times.js"
-import { pagedList } from "./paged-list.js"
+import { channelName, knowChannel } from "../hooks/channel-name.js"
+import { signed } from "../people/signed.js"
+import { dateOf, fullTime } from "../widgets/times.js"
 import { roles } from "./roles.js"
 import { durationText, settingChoices, settingNames } from "./setting-names.js"
 
-export const auditPart = () => pagedList("/v1/admin/audit", { row, peopleOf, empty: phrases.nothingRecorded })
-
 const isPerson = (text) => /^usr_\w+$/.test(text)
+const isChannel = (text) => /^chn_\w+$/.test(text)
 const listed = ({ user_ids }) => user_ids?.split(",") ?? []
-const peopleOf = ({ actor_id, target, details }) =>
-  [actor_id, target, ...Object.values(details), ...listed(details)].filter(isPerson)
+
+/** Resolves when the people and channels that these entries name are known. */
+export function knowSubjects(entries) {
+  const values = entries.flatMap(({ actor_id, target, details }) => [actor_id, target, ...Object.values(details)])
+  const ids = [...new Set(values.flatMap((value) => value?.split(/[, ]/) ?? []))]
+  return Promise.all([people.know(ids.filter(isPerson)), ...ids.filter(isChannel).map(knowChannel)])
+}
 
 /** Actions whose sentence depends on a detail, such as `flag.resolve.deleted`. */
 const variants = {
@@ -27,23 +31,17 @@ const variants = {
 
 const appNotes = { read_email: phrases.appSettings.readEmail, paused: phrases.hookPaused }
 
-function row(entry) {
-  const { at, actor_id, action, target, details } = entry
-  const actor = element("strong", {}, named(actor_id ? people.name(actor_id) : "Roost"))
+/** The sentence and the notes below it, each as a list of texts and nodes. */
+export function sentenceOf(entry) {
+  const { actor_id, action, target, details } = entry
+  const actor = element("strong", {}, actor_id ? signed(people.get(actor_id)) : "Roost")
   const template = phrases.audit[`${action}.${details[variants[action]]}`] ?? phrases.audit[action]
   const valueOf = (name) =>
     name === "actor" ? actor : describe(action, name, name === "target" ? target : details[name])
-  return element(
-    "li.entry",
-    {},
-    element("time.quiet", { datetime: at, title: fullTime(at) }, briefTime(at)),
-    element(
-      "div.what",
-      { title: action },
-      template ? fill(template, valueOf) : [actor, " ", element("code", {}, action), " ", valueOf("target")],
-      notes(entry, template).map((parts) => element("p.quiet", {}, parts)),
-    ),
-  )
+  const sentence = template
+    ? fill(template, valueOf)
+    : [actor, " ", element("code", {}, action), " ", valueOf("target")]
+  return [sentence, ...notes(entry, template)]
 }
 
 /** Replaces each `{name}` of a sentence. The values stay nodes of their own, so that no name can change the sentence. */
@@ -51,8 +49,8 @@ const fill = (template, valueOf) =>
   template.split(/\{(\w+)\}/).flatMap((part, index) => (index % 2 ? valueOf(part) : part))
 
 function describe(action, name, value = "") {
-  if (isPerson(value)) return named(people.name(value))
-  if (/^chn_\w+$/.test(value)) return channelName(value)
+  if (isPerson(value)) return element("span", {}, signed(people.get(value)))
+  if (isChannel(value)) return channelName(value)
   if (name === "max_uses" || name === "count") return phrases.auditPeople(Number(value))
   if (name === "point") return fullTime(value)
   if (action === "webhook.pause" && value === "restored") return phrases.hookRestored
@@ -82,6 +80,7 @@ function settingValue(setting, text) {
   const choice = settingChoices[setting]?.[value]
   if (choice) return choice
   if (!value) return setting === "retention_days" ? phrases.never : phrases.notSet
+  if (setting === "icon_file_id") return phrases.adminPages.aPicture
   if (setting.endsWith("_seconds")) return durationText(Number(value))
   if (setting !== "default_channels") return named(value)
   return value.split(" ").flatMap((id, index) => (index ? [", ", channelName(id)] : [channelName(id)]))

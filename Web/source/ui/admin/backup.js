@@ -1,4 +1,4 @@
-// The backup's part of the cluster page: the age of the last restore point, or why there is none.
+// The backup's state: the age of the last restore point, or why there is none.
 
 import { exchange } from "../../state/http.js"
 import { get } from "../../state/rest.js"
@@ -8,38 +8,47 @@ import { locale } from "../../phrases.js"
 import { element } from "../widgets/element.js"
 import { form } from "../widgets/form.js"
 import { exactTime } from "../widgets/times.js"
+import { manualLink } from "./manual.js"
 import { redraw } from "./redraw.js"
 
 const texts = phrases.backup
+const period = 2_000
 const nowTimeout = 40_000 // The node answers within 30 seconds.
 const options = "--backup-to DIR|s3://BUCKET\n--backup-key-file backup.key"
 const relative = new Intl.RelativeTimeFormat(locale)
 const units = [["day", 86_400], ["hour", 3_600], ["minute", 60], ["second", 1]]
 
-/** `refresh` takes the cluster's nodes, to name the writer. */
 export function backupPart() {
   const state = element("div", { role: "status" })
   const facts = element("dl")
   const result = element("p.quiet", { role: "status" })
   const button = form([], [element("button.secondary", {}, texts.now), result], backUpNow)
-  const made = element("section.backup", { hidden: true }, state, facts, button)
-  // The part itself is often below the fold.
-  const alarm = element("p.caution", { hidden: true })
-  let nodes = []
+  const failure = element("p.caution", { role: "alert", hidden: true })
+  const card = element("section.backup.admin-card", { hidden: true }, state, facts, button, manualLink("backup"))
+  const made = element("div", {}, failure, card)
+  let nodes = null
 
-  async function refresh(members) {
-    nodes = members
-    // A node of an older release has no such route. The cluster page reports a node that does not respond.
-    const status = await get("/v1/admin/backup").catch(() => null)
-    made.hidden = !status
-    if (status) draw(status)
+  async function refresh() {
+    try {
+      nodes ??= (await get("/v1/cluster")).nodes
+      draw(await get("/v1/admin/backup"))
+      failure.hidden = true
+    } catch ({ message }) {
+      failure.hidden = false
+      redraw(failure, [
+        element("span", {}, `${phrases.clusterPage[card.hidden ? "noStatus" : "staleStatus"]} ${message}`),
+      ])
+    }
+  }
+
+  async function look() {
+    if (!document.hidden) await refresh()
+    if (made.isConnected) setTimeout(look, period)
   }
 
   function draw(status) {
-    made.dataset.state = status.state
-    alarm.hidden = status.state !== "failing"
-    const show = element("button.link", { type: "button", onclick: () => made.scrollIntoView() }, texts.states.failing)
-    redraw(alarm, [show])
+    card.hidden = false
+    card.dataset.state = status.state
     redraw(state, describe(status))
     redraw(facts, factsOf(status, nodes))
     button.hidden = !["ok", "failing"].includes(status.state)
@@ -55,13 +64,14 @@ export function backupPart() {
       result.textContent = status.done ? texts.done : texts.continues
     } catch (problem) {
       result.replaceChildren()
-      await refresh(nodes)
+      await refresh()
       // A failing backup shows its reason already.
-      throw made.dataset.state === "failing" ? new Error(texts.nowFailed) : problem
+      throw card.dataset.state === "failing" ? new Error(texts.nowFailed) : problem
     }
   }
 
-  return { element: made, alarm, refresh }
+  setTimeout(look)
+  return made
 }
 
 function describe({ state, error, problems = [] }) {

@@ -3,7 +3,6 @@
 import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { element } from "../widgets/element.js"
-import { backupPart } from "./backup.js"
 import { copiesOfEach, judgeShards, troubles } from "./cluster-health.js"
 import { byZone, nodesPart } from "./cluster-nodes.js"
 import { shardsPart, stoppedNotes } from "./cluster-shards.js"
@@ -27,19 +26,15 @@ export function clusterPart() {
   const picture = element("figure", {}, sky.element, element("figcaption.quiet.legend", {}, phrases.clusterLegend))
   const shardMap = shardsPart()
   const nodes = nodesPart()
-  const backup = backupPart()
   const integrity = integrityPart()
   const known = element("div.known", { hidden: true }, verdict, warnings, shardMap.element, nodes.element, picture)
-  const made = element("section.cluster", {}, stale, backup.alarm, known, integrity.element, backup.element)
-  let backupRequest = null
+  const made = element("section.cluster", {}, stale, known, integrity.element)
 
   async function look() {
     const status = document.hidden ? null : await get("/v1/cluster").catch(showFailure)
     if (status) {
       draw(status)
       integrity.draw(status)
-      // Without a majority this request is slow, and must not hold up the status.
-      backupRequest ??= backup.refresh(status.nodes).finally(() => (backupRequest = null))
     }
     if (made.isConnected) setTimeout(look, period)
   }

@@ -6,8 +6,10 @@ import { phrases } from "../../all-phrases.js"
 import { copy } from "../messages/actions.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { dateOf } from "../widgets/times.js"
 import { openInviteDialog } from "./invite-dialog.js"
+import { manualLink } from "./manual.js"
 import { pagedList } from "./paged-list.js"
 import { roles } from "./roles.js"
 
@@ -16,18 +18,18 @@ export function invitesPart() {
   const list = pagedList("/v1/admin/invites", {
     row: (invite) => row(invite, reload),
     peopleOf: (invite) => [invite.created_by],
-    empty: phrases.noInvite,
+    empty: () => emptyState({ title: phrases.noInvite, text: phrases.adminPages.invitesAbout }),
   })
   const invite = element(
     "button.primary",
     { type: "button", onclick: () => openInviteDialog(reload) },
     phrases.invitePeople,
   )
-  return element("div", {}, invite, list, importHint())
+  return Object.assign(element("div", {}, list, importHint()), { actions: [invite] })
 }
 
 function importHint() {
-  const { title, about, more } = phrases.importHint
+  const { title, about } = phrases.importHint
   const command = [
     "roost ctl import slack export.zip",
     "--dry-run",
@@ -35,12 +37,12 @@ function importHint() {
     `--user ${me.username}`,
   ].join(" \\\n  ")
   return element(
-    "section.import-hint",
+    "section.fields.admin-card.import-hint",
     {},
     element("h2", {}, title),
     element("p", {}, about),
     element("pre", { dir: "ltr" }, command),
-    element("p.quiet", {}, more),
+    manualLink("import"),
   )
 }
 

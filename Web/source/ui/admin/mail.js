@@ -9,6 +9,7 @@ import { attempt } from "../messages/actions.js"
 import { element } from "../widgets/element.js"
 import { field, form } from "../widgets/form.js"
 import { isDelayed } from "./invites.js"
+import { manualLink } from "./manual.js"
 import { notLoaded } from "./paged-list.js"
 
 const texts = phrases.mail
@@ -16,7 +17,7 @@ const testTimeout = 35_000 // The node answers within 30 seconds.
 
 export function mailPart() {
   const state = element("div.fields")
-  const place = element("div.fields.settings", {}, state)
+  const place = element("div.fields.admin-card", {}, state)
   let test = null
   const load = async (tested = null) => {
     const paths = ["/v1/admin/mail", "/v1/admin/settings", "/v1/cluster", "/v1/admin/invites?limit=100"]
@@ -39,7 +40,8 @@ function describe({ state, server, from }, publicURL, { node, delayed, tested })
     return [
       element("h2", {}, texts.stateOff),
       element("p", {}, texts.howToStart),
-      element("pre.mail-options", { dir: "ltr" }, options),
+      element("pre", { dir: "ltr" }, options),
+      manualLink("mail"),
     ]
   }
   const fact = (name, value) => [element("dt.quiet", {}, name), element("dd", { dir: "ltr" }, value)]

@@ -4,6 +4,7 @@ import { phrases } from "../../all-phrases.js"
 
 export const settingNames = {
   name: phrases.workspaceName,
+  icon_file_id: phrases.adminPages.icon,
   public_url: phrases.publicAddress,
   default_channels: phrases.defaultChannels,
   registration: phrases.whoSignsUp,

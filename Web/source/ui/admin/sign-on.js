@@ -13,6 +13,7 @@ import { field } from "../widgets/form.js"
 import { copyable, showOnce } from "../widgets/once.js"
 import { redirectProviders } from "../sign-on/buttons.js"
 import { dateOf } from "../widgets/times.js"
+import { manualLink } from "./manual.js"
 import { notLoaded } from "./paged-list.js"
 import { roles } from "./roles.js"
 import { select } from "./select.js"
@@ -61,13 +62,14 @@ function providersSection(options, states) {
   const { providers = [], public_url } = options
   const lacksURL = !public_url && redirectProviders(options).length > 0
   return element(
-    "section.fields",
+    "section.fields.admin-card",
     {},
     element("h2", {}, texts.providers),
     element("p.quiet", {}, providers.length ? texts.providersAbout : texts.noProviders),
     lacksURL && element("p.caution", {}, element("a", { href: "#/admin/settings" }, texts.needsPublicURL)),
     providers.length > 0 &&
       element("ul.rows", {}, providers.map((provider) => providerRow(provider, states[provider.name], public_url))),
+    manualLink("sign-on"),
   )
 }
 
@@ -93,7 +95,7 @@ const labelledURL = (title, url) =>
   element("div.endpoint", { role: "group", "aria-label": title }, element("p.quiet", {}, title), copyable(url))
 
 function scimSection({ providers = [] }, token, reload) {
-  const section = (...parts) => element("section.fields.scim", {}, element("h2", {}, texts.scim), ...parts)
+  const section = (...parts) => element("section.fields.admin-card.scim", {}, element("h2", {}, texts.scim), ...parts)
   if (!token) return section(element("p.quiet", {}, phrases.refusals.unsupported_version))
   const labels = Object.fromEntries(providers.map(({ name, label }) => [name, label]))
   const button = (text, onclick) => element("button.secondary", { type: "button", onclick }, text)

@@ -9,6 +9,7 @@ import { element } from "../widgets/element.js"
 import { field, form } from "../widgets/form.js"
 import { channelName } from "../hooks/channel-name.js"
 import { say } from "../widgets/notice.js"
+import { iconField } from "./icon-field.js"
 import { notLoaded } from "./paged-list.js"
 import { publicURLField } from "./public-url.js"
 import { allowsRetention, retentionField } from "./retention.js"
@@ -62,25 +63,41 @@ function settingsForm(settings) {
     choice(name, hint, !(seconds in settingChoices[name]) && { [seconds]: durationText(seconds) })
   const name = { name: "name", value: settings.name, maxlength: 64, required: Boolean(settings.name), dir: "auto" }
   const origins = element("textarea", { name: "allowed_origins", rows: 2 }, settings.allowed_origins.join("\n"))
+  const { sections } = phrases.adminPages
   const fields = [
-    field(settingNames.name, element("input", name)),
-    publicURLField(settings.public_url),
-    settings.default_channels && defaultChannels(settings.default_channels),
-    choice("registration"),
-    choice("default_role", phrases.accountAdmin.defaultRoleHint),
-    choice("password_login"),
-    choice("second_factor"),
-    duration("session_max_age_seconds", phrases.accountAdmin.sessionAgeHint),
-    duration("provider_session_max_age_seconds", phrases.accountAdmin.providerSessionAgeHint),
-    choice("mention_right"),
-    duration("edit_window_seconds"),
-    retentionField(settings.retention_days, phrases.never),
-    choice("content_policy"),
-    choice("push_text"),
-    field(settingNames.allowed_origins, origins, phrases.fieldErrors.origins),
+    section(sections.general, [
+      "icon_file_id" in settings && iconField(),
+      field(settingNames.name, element("input", name)),
+      publicURLField(settings.public_url),
+      settings.default_channels && defaultChannels(settings.default_channels),
+    ]),
+    section(sections.signIn, [
+      choice("registration"),
+      choice("default_role", phrases.accountAdmin.defaultRoleHint),
+      choice("password_login"),
+      choice("second_factor"),
+      duration("session_max_age_seconds", phrases.accountAdmin.sessionAgeHint),
+      duration("provider_session_max_age_seconds", phrases.accountAdmin.providerSessionAgeHint),
+    ]),
+    section(sections.messages, [
+      choice("mention_right"),
+      duration("edit_window_seconds"),
+      retentionField(settings.retention_days, phrases.never),
+      choice("content_policy"),
+      choice("push_text"),
+    ]),
+    section(sections.advanced, [field(settingNames.allowed_origins, origins, phrases.fieldErrors.origins)]),
   ]
-  return form(fields, element("button.primary", {}, phrases.save), save, "settings")
+  return form(
+    fields,
+    element("div.save-bar", {}, element("button.primary", {}, phrases.save)),
+    save,
+    "workspace-settings",
+  )
 }
+
+const section = (title, fields) =>
+  element("section", {}, element("h2", {}, title), element("div.fields.admin-card", {}, ...fields))
 
 function allowsPasswordLimit(policy) {
   const question = {

@@ -1,11 +1,34 @@
 import { channels } from "../../state/channel.js"
+import { me, people } from "../../state/people.js"
 import { get } from "../../state/rest.js"
-import { phrases } from "../../phrases.js"
+import { phrases } from "../../all-phrases.js"
+import { plainName } from "../people/signed.js"
 import { named } from "../widgets/element.js"
+
+const lifetime = 60_000
+const asked = new Map() // id → { name, request, until }: the rows of a list share one request for each channel.
+
+/** Resolves when the name is known, or is known to be hidden from the user. */
+export function knowChannel(id) {
+  if (channels.has(id)) return Promise.resolve()
+  if (!(asked.get(id)?.until > Date.now())) {
+    const entry = { name: asked.get(id)?.name, until: Date.now() + lifetime }
+    entry.request = get(`/v1/channels/${id}`).then(({ name }) => (entry.name = `#${name}`), () => (entry.name = null))
+    asked.set(id, entry)
+  }
+  return asked.get(id).request
+}
 
 /** An administrator may meet channels that they are not in: their names follow. */
 export function channelName(id) {
-  const made = named(channels.has(id) ? `#${channels.get(id).title}` : phrases.anotherChannel)
-  if (!channels.has(id)) get(`/v1/channels/${id}`).then(({ name }) => made.replaceChildren(`#${name}`), () => {})
+  const channel = channels.get(id)
+  if (channel?.isDirect) {
+    const names = (channel.others.length ? channel.others : [me.id]).map((other) => plainName(people.get(other)))
+    return named(phrases.adminPages.conversationWith(names.join(", ")))
+  }
+  if (channel) return named(`#${channel.title}`)
+  const text = () => asked.get(id)?.name ?? phrases.anotherChannel
+  const made = named(text())
+  knowChannel(id).then(() => made.replaceChildren(text()))
   return made
 }

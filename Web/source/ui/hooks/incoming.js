@@ -1,11 +1,14 @@
 // Addresses under which tools post into a channel.
 
+import { channels } from "../../state/channel.js"
 import { people } from "../../state/people.js"
 import { post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
+import { select } from "../admin/select.js"
 import { confirm } from "../widgets/confirm.js"
 import { element, named } from "../widgets/element.js"
+import { openForm } from "../widgets/form-dialog.js"
 import { field, form } from "../widgets/form.js"
 import { copyable, showOnce } from "../widgets/once.js"
 import { dateOf } from "../widgets/times.js"
@@ -25,32 +28,53 @@ export function incomingSection(channelId) {
     made.reset()
     list.reload()
   }
-  const name = field(phrases.name, element("input", { name: "name", required: true, maxlength: 64, dir: "auto" }))
   return element(
     "section.hooks",
     {},
     element("h2", {}, phrases.incoming),
     element("p.quiet", {}, phrases.incomingAbout),
-    form(name, element("button.primary", {}, phrases.createAddress), create, "one-line"),
+    form(nameField(), element("button.primary", {}, phrases.createAddress), create, "one-line"),
     list,
   )
 }
 
-function row({ id, name, disabled_reason, created_by, created_at }, reload) {
-  const renew = () =>
-    confirm({
-      title: phrases.newAddress,
-      text: phrases.newAddressEndsOld(name),
-      verb: phrases.newAddress,
-      act: () => post(`${path}/${id}/rotate`).then(showAddress).then(reload),
-    })
-  const end = () =>
-    confirm({
-      title: phrases.endNamed(name),
-      text: phrases.endIncoming,
-      verb: phrases.end,
-      act: () => remove(`${path}/${id}`).then(reload),
-    })
+const nameField = () =>
+  field(phrases.name, element("input", { name: "name", required: true, maxlength: 64, dir: "auto" }))
+
+/** For a place without a channel: it offers those of the user. */
+export function openIncomingForm(done) {
+  const own = [...channels.values()].filter(({ isDirect, archived_at }) => !isDirect && !archived_at)
+  const names = own.map(({ id, name }) => [id, `#${name}`]).sort(([, one], [, other]) => one.localeCompare(other))
+  const { channel, newIncoming } = phrases.adminPages
+  const fields = [
+    nameField(),
+    field(channel, select(Object.fromEntries(names), "", { name: "channel_id", required: true })),
+  ]
+  openForm(newIncoming, fields, phrases.createAddress, async ({ name, channel_id }) => {
+    showAddress(await post(path, { channel_id, name: name.trim() }))
+    done()
+  }).querySelector("input").focus()
+}
+
+export const askForNewAddress = ({ id, name }, done) =>
+  confirm({
+    title: phrases.newAddress,
+    text: phrases.newAddressEndsOld(name),
+    verb: phrases.newAddress,
+    act: () => post(`${path}/${id}/rotate`).then(showAddress).then(done),
+  })
+
+export const askToEndIncoming = ({ id, name }, done) =>
+  confirm({
+    title: phrases.endNamed(name),
+    text: phrases.endIncoming,
+    verb: phrases.end,
+    act: () => remove(`${path}/${id}`).then(done),
+  })
+
+function row(hook, reload) {
+  const { name, disabled_reason, created_by, created_at } = hook
+  const [renew, end] = [() => askForNewAddress(hook, reload), () => askToEndIncoming(hook, reload)]
   return element(
     "li",
     {},

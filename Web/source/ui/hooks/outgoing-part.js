@@ -1,7 +1,7 @@
 // One outgoing webhook: what it does, a test, and what it has posted.
 
 import { people } from "../../state/people.js"
-import { get, patch, post, remove } from "../../state/rest.js"
+import { get, patch, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { numeral } from "../../phrases.js"
 import { attempt } from "../messages/actions.js"
@@ -13,7 +13,7 @@ import { dateOf } from "../widgets/times.js"
 import { channelName } from "./channel-name.js"
 import { deliveries } from "./deliveries.js"
 import { openOutgoingForm } from "./outgoing-form.js"
-import { conditionOf, path, pauseNote, showSecret, titleOf } from "./outgoing.js"
+import { askToEndOutgoing, conditionOf, path, pauseNote, showSecret, titleOf } from "./outgoing.js"
 
 /** `leadTo` is told which list it is in. */
 export function outgoingPart(id, leadTo) {
@@ -22,7 +22,7 @@ export function outgoingPart(id, leadTo) {
   const answer = element("div.answer", { role: "status" })
   const section = element("section.hooks", {}, about, answer)
   let log = null
-  const list = ({ channel_ids }) => channel_ids ? `webhooks/${channel_ids[0]}` : "admin/webhooks"
+  const list = ({ channel_ids }) => channel_ids ? `webhooks/${channel_ids[0]}` : "admin/integrations"
 
   async function draw(request) {
     const hook = await attempt(request)
@@ -64,13 +64,7 @@ export function outgoingPart(id, leadTo) {
       act: () => post(`${own}/rotate`).then(showSecret),
     })
 
-  const end = (hook) =>
-    confirm({
-      title: phrases.endNamed(titleOf(hook)),
-      text: phrases.endOutgoing,
-      verb: phrases.end,
-      act: () => remove(own).then(() => go(list(hook))),
-    })
+  const end = (hook) => askToEndOutgoing(hook, () => go(list(hook)))
 
   async function test() {
     answer.replaceChildren(element("p.quiet", {}, phrases.testing))

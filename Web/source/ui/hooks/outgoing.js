@@ -1,7 +1,8 @@
 // Where Roost posts what happens in channels.
 
-import { get, post } from "../../state/rest.js"
+import { get, post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
+import { confirm } from "../widgets/confirm.js"
 import { element, named } from "../widgets/element.js"
 import { say } from "../widgets/notice.js"
 import { showOnce } from "../widgets/once.js"
@@ -17,11 +18,6 @@ const outgoing = (query) =>
     (problem) => problem.code === "not_found" ? null : Promise.reject(problem),
   )
 
-let isThere = null
-/** Asked once: the administration shows its parts anew at each step. */
-export const hasOutgoing = () => (isThere ??= outgoing().then(Boolean, () => false))
-
-/** Of a channel, or all of them. */
 export function outgoingSection(channelId) {
   const list = element("ul.rows")
   const made = element(
@@ -29,28 +25,40 @@ export function outgoingSection(channelId) {
     { hidden: true },
     element("h2", {}, phrases.outgoing),
     element("p.quiet", {}, phrases.outgoingAbout),
-    element("button.primary", { type: "button", onclick: create }, phrases.askForOutgoing),
+    element(
+      "button.primary",
+      { type: "button", onclick: () => createOutgoing([channelId], read) },
+      phrases.askForOutgoing,
+    ),
     list,
   )
 
   async function read() {
-    const items = await outgoing(channelId ? { channel_id: channelId } : undefined).catch((problem) => {
+    const items = await outgoing({ channel_id: channelId }).catch((problem) => {
       say(problem.message, { isRefusal: true })
     })
     made.hidden = !items
     list.replaceChildren(...(items?.length ? items.map(row) : [element("li.empty", {}, phrases.noOutgoing)]))
   }
 
-  function create() {
-    openOutgoingForm({ channel_ids: channelId ? [channelId] : null }, phrases.create, async (fields) => {
-      showSecret(await post(path, fields))
-      read()
-    })
-  }
-
   read()
   return made
 }
+
+/** `channel_ids` is null for all public channels. */
+export const createOutgoing = (channel_ids, done) =>
+  openOutgoingForm({ channel_ids }, phrases.create, async (fields) => {
+    showSecret(await post(path, fields))
+    done()
+  })
+
+export const askToEndOutgoing = (hook, done) =>
+  confirm({
+    title: phrases.endNamed(titleOf(hook)),
+    text: phrases.endOutgoing,
+    verb: phrases.end,
+    act: () => remove(`${path}/${hook.id}`).then(done),
+  })
 
 export const showSecret = ({ secret, ...hook }) =>
   showOnce(phrases.secretNamed(titleOf(hook)), secret, element("p.quiet", {}, phrases.secretAbout))

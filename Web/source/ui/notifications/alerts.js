@@ -109,6 +109,7 @@ async function describe({ id, type, actor_id, channel_id, message_id, message: t
     reminder: phrases.reasonReminder,
     scheduled_failed: phrases.reasonScheduled,
     provisioning_stopped: phrases.reasonProvisioning,
+    report: phrases.reasonReport,
   }[type]
   const who = own ?? (message ? people.authorOf(message).display_name : people.name(actor_id))
   return {

@@ -1,0 +1,65 @@
+import ChatModel
+import ClusterModel
+import JSON
+
+extension JSONWriter {
+    package mutating func bookmark(_ bookmark: Bookmark) {
+        self.beginObject()
+        self.field("id", bookmark.id)
+        self.field("title", bookmark.title)
+        self.field("url", bookmark.url)
+        self.endObject()
+    }
+
+    package mutating func channelChanges(_ changes: [ChannelChange], hasMore: Bool) {
+        self.beginObject()
+        self.key("items")
+        self.beginArray()
+        for change in changes {
+            self.beginObject()
+            self.field("type", change.kind.name)
+            self.field("seq", change.seq)
+            self.field("at", change.at)
+            self.field("actor_id", change.actor)
+            self.field("user_id", change.user?.description)
+            self.field("text", change.text)
+            self.field("previous", change.previous)
+            self.endObject()
+        }
+        self.endArray()
+        self.field("has_more", hasMore)
+        self.endObject()
+    }
+}
+
+extension Bookmark {
+    package static func isID(_ text: String) -> Bool {
+        (1...Self.idBytesMax).contains(text.utf8.count)
+            && text.utf8.allSatisfy { (0x61...0x7A).contains($0) || (0x30...0x39).contains($0) || $0 == 0x2D }
+    }
+
+    /// `{title, url}`.
+    package init(id: String, _ object: JSONObject) throws(Problem) {
+        var fields = FieldReader(object)
+        if !Self.isID(id) {
+            fields.refuse("bookmark_id", .invalidFormat("must be 1 to \(Self.idBytesMax) of a-z, 0-9 and '-'"))
+        }
+        let title = fields.string("title", .displayName)
+        let url = fields.string("url")
+        if let violation = url.flatMap(Self.violation) { fields.refuse("url", violation) }
+        if let problem = fields.problem { throw problem }
+        guard let title, let url else { throw Problem(.invalid) }
+        self.init(id: id, title: title, url: url)
+    }
+
+    /// Clients make it a link, so no other scheme may get in.
+    private static func violation(ofURL url: String) -> Violation? {
+        guard url.utf8.count <= FormLimits.urlBytesMax else { return .invalidURL(bytesMax: FormLimits.urlBytesMax) }
+        guard let scheme = ["https://", "http://"].first(where: { url.utf8.starts(with: $0.utf8) }) else {
+            return .invalidURLScheme
+        }
+        let rest = url.utf8.dropFirst(scheme.utf8.count)
+        let hasHost = rest.first.map { !"/?#\\".utf8.contains($0) } ?? false
+        return hasHost && rest.allSatisfy { $0 > 0x20 && $0 != 0x7F } ? nil : .invalidURL
+    }
+}

@@ -1,0 +1,169 @@
+// @ts-check
+// How the workspace is: its numbers, and the state of everything that an administrator must keep working.
+
+import { countReports, openReports } from "../../state/reports.js"
+import { get } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { numeral } from "../../phrases.js"
+import { sizeOf } from "../files/naming.js"
+import { element } from "../widgets/element.js"
+import { icon } from "../widgets/icons.js"
+import { briefTime } from "../widgets/times.js"
+import { judgeShards, troubles } from "./cluster-health.js"
+import { isTooNew, tile } from "./table.js"
+
+/** @typedef {{ state: "good" | "note" | "bad", text: string, detail?: string | false }} Finding */
+
+/**
+ * @typedef {{
+ *   nodes: Array<{ state: string, versions: { highest: number }, usage: { disk_free_bytes: number } | null }>,
+ *   shards: object[], survives: string, versions: { active: number, supported: number },
+ *   warnings?: Array<{ code: string, message: string }>,
+ * }} Cluster
+ */
+
+const texts = phrases.adminPages
+const nearlyFull = 0.9
+
+export function overviewPart() {
+  /** @param {string} path */
+  const counts = (path) => get(path, { limit: 1 })
+  const [people, channels, cluster] = [counts("/v1/admin/users"), counts("/v1/admin/channels"), get("/v1/cluster")]
+  const figures = [
+    figure(phrases.people, "people", people, (all) => [all.active, texts.recentlyActive(numeral(all.recent))]),
+    figure(texts.guests, "people?role=guest", people, (all) => [all.guest, texts.guestsAbout]),
+    figure(texts.statuses.never_signed_in, "people?status=never_signed_in", people, (all) => [
+      all.never_signed_in,
+      texts.inactivePeople(numeral(all.inactive)),
+    ]),
+    figure(phrases.channels, "channels", channels, (all) => [
+      all.active + all.hidden,
+      texts.privateChannels(numeral(all.private + all.hidden)),
+    ]),
+  ]
+  const checks = [
+    check(phrases.reports, "flag", "reports", reports()),
+    check(texts.backup, "archive", "backup", backup()),
+    check(phrases.mail.title, "mail", "mail", mail()),
+    check(texts.storage, "folder", "cluster", cluster.then(storage)),
+    check(phrases.cluster, "server", "cluster", cluster.then(health)),
+    check(texts.version, "info", "cluster", cluster.then(version)),
+  ]
+  return element(
+    "div.overview",
+    {},
+    element("ul.figures", {}, figures),
+    element("h2", {}, texts.status),
+    element("ul.findings", {}, checks),
+  )
+}
+
+/**
+ * @param {string} title
+ * @param {string} place
+ * @param {Promise<{ counts: Record<string, number>, complete: boolean }>} request
+ * @param {(counts: Record<string, number>) => [number, string]} describe
+ */
+function figure(title, place, request, describe) {
+  const [value, note] = [element("strong", {}, "–"), element("span.quiet")]
+  request.then(({ counts, complete }) => {
+    const [number, text] = describe(counts)
+    value.textContent = numeral(number) + (complete ? "" : "+")
+    note.textContent = text
+  }, (problem) => (note.textContent = isTooNew(problem) ? texts.needsUpgrade : phrases.notLoaded))
+  return element("li", {}, element("a", { href: `#/admin/${place}` }, element("span", {}, title), value, note))
+}
+
+/**
+ * Each loads by itself, so that one that is slow or fails hides no other.
+ * @param {string} title
+ * @param {string} picture
+ * @param {string} place
+ * @param {Promise<Finding>} request
+ */
+function check(title, picture, place, request) {
+  const result = element("div")
+  /** @param {Finding} finding */
+  const show = ({ state, text, detail }) =>
+    result.replaceChildren(
+      element("p.state", { "data-state": state }, text),
+      detail ? element("p.quiet", {}, detail) : "",
+    )
+  request.then(show, ({ message }) => show({ state: "bad", text: phrases.notLoaded, detail: message }))
+  const parts = [tile(picture), element("strong", {}, title), result, icon("forward")]
+  return element("li", {}, element("a", { href: `#/admin/${place}` }, parts))
+}
+
+/** @returns {Promise<Finding>} */
+async function reports() {
+  await countReports()
+  const { count } = openReports
+  return count ? { state: "bad", text: texts.openReports(count) } : { state: "good", text: texts.noReports }
+}
+
+/** @returns {Promise<Finding>} */
+async function backup() {
+  /** @type {{ state: keyof typeof phrases.backup.states, point?: string, error?: string }} */
+  const { state, point, error } = await get("/v1/admin/backup")
+  const last = point && `${phrases.backup.lastPoint}: ${briefTime(point)}`
+  return {
+    state: state === "ok" ? "good" : state === "starting" ? "note" : "bad",
+    text: phrases.backup.states[state] ?? state,
+    detail: state === "off" ? texts.notBackedUp : error ?? last,
+  }
+}
+
+/** @returns {Promise<Finding>} */
+async function mail() {
+  const { state, server } = await get("/v1/admin/mail")
+  if (!server) return { state: "note", text: phrases.mail.stateOff, detail: texts.withoutMail }
+  if (state !== "ok") return { state: "bad", text: phrases.mail.stateFailing, detail: state }
+  return { state: "good", text: phrases.mail.stateOn, detail: server }
+}
+
+/** @type {(cluster: Cluster) => Promise<Finding>} */
+async function storage({ nodes, warnings = [] }) {
+  const { used, quota } = (await get("/v1/files/usage")).workspace
+  /** @param {number} size */
+  const size = (size) => sizeOf({ size })
+  const free = nodes.flatMap(({ usage }) => usage?.disk_free_bytes ?? [])
+  const lacksDisk = warnings.some(({ code }) => code === "disk")
+  return {
+    state: lacksDisk || (quota && used >= quota * nearlyFull) ? "bad" : "good",
+    text: quota ? texts.filesUseOf(size(used), size(quota)) : texts.filesUse(size(used)),
+    detail: free.length > 0 && (free.length > 1 ? texts.freeOnFullest : texts.freeOnDisk)(size(Math.min(...free))),
+  }
+}
+
+/** @type {(cluster: Cluster) => Finding} */
+function health({ nodes, shards, survives, warnings = [] }) {
+  const members = nodes.filter(({ state }) => state !== "removed")
+  /** @type {Array<{ condition: string }>} */
+  const judged = judgeShards(members, shards)
+  const stopped = judged.filter(({ condition }) => condition === "stopped").length
+  const [wrong, ...more] = [
+    stopped && phrases.clusterPage.stopped(stopped, judged.length),
+    ...troubles(members, judged),
+  ]
+    .filter(Boolean)
+  if (wrong) return { state: "bad", text: wrong, detail: more.join(" ") }
+  /** @type {Record<string, string>} */
+  const verdicts = phrases.clusterPage.survives
+  return {
+    state: warnings.length || survives === "nothing" ? "note" : "good",
+    text: texts.nodesUp(members.length),
+    detail: warnings[0]?.message ?? verdicts[survives],
+  }
+}
+
+/** @type {(cluster: Cluster) => Promise<Finding>} */
+async function version({ versions, nodes }) {
+  const release = await get("/v1/admin/version").catch((
+    problem,
+  ) => (isTooNew(problem) ? null : Promise.reject(problem)))
+  const text = `Roost ${release?.version ?? ""}`
+  const isMixed = nodes.some((node) => node.state !== "removed" && node.versions.highest > versions.supported)
+  if (isMixed) return { state: "note", text, detail: texts.upgradeRuns }
+  if (versions.supported > versions.active) return { state: "note", text, detail: texts.upgradeWaits }
+  return { state: "good", text, detail: texts.dataVersion(versions.active) }
+}
