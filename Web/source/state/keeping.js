@@ -128,5 +128,6 @@ async function erase(person) {
   forgetPreferences()
   localStorage.removeItem(place)
   localStorage.removeItem("roost.place")
+  localStorage.removeItem(`roost.searches.${person}`)
   await Promise.all([deleteStore(person), forgetPush()])
 }
