@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from roostkit.files import upload
+from roostkit.inbox import reply
 from roostkit.rest import check_problem, register, unique
 from roostkit.rights import create_bot, ok
 
@@ -35,7 +36,7 @@ def team(cluster):
         ok(ada.post("/v1/dms", {"user_ids": [person.id for person in people]})) for people in ([ben], [ben, maya])
     )
     root = ben.say(room["id"], f"{word} root")
-    maya.say(room["id"], f"{word} reply", thread_id=root["id"])
+    reply(maya, root, f"{word} reply")
     ada.say(room["id"], f"{word} mention @{maya.name}")
     saved = ada.say(other["id"], f"{word} saved ECONNRESET{word} 🎉")
     ok(ada.put(f"/v1/saved/{saved['id']}"))
@@ -116,6 +117,7 @@ def test_what_cannot_be_applied_is_named(team):
     }
     assert {q: refusal(team.ada, f"deploy {q}") for q in cases} == {q: (code, q) for q, code in cases.items()}
     assert ok(search(team.ada, f"{team.word} status:open"))["searched_as_text"] == ["status:open"]
+    assert ok(search(team.ada, 'a OR b OR c NOT d and "AND" e'))["searched_as_text"] == ["OR", "NOT"]
 
 
 def test_a_guest_cannot_tell_a_stranger_from_nobody(team, person):

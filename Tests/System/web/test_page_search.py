@@ -5,7 +5,7 @@ from selenium.webdriver.common.keys import Keys
 
 from roostkit.desk import reload
 from roostkit.gestures import control
-from roostkit.inbox import counts
+from roostkit.inbox import counts, reply
 from roostkit.rest import register, unique
 
 pytestmark = pytest.mark.usefixtures("chromium")
@@ -25,7 +25,7 @@ def search(page, query):
 def test_a_search_from_its_shortcut_to_the_message(scene):
     page, ada, ben, room = scene
     root = ben.say(room, "deploy failed with ECONNRESET")
-    ada.say(room, "deploy again", thread_id=root["id"])
+    reply(ada, root, "deploy again")
     page.enter(room)
     control(page, "f", "KeyF")
     page.find("[name=q]:focus")

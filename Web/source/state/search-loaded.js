@@ -22,20 +22,22 @@ export class NeedsServer extends Error {
 }
 
 /**
- * Hits in the form of the server's, the newest first. A word matches any part of a text.
+ * Hits in the form of the server's, the newest first.
  * @param {string} query
  * @param {boolean} isForFiles
  */
 export function searchLoaded(query, isForFiles) {
   const { words, tests } = interpret(tokensOf(query))
+  /** @param {string} name */
+  const isInName = (name) => words.every(({ value, isExcluded }) => name.includes(value) !== isExcluded)
   /** @param {string} text */
-  const hasWords = (text) => words.every(({ value, isExcluded }) => text.includes(value) !== isExcluded)
+  const hasWords = (text) => words.every(({ pattern, isExcluded }) => text.search(pattern) >= 0 !== isExcluded)
   /** @type {Message[]} */
   const messages = [...channels.values()].flatMap(({ pages }) => pages.messages)
     .filter((message) => !message.deleted_at && tests.every((test) => test(message)))
     .sort((one, other) => other.created_at.localeCompare(one.created_at))
-  if (isForFiles) return messages.flatMap(filesOf).filter(({ file }) => hasWords(fold(file.name)))
-  const wanted = words.filter(({ isExcluded }) => !isExcluded).map(({ value }) => value)
+  if (isForFiles) return messages.flatMap(filesOf).filter(({ file }) => isInName(fold(file.name)))
+  const wanted = words.filter(({ isExcluded }) => !isExcluded).map(({ pattern }) => pattern)
   return messages.filter((message) => hasWords(fold(shownText(message))))
     .map((message) => ({ message, matches: places(message.text, wanted) }))
 }
@@ -52,7 +54,7 @@ const shownText = ({ text, parsed, files }) =>
 
 /** @param {Token[]} tokens */
 function interpret(tokens) {
-  /** @type {{ value: string, isExcluded: boolean }[]} */
+  /** @type {{ value: string, pattern: RegExp, isExcluded: boolean }[]} */
   const words = []
   /** @type {Test[]} */
   const tests = []
@@ -62,7 +64,9 @@ function interpret(tokens) {
     const { name, value, isExcluded, typed } = token
     if (!name) {
       if (/^[a-z]+:[@#]/i.test(value) && !token.isQuoted) throw new NeedsServer(typed)
-      words.push({ value: fold(value.replace(/\*$/, "")), isExcluded })
+      const word = fold(value.replace(/\*$/, ""))
+      const isWhole = token.isQuoted || (isExcluded && !value.endsWith("*"))
+      words.push({ value: word, pattern: patternOf(word, isWhole), isExcluded })
       continue
     }
     const test = testFor(name, value)
@@ -74,6 +78,18 @@ function interpret(tokens) {
     tests.push((message) => any.some((test) => test(message)))
   }
   return { words: words.filter(({ value }) => value), tests }
+}
+
+/** A letter or digit of a script that puts spaces between its words. */
+const spaced = "(?![\\p{scx=Han}\\p{scx=Hira}\\p{scx=Kana}\\p{scx=Hang}\\p{scx=Thai}])[\\p{L}\\p{N}]"
+
+/**
+ * Without the server's word forms, a wanted word matches the beginning of any word.
+ * @type {(word: string, isWhole: boolean) => RegExp}
+ */
+function patternOf(word, isWhole) {
+  const edge = `(?!(?<=${spaced})${spaced})`
+  return new RegExp(edge + word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") + (isWhole ? edge : ""), "gu")
 }
 
 /** @type {Record<string, Test>} */
@@ -141,10 +157,10 @@ function dayTest(name, value) {
 }
 
 /**
- * Where the text has these folded words, in order and apart.
- * @type {(text: string, words: string[]) => { offset: number, length: number }[]}
+ * Where the text matches these patterns, in order and apart.
+ * @type {(text: string, patterns: RegExp[]) => { offset: number, length: number }[]}
  */
-function places(text, words) {
+function places(text, patterns) {
   // Folding can change a length, so each folded unit remembers where it came from.
   /** @type {number[][]} */
   const sources = []
@@ -154,11 +170,13 @@ function places(text, words) {
     while (sources.length < folded.length) sources.push([index, index + character.length])
   }
   const found = []
-  for (let at = 0; at < folded.length; at += 1) {
-    const length = Math.max(0, ...words.filter((word) => folded.startsWith(word, at)).map((word) => word.length))
+  const matches = patterns.flatMap((pattern) => [...folded.matchAll(pattern)])
+  for (const { 0: { length }, index } of matches.sort((one, other) => one.index - other.index)) {
+    const [offset] = sources[index]
     const last = found.at(-1)
-    if (!length || (last && sources[at][0] < last.offset + last.length)) continue
-    found.push({ offset: sources[at][0], length: sources[at + length - 1][1] - sources[at][0] })
+    if (!last || offset >= last.offset + last.length) {
+      found.push({ offset, length: sources[index + length - 1][1] - offset })
+    }
   }
   return found
 }

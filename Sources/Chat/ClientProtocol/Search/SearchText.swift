@@ -9,7 +9,7 @@ import ClusterModel
 /// Anything else is a word: no syntax of an index means anything here.
 package struct SearchText: Hashable, Sendable {
     package var filters: [SearchFilter] = []
-    /// Words that look like a filter, such as `status:open`, but are searched for as text.
+    /// Words that look like a filter or an operator, such as `status:open` and `OR`, but are searched for as text.
     package private(set) var filtersAsText: [String] = []
     /// All but the filters.
     private var pieces: [SearchScanner.Piece] = []
@@ -76,7 +76,12 @@ package struct SearchText: Hashable, Sendable {
     private mutating func take(_ piece: SearchScanner.Piece, before rest: inout ArraySlice<SearchScanner.Piece>)
         throws(Problem)
     {
-        guard let name = piece.name else { return self.pieces.append(piece) }
+        guard let name = piece.name else {
+            if ["AND", "OR", "NOT"].contains(piece.typed), !rest.isEmpty, !self.filtersAsText.contains(piece.typed) {
+                self.filtersAsText.append(piece.typed)
+            }
+            return self.pieces.append(piece)
+        }
         guard let filter = piece.filter else {
             let value = piece.text.dropFirst(name.count + 1)
             guard !Self.foreignFilters.contains(name), value.first != "@", value.first != "#" else {

@@ -136,7 +136,7 @@ function personOptions(prefix, typed) {
   const nearness = ({ id, deactivated_at }) => (id === me.id ? 2 : deactivated_at ? -1 : Number(partners.has(id)))
   return people.accounts.filter(({ username }) => username)
     .map((person) => ({ person, score: scoreOf(person) }))
-    .filter(({ score }) => score >= 3)
+    .filter(({ score }) => score >= (/^[ -~]*$/.test(wanted) ? 4 : 3)) // A Japanese name has no starts of words.
     .sort((one, other) => other.score - one.score || nearness(other.person) - nearness(one.person))
     .slice(0, shownMax)
     .map(({ person }) => ({

@@ -51,7 +51,7 @@ const pages = () => [
 
 const settingsPages = () =>
   Object.entries(phrases.settingsParts).map(([part, title]) => ({
-    ...page(`settings/${part}`, title, "gear", `settings ${part} ${texts.settingsWords[part]}`),
+    ...page(`settings/${part}`, title, "gear", `${part} ${texts.settingsWords[part]}`),
     note: phrases.settings,
   }))
 
