@@ -80,6 +80,7 @@ export default {
   searching: {
     suggestions: "Suggestions",
     searchIn: "Search in",
+    searchFiles: "Search files by name",
     addFilter: "Add filter",
     sort: "Sort results",
     newest: "Newest first",
@@ -87,6 +88,7 @@ export default {
     date: "Date",
     recent: "Recent searches",
     forget: (query) => `Remove “${query}” from recent searches`,
+    opensHere: "Results open here, so that you can read and reply without leaving the list.",
     narrow: "Narrow your search",
     syntax: "Put a phrase in quotes. A dash excludes a word or a filter, as in -from:@ada.",
     reply: "Reply in a thread",
