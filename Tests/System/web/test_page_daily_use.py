@@ -72,9 +72,10 @@ def test_search_here_finds_the_messages_of_any_conversation(scene, world):
     search(page, "in:@ben budget on:yesterday")
     page.sees("No results")
     search(page, "in:# budget")
-    page.sees("Complete the filter “in:#”")
+    page.sees("Complete the filter “\u2068in:#\u2069”")
+    assert [each for each in page.complaints() if "422" not in each] == []
     search(page, "in:@kim budget")
-    page.sees("You have no conversation with @kim.")
+    page.sees("No results")
 
 
 @pytest.mark.long
@@ -124,12 +125,15 @@ def test_back_returns_to_the_same_place_in_a_list(scene):
     for address in (f"#/search?q={word}", "#/saved"):
         page.go(address)
         page.click("Show more")
-        page.until(lambda: len(page.all(".paged li a")) == 60)
-        page.all(".paged li a")[-1].click()
+        page.until(lambda: len(page.all(".list-scroller li > a")) == 60)
+        page.all(".list-scroller li > a")[-1].click()
+        page.find(".detail .sought")
+        page.all(".list-scroller li > a")[-1].send_keys("o")
+        page.until(lambda: not page.all(".list-scroller"))
         page.find(".channel .sought")
         page.driver.back()
-        page.until(lambda: len(page.all(".paged li a")) == 60)
-        page.until(lambda: page.execute_script(IS_ON_TOP, page.all(".paged li a")[-1]))
+        page.until(lambda: len(page.all(".list-scroller li > a")) == 60)
+        page.until(lambda: page.execute_script(IS_ON_TOP, page.all(".list-scroller li > a")[-1]))
 
 
 @pytest.mark.long
@@ -148,7 +152,7 @@ def test_people_are_found_added_and_counted(scene, world):
     page.sees("posted in the group with", ".inbox a")
     page.enter(group)
     page.sees("lunch?", ".channel")
-    assert page.find(".count").text == "4"
+    assert page.find(".members-count").text == "4"
     page.go("#/directory")
     page.find("main [type=search]").send_keys("designer")
     page.until(lambda: [row.text for row in page.all(".people-directory strong")] == ["Ben Carter"])
@@ -170,12 +174,8 @@ def test_keywords_get_a_red_badge_and_direct_messages_stay_in_reach(scene):
     for _ in range(5):
         newer = register(ada.node, unique("kim"))
         newer.say(newer.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"], "hello")
-    page.sees(newer.name, ".direct-section li:first-child")
-    heading = page.find(".direct-section .collapse")
-    row = page.find(f".sidebar a[href='#/c/{direct}']")
-    assert page.execute_script(IS_ON_TOP, heading) and not page.execute_script(IS_ON_TOP, row)
-    heading.click()
-    page.until(lambda: page.execute_script(IS_ON_TOP, row))
+    page.sees(newer.name, "[data-section=unread] li:first-child")
+    page.until(lambda: page.execute_script(IS_ON_TOP, page.find(f"[data-section=unread] a[href='#/c/{direct}']")))
     page.go(f"#/c/{room}")
     page.until(lambda: not page.all(f".sidebar a[href='#/c/{room}'] .badge"))
 
@@ -187,7 +187,8 @@ def test_habits_from_slack_work_or_get_a_hint(scene):
     page.enter(room)
     page.sees("ready,", ".message")
     page.write("+:+1:")
-    page.sees("1", ".reaction")
+    page.sees("👍", ".reaction[aria-pressed=true]:not([data-waiting])")
+    assert len(page.all(".reaction")) == 1 and page.find(".composer textarea").get_property("value") == ""
     page.write("/giphy lunch")
     page.sees("/giphy is not a command here")
     page.write("1. one\ntwo\n3. three\n\nend")
@@ -212,15 +213,15 @@ def test_the_profile_loses_no_change_and_does_not_outlast_signing_out(scene):
     page.go("#/people/me")
     page.find("dialog.profile")
     reload(page)
-    page.fill("status_text", "at lunch")
-    page.until(lambda: page.execute_script(IS_ON_TOP, page.find("dialog .buttons .primary")))
-    page.click("Close")
-    page.sees("Your profile changes are not saved.")
-    page.click("Save")
-    page.until(lambda: ada.get("/v1/users/me").json()["status_text"] == "at lunch")
-    page.go("#/people/me")
-    page.click("Sign out")
+    page.click("Edit profile", "dialog a")
+    page.fill("title", "Navigator")
+    page.find("main .head .back").click()
+    page.until(lambda: ada.get("/v1/users/me").json()["title"] == "Navigator")
+    page.resize(1440, 900)
+    page.go("#/settings/profile")
+    page.find(".self").click()
+    page.click("Sign out", ".menu button")
     page.sign_in(ada.name)
-    assert "people" not in page.driver.current_url and not page.all("dialog")
-    page.go("#/people/me")
+    assert "settings" not in page.driver.current_url and not page.all("dialog")
+    page.go("#/settings/profile")
     assert page.find("[name=time_zone]").get_property("value") == ada.get("/v1/users/me").json()["time_zone"]

@@ -1,11 +1,13 @@
 // What one can do with a message. Except for reactions, nothing changes until the event that follows.
 
 import { channels } from "../../state/channel.js"
+import { customEmoji } from "../../state/custom-emoji.js"
 import { outbox } from "../../state/outbox.js"
 import { pendingReactions } from "../../state/pending-reactions.js"
 import { me } from "../../state/people.js"
 import { post, put, remove } from "../../state/rest.js"
 import { ask } from "../../state/socket.js"
+import { standardEmoji } from "../../state/standard-emoji.js"
 import { phrases } from "../../phrases.js"
 import { copyText } from "../widgets/clipboard.js"
 import { rememberEmoji } from "../emoji/emoji.js"
@@ -23,6 +25,13 @@ export function toggleReaction(message, emoji) {
     countReaction(emoji)
   }
   pendingReactions.set(message.id, emoji, !isMine)
+}
+
+/** The server stores a standard emoji as its character. Under its name, a pending one would show as a second reaction. */
+export async function reactByName(message, name) {
+  await standardEmoji.load()
+  const emoji = (!customEmoji.get(name) && standardEmoji.character(name)) || name
+  if (!isOwnReaction(message, emoji)) toggleReaction(message, emoji)
 }
 
 export async function editMessage(message, text) {
