@@ -152,7 +152,7 @@ def test_people_are_found_added_and_counted(scene, world):
     page.sees("posted in the group with", ".inbox a")
     page.enter(group)
     page.sees("lunch?", ".channel")
-    assert page.find(".members-count").text == "4"
+    assert sorted(page.find(".channel-name").text.split(", ")) == ["Ben Carter", "eve", "kim"]
     page.go("#/directory")
     page.find("main [type=search]").send_keys("designer")
     page.until(lambda: [row.text for row in page.all(".people-directory strong")] == ["Ben Carter"])

@@ -3,7 +3,7 @@
 import { fileNames } from "../files/naming.js"
 import { linePieces } from "./plain-line.js"
 
-const before = 60
+const before = 36 // A narrow list shows about 110 characters, and the match must be among them.
 const longest = 240
 
 /** Text and `<mark>`s. `matches` are spans of the text, like the entities of its parsed form. */
