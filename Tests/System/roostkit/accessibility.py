@@ -17,5 +17,6 @@ return [...document.querySelectorAll(".column, .scroller, dialog[open]")]
 
 
 def violations(page):
-    page.driver.execute_script(AXE.read_text())
+    if not page.execute_script("return 'axe' in window"):
+        page.driver.execute_script(AXE.read_text())
     return page.driver.execute_async_script(RUN) + page.execute_script(TOO_WIDE)

@@ -131,7 +131,7 @@ def test_what_people_do_all_day(cluster):
         field.send_keys(Keys.ARROW_UP)
         ada.find(".editor textarea").send_keys(Keys.END, " again", Keys.ENTER)
         ben.sees("again", ".channel .message")
-        ben.sees("edited", ".channel .marks")
+        ben.sees("edited", ".channel .edited")
 
         ada.go(f"#/search?q={guest.name}")
         ada.sees("again", ".results")

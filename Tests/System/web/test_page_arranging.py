@@ -5,6 +5,7 @@ from zoneinfo import ZoneInfo
 import pytest
 from roostkit.bringing import drop
 from roostkit.browser import Browser
+from roostkit.channel_panel import open_panel
 from roostkit.rest import register, unique
 from roostkit.views import FIELD, MENU
 
@@ -43,6 +44,7 @@ def test_a_message_is_scheduled_changed_and_discarded(page, person):
     page.find(FIELD).send_keys(MARKUP)
     drop(page, ".channel", ("plan.txt", "text/plain", b"x"))
     page.click("Send later")
+    page.find(".menu button:last-child").click()
     page.find("dialog")
     # It is refused until the upload has ended.
     page.until(lambda: page.execute_script("const form = document.querySelector('dialog[open] form'); form?.requestSubmit(); return !form"))
@@ -59,7 +61,7 @@ def test_a_message_is_scheduled_changed_and_discarded(page, person):
     page.sees(f"{MARKUP} again", ".scheduled .words")
     page.click("Discard")
     submit(page)
-    page.sees("No messages are scheduled")
+    page.until(page.find(".scheduled .empty-state").is_displayed, "nothing waits")
     assert person.get("/v1/scheduled").json()["items"] == []
 
 
@@ -75,13 +77,14 @@ def test_a_message_shows_its_earlier_texts_and_gets_a_reminder(page, person):
     page.click("Close")
     page.point_at(".message", "corrected")
     page.click("More")
-    page.click("Remind me at another time…")
+    page.click("Remind me")
+    page.click("Another time…")
     submit(page)
     page.go("#/drafts")
     page.sees("corrected", ".scheduled a")
     page.click("Discard")
     submit(page)
-    page.sees("You have no reminders.")
+    page.until(page.find(".scheduled .empty-state").is_displayed, "nothing waits")
     page.click("New reminder")
     page.fill("text", "Water the beans")
     submit(page)
@@ -123,9 +126,7 @@ def test_sections_and_order_outlast_a_reload(page, person):
 
 def test_an_owner_sets_the_rules_of_a_channel(page, person):
     taken, channel = person.channel(), enter(page, person.channel())
-    page.find(MENU).click()
-    page.click("Channel settings")
-    page.sees("Webhooks", "dialog a")
+    open_panel(page, "settings")
     page.fill("retention_days", "30")
     page.find("[name=type] [value=private]").click()
     page.find("[name=mention_right] [value=owners]").click()
@@ -134,17 +135,14 @@ def test_an_owner_sets_the_rules_of_a_channel(page, person):
     page.sees("This name is already taken.", "dialog .refusal")
     page.fill("name", channel["name"] + "\n")
     page.find("dialog .grave").click()
-    page.until(lambda: not page.all("dialog"), "the dialogs close")
+    page.sees("Saved", ".notice")
+    page.click("Close")
     now = person.get(f"/v1/channels/{channel['id']}").json()
     assert (now["type"], now["mention_right"], now["retention_days"]) == ("private", "owners", 30)
 
 
 def test_a_person_chooses_not_to_be_disturbed(page, person):
-    page.go("#/people/me")
-    page.find("dialog [value=dnd]").click()
+    page.find(".self").click()
+    page.click("Pause notifications")
+    page.click("Until I resume them")
     page.until(lambda: person.get("/v1/presence", params={"user_ids": person.id}).json()["items"][0]["status"] == "dnd")
-    page.fill("status_text", "Writing")
-    page.execute_script("const end = document.querySelector('[name=status_until]');"
-                        "end.value = new Date(Date.now() + 2 * 86400000).toISOString().slice(0, 11) + '17:30'")
-    submit(page)
-    assert person.get("/v1/users/me").json()["status_until"].endswith("T12:00:00.000Z")

@@ -2,6 +2,7 @@
 import pytest
 from roostkit.browser import Browser
 from roostkit.desk import IS_ON_TOP
+from roostkit.gestures import long_press
 from roostkit.load import until
 from roostkit.rest import PASSWORD, register, unique
 
@@ -59,8 +60,8 @@ def test_a_search_result_names_its_channel_and_only_a_reply_opens_the_keyboard(c
         def is_writing():
             return page.execute_script("return document.activeElement.matches('.thread textarea')")
 
-        page.point_at(".channel .message", word)
-        page.click("Reply in thread (T)")
+        long_press(page, page.find(".channel .message .text", word))
+        page.click("Reply in thread", ".menu button")
         page.until(is_writing, "the reply box has the focus")
         thread = page.execute_script("return location.hash")
         page.go(f"#/c/{channel}")

@@ -26,7 +26,7 @@ const send = (element, type) => element.dispatchEvent(new DragEvent(type, { bubb
 send(row, "dragstart")
 setTimeout(() => {
   const isAccepted = !send(target, "dragover")
-  if (isAccepted !== Boolean(target.closest(".drop-target"))) throw new Error("The mark and the drop disagree.")
+  if (isAccepted !== Boolean(target.closest(".drop-section"))) throw new Error("The mark and the drop disagree.")
   if (isAccepted) send(target, "drop")
   send(row, "dragend")
   done(isAccepted)

@@ -104,9 +104,11 @@ function makeRow(channel) {
     link.replaceChildren(
       channelSign(channel),
       element(others.length === 1 ? "span.title.person" : "span.title", {}, channelLabel(channel)),
-      hasDraft ? element("span.state.draft", { title: phrases.draft }, icon("pencil"), unseen(phrases.draft)) : "",
-      muted ? element("span.state", { title: phrases.muted }, icon("silent"), unseen(phrases.muted)) : "",
-      isDown ? element("span.state", { title: phrases.notAvailable }, icon("clock"), unseen(phrases.notAvailable)) : "",
+      hasDraft ? element("span.row-mark.draft", { title: phrases.draft }, icon("pencil"), unseen(phrases.draft)) : "",
+      muted ? element("span.row-mark", { title: phrases.muted }, icon("silent"), unseen(phrases.muted)) : "",
+      isDown
+        ? element("span.row-mark", { title: phrases.notAvailable }, icon("clock"), unseen(phrases.notAvailable))
+        : "",
       calls > 0 ? badge(channel) : isUnread ? unseen(phrases.unread) : "",
     )
   }

@@ -22,8 +22,8 @@ export function dragBetweenSections(list) {
 
   /** @param {HTMLElement | null} section */
   function mark(section) {
-    over?.classList.remove("drop-target")
-    section?.classList.add("drop-target")
+    over?.classList.remove("drop-section")
+    section?.classList.add("drop-section")
     over = section
   }
 
