@@ -14,7 +14,7 @@ WITH_FILES = ".channel .message:has(.pictures)"
 FIELD = ".channel .composer textarea"
 SEND = ".channel .composer .send"
 FORMATS = ".channel .composer .formatting button"
-APPS = ".channel .composer [aria-haspopup=menu]"
+APPS = ".channel .composer [aria-haspopup=menu]:not(.send-later)"
 ANEW = Keys.CONTROL + "a" + Keys.NULL  # What a field has already is written over.
 ROW_MENU = (".sidebar [href$='{tides}']", Keys.SHIFT + Keys.F10)
 MOVE = (".menu [aria-haspopup]:has(+ hr)", Keys.ARROW_RIGHT)
@@ -52,7 +52,8 @@ VIEWS = {
     "channel-leave": (CHANNEL, MENU, ".menu .grave"),
     "section-choice": ("", ROW_MENU, MOVE),
     "section-new": ("", ROW_MENU, MOVE, f"{SUBMENU} > button:last-child"),
-    "section-menu": ("", ROW_MENU, MOVE, f"{SUBMENU} > button:last-child", ("dialog input", "At sea\n"), ".section-more"),
+    "section-menu": ("", ROW_MENU, MOVE, f"{SUBMENU} > button:last-child", ("dialog input", "At sea\n"),
+                     "[data-section]:has([href$='{tides}']) .section-more"),
     "sidebar-order": ("", "[data-section=channels] .section-more", ".menu [aria-haspopup]"),
     "sidebar-add": ("", "[data-section=channels] .section > :last-child"),
     "sidebar-row": ("", ROW_MENU),
@@ -237,7 +238,7 @@ class Tour(Browser):
             elif isinstance(step, tuple):
                 self.find(step[0].format(**self.team)).send_keys(step[1])
             else:
-                self.press(step)
+                self.press(step.format(**self.team))
             self.settle()
 
     def press(self, selector):
