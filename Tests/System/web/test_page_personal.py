@@ -6,7 +6,8 @@ from zoneinfo import ZoneInfo
 import pytest
 from roostkit.desk import reload
 from roostkit.inbox import SETTINGS
-from roostkit.rest import PASSWORD, ok, unique
+from roostkit.rest import PASSWORD, unique
+from roostkit.rights import ok
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
 

@@ -446,7 +446,8 @@ def test_what_is_typed_while_a_page_or_dialog_loads_is_kept(ada, browser):
             "offline": False, "latency": 300, "downloadThroughput": -1, "uploadThroughput": -1})
         click_and_type(page, ".head [aria-label='Search here']", "needle" + ENTER)
         page.sees("needle", ".results")
-        click_and_type(page, ".sidebar [aria-label='New channel']", "fast" + ENTER)
+        page.click("Add channels")
+        ActionChains(page.driver, 0).click(page.find(".menu button", "New channel")).send_keys("fast" + ENTER).perform()
         page.sees("fast", ".channel h1")
 
 
@@ -706,7 +707,7 @@ def test_the_list_of_threads_goes_beyond_200(page, ada, room):
     for number in range(205):
         reply(ada, ada.say(room["id"], f"topic {number}."), "reply")
     page.go("#/threads")
-    for count in (50, 100, 150, 200):
+    for count in range(20, 201, 20):
         page.until(lambda count=count: len(page.all(".threads > li")) == count, f"there are {count} threads")
         page.click("Show more")
     page.sees("topic 0.", ".threads")
@@ -752,6 +753,7 @@ def test_saved_messages_follow_other_devices(page, node, ada, sam, room):
     page.sees("keep this", ".saved")
     login(node, ada.name).put(f"/v1/saved/{second['id']}")
     page.sees("and this", ".saved li:first-child")
+    page.point_at(".saved li", "and this")
     page.click("Remove from Saved")
     page.until(lambda: len(page.all(".saved li")) == 1, "one is left")
     assert ada.get("/v1/saved-ids").json() == {"message_ids": [first["id"]]}
