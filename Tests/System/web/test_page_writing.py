@@ -40,6 +40,8 @@ def sam(node, ada):
 def browser(ada, sam):
     ada.channel("home")
     with Browser(ada.node.http) as page:
+        # The offer of notifications would float over the top of a thread.
+        page.execute_script("localStorage['roost.alerts'] = 'asked'")
         page.sign_in(ada.name)
         yield page
 
