@@ -14,7 +14,7 @@ import { unseen, upTo99 } from "./channel-rows.js"
 
 export function workspaceHeading() {
   const name = element("strong.title")
-  const badge = element("span.badge.reports")
+  const badge = element("span.badge.report-count")
   const properties = { type: "button", "aria-haspopup": "menu", onclick: () => openWorkspaceMenu(button) }
   const button = element("button.workspace", properties, workspaceIcon(), name, icon("expand"), badge)
   watch(about, name, () => name.replaceChildren(named(workspaceName())))
