@@ -1,9 +1,8 @@
 """The administrators' tables, notifications of reports, and the workspace's icon."""
-import io
 
 import pytest
-from PIL import Image
 from roostkit import cleartext
+from roostkit.files import upload_icon
 from roostkit.lived_in import lived_in
 from roostkit.load import until
 from roostkit.nodes import Cluster
@@ -97,17 +96,6 @@ def test_a_report_notifies_moderators_without_naming_anything(team):
     assert notified(team.ada) == notified(team.ben) == []
     assert table(team.carl, "/v1/admin/flags/count") == {"open": 1}
     assert table(team.carl, "/v1/admin/flags")["items"][0]["parsed"]["entities"]
-
-
-def upload_icon(person):
-    picture = io.BytesIO()
-    Image.new("RGB", (64, 64), "teal").save(picture, "PNG")
-    begun = ok(person.post("/v1/files", {"name": "icon.png", "size": picture.tell(), "purpose": "emoji"}))
-    cleartext.request("PUT", begun["upload"]["url"], content=picture.getvalue(), timeout=20).raise_for_status()
-    path = f"/v1/files/{begun['file']['id']}"
-    ok(person.post(f"{path}/complete"))
-    until(lambda: ok(person.get(path))["state"] == "clean")
-    return begun["file"]["id"]
 
 
 def test_the_icon_is_public_until_it_is_removed(team):

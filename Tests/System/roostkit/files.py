@@ -1,7 +1,10 @@
 """Uploads and downloads by HTTP and boto3, and the chunks on a node's disk."""
 
+import io
+
 import boto3
 from botocore.config import Config
+from PIL import Image
 
 from roostkit import cleartext, folders
 from roostkit.load import until
@@ -30,6 +33,13 @@ def upload(person, channel, name, data, **more):
     assert answer.status_code == 200, answer.text
     complete(person, begun["file"])
     return settled(person, begun["file"])
+
+
+def upload_icon(person):
+    """The id of an image that can become the workspace's icon."""
+    image = io.BytesIO()
+    Image.new("RGB", (64, 64), "teal").save(image, "PNG")
+    return upload(person, None, "icon.png", image.getvalue(), purpose="emoji")["id"]
 
 
 def download(person, file, **more):

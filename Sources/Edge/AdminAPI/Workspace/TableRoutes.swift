@@ -52,7 +52,7 @@ struct TableRoutes: Sendable {
         let statuses = try call.choice("status", Self.channelStatuses.all)
         let order = try call.choice("sort", ListChannelTable.Order.allCases.map { ($0.name, $0) })
         let table = try await self.actions.table(request.range, call.consistency) {
-            ListChannelTable($0, text: text, statuses: statuses, order: order, request.range, viewer: actor)
+            ListChannelTable($0, text: text, statuses: statuses, order: order, $1, viewer: actor)
         }
         var counts = Self.channelStatuses.all.map { (name: $0.name, count: table.page.count($0.value)) }
         counts.append(("hidden", table.page.hiddenCount))

@@ -104,7 +104,7 @@ struct HookRoutes: Sendable {
         let actor = try call.actor
         let request = try TableRequest("hooks", call, self.actions, limitMax: Self.tableLimitMax)
         let table = try await self.actions.table(request.range, call.consistency) {
-            ListHookTable($0, request.range, viewer: actor)
+            ListHookTable($0, $1, viewer: actor)
         }
         let lostRights = try await self.actions.lostRights(of: table.page.rows)
         let counts = [(name: "hidden", count: table.page.hiddenCount)]

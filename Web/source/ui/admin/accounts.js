@@ -91,12 +91,12 @@ const columns = [
   },
   {
     title: texts.email,
-    kind: "detail broad",
+    kind: "extra broad",
     cell: ({ user }) => (user.email ? element("bdi", { title: user.email }, user.email) : "–"),
   },
   {
     title: texts.role,
-    kind: "detail",
+    kind: "extra",
     cell: ({ user }) => [
       roles[user.role],
       user.second_factor &&

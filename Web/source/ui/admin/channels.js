@@ -109,7 +109,7 @@ const columns = [
   },
   {
     title: texts.lastMessage,
-    kind: "detail",
+    kind: "extra",
     sort: "last_message",
     isHighestFirst: true,
     cell: (row) => timeCell(row.last_message_at),
@@ -117,7 +117,7 @@ const columns = [
   { title: texts.createdBy, kind: "minor medium", cell: (row) => signed(people.get(row.created_by)) },
   {
     title: texts.created,
-    kind: "detail",
+    kind: "extra",
     sort: "created",
     isHighestFirst: true,
     cell: (row) => timeCell(row.created_at),

@@ -245,8 +245,8 @@ const columns = [
         problem ? element("span.refusal", { title: problem }, named(problem)) : note(),
       ),
   },
-  { title: texts.kind, kind: "detail medium", cell: ({ kind }) => texts.kinds[kind] },
-  { title: texts.owner, kind: "detail medium", cell: ({ owner }) => signed(people.get(owner)) },
+  { title: texts.kind, kind: "extra medium", cell: ({ kind }) => texts.kinds[kind] },
+  { title: texts.owner, kind: "extra medium", cell: ({ owner }) => signed(people.get(owner)) },
   {
     title: texts.created,
     kind: "minor",
@@ -257,7 +257,11 @@ const columns = [
   {
     title: texts.status,
     cell: ({ isOn }) =>
-      element("span.state", { "data-state": isOn ? "good" : "bad" }, isOn ? phrases.hookActive : phrases.hookPaused),
+      element(
+        "span.condition",
+        { "data-state": isOn ? "good" : "bad" },
+        isOn ? phrases.hookActive : phrases.hookPaused,
+      ),
   },
 ]
 

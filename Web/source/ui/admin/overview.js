@@ -50,7 +50,7 @@ export function overviewPart() {
     check(texts.version, "info", "cluster", cluster.then(version)),
   ]
   return element(
-    "div.overview",
+    "div.admin-overview",
     {},
     element("ul.figures", {}, figures),
     element("h2", {}, texts.status),
@@ -86,7 +86,7 @@ function check(title, picture, place, request) {
   /** @param {Finding} finding */
   const show = ({ state, text, detail }) =>
     result.replaceChildren(
-      element("p.state", { "data-state": state }, text),
+      element("p.condition", { "data-state": state }, text),
       detail ? element("p.quiet", {}, detail) : "",
     )
   request.then(show, ({ message }) => show({ state: "bad", text: phrases.notLoaded, detail: message }))

@@ -23,7 +23,7 @@ const texts = phrases.adminPages
 const pageSize = 20
 
 export function reportsPart() {
-  const list = element("ul.reports", { tabindex: -1 })
+  const list = element("ul.report-list", { tabindex: -1 })
   const showMore = () => draw(shown += pageSize)
   const more = element("button.secondary", { type: "button", hidden: true, onclick: showMore }, phrases.showMore)
   const made = element("div", {}, list, element("div.table-foot", {}, more))

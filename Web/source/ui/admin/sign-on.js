@@ -66,6 +66,7 @@ function providersSection(options, states) {
     {},
     element("h2", {}, texts.providers),
     element("p.quiet", {}, providers.length ? texts.providersAbout : texts.noProviders),
+    providers.length === 0 && element("pre", { dir: "ltr" }, "--providers FILE"),
     lacksURL && element("p.caution", {}, element("a", { href: "#/admin/settings" }, texts.needsPublicURL)),
     providers.length > 0 &&
       element("ul.rows", {}, providers.map((provider) => providerRow(provider, states[provider.name], public_url))),

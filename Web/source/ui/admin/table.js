@@ -20,7 +20,7 @@ import { briefTime, fullTime } from "../widgets/times.js"
  */
 
 /**
- * A `minor` column is hidden first where there is no room, and a `detail` on a phone. `sort` names its order, which starts
+ * A `minor` column is hidden first where there is no room, and an `extra` one on a phone. `sort` names its order, which starts
  * with the highest values if `isHighestFirst`.
  * @template Item
  * @typedef {{

@@ -9,6 +9,7 @@ import { pagedList } from "../admin/paged-list.js"
 import { backButton } from "../shell/back-button.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
+import { emptyState } from "../widgets/empty-state.js"
 import { emojiSign } from "./emoji-sign.js"
 import { takeDropped, takePasted } from "../files/adding.js"
 import { emojiPicture } from "../files/emoji-picture.js"
@@ -35,7 +36,7 @@ export function emojiSection() {
     query: { custom_only: true },
     row: (emoji) => row(emoji, renew),
     peopleOf: ({ created_by }) => [created_by],
-    empty: phrases.noCustomEmoji,
+    empty: () => emptyState({ title: phrases.noCustomEmoji }),
   })
   const renew = () => {
     list.reload()
