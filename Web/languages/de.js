@@ -613,7 +613,7 @@ export default {
   customEmoji: "Eigene Emoji",
   addOwnEmoji: "Eigenes hinzufügen …",
   customEmojiAbout: "Alle hier können :name: schreiben oder mit dem Bild reagieren.",
-  noCustomEmoji: "Noch niemand hat ein Emoji hinzugefügt.",
+  noCustomEmoji: "Noch keine eigenen Emoji",
   emojiNameForm: "1 bis 64 Zeichen: a bis z, 0 bis 9, _, + und -",
   dropPicture: "Bild hier ablegen",
   removeNamed: (name) => `${name} entfernen`,
@@ -1866,7 +1866,7 @@ export default {
     providers: "Anbieter",
     providersAbout: "Anbieter werden in der Datei konfiguriert, die jeder Knoten mit --providers erhält.",
     noProviders:
-      "Es ist kein Anbieter konfiguriert. Starte jeden Knoten mit --providers, um OpenID Connect, SAML oder LDAP zu nutzen.",
+      "Es ist kein Anbieter konfiguriert. Für OpenID Connect, SAML oder LDAP starte jeden Knoten mit dieser Option:",
     needsPublicURL: "Lege die öffentliche URL fest. Ohne sie funktionieren OpenID Connect und SAML nicht.",
     available: "Verfügbar",
     unavailable: "Nicht verfügbar",

@@ -593,7 +593,7 @@ export default {
   customEmoji: "カスタム絵文字",
   addOwnEmoji: "絵文字を追加…",
   customEmojiAbout: "全員が :name: と書いて使えます。リアクションにも使えます。",
-  noCustomEmoji: "カスタム絵文字はまだありません。",
+  noCustomEmoji: "カスタム絵文字はまだありません",
   emojiNameForm: "a〜z、0〜9、_、+、- の 1〜64 文字",
   dropPicture: "ここに画像をドロップ",
   removeNamed: (name) => `${name} を削除`,
@@ -1805,7 +1805,7 @@ export default {
     providers: "プロバイダー",
     providersAbout: "プロバイダーは、各ノードに --providers で渡すファイルで設定します。",
     noProviders:
-      "プロバイダーは設定されていません。OpenID Connect、SAML、LDAP を使うには、各ノードを --providers 付きで起動してください。",
+      "プロバイダーは設定されていません。OpenID Connect、SAML、LDAP を使うには、各ノードを次のオプション付きで起動してください。",
     needsPublicURL: "公開 URL を設定してください。未設定では OpenID Connect と SAML は動作しません。",
     available: "利用可能",
     unavailable: "利用不可",

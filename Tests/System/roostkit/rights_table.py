@@ -119,6 +119,32 @@ def invite(scene):
     )
 
 
+def admin_table(scene, path):
+    if scene.boss.get(path).json().get("code") == "unsupported_version":
+        return None
+    return lambda: scene.person.get(path).is_success
+
+
+@row(SESSION | ROLE, role="admin")
+def table_of_people(scene):
+    return admin_table(scene, "/v1/admin/users")
+
+
+@row(SESSION | ROLE, role="admin")
+def table_of_channels(scene):
+    return admin_table(scene, "/v1/admin/channels")
+
+
+@row(SESSION | ROLE, role="admin")
+def table_of_incoming_webhooks(scene):
+    return admin_table(scene, "/v1/admin/webhooks/incoming")
+
+
+@row(SESSION | ROLE, role="moderator")
+def count_of_reports(scene):
+    return lambda: scene.person.get("/v1/admin/flags/count").is_success
+
+
 @row(ACCOUNT | OWNERSHIP)
 def outgoing_webhook(scene):
     return scene.outgoing_webhook(scene.person, scene.private)[1]

@@ -13,7 +13,7 @@ from urllib.parse import quote
 
 from websockets.sync.client import connect
 
-from roostkit import cleartext, factors, load, sample_fourth
+from roostkit import cleartext, factors, files, load, sample_fourth
 from roostkit.nodes import Node, binary, free_ports
 from roostkit.rest import PASSWORD, login, register
 
@@ -21,7 +21,7 @@ FOLDER = Path(__file__).parents[1] / "stored"
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--shards", "16",
            "--webhook-allow", f"127.0.0.1:9,127.0.0.1:{sample_fourth.PUSH_PORT}"]
 # Fields whose values depend on the moment or the node's address, not on what is stored.
-MOMENTARY = {"last_seen_at", "next_cursor", "url"}
+MOMENTARY = {"last_seen_at", "next_cursor", "url", "recent", "inactive"}
 # The file beside the data directory: {"password", "answers": {question: answer}, "until": {question: time}}. From its
 # `until` on a question is asked no more: something that the sample holds falls due then. Since format 4, "kept" has
 # what the users keep outside the server, such as their passkeys.
@@ -190,6 +190,10 @@ def fill(node):
     done(ada.post("/v1/admin/invites", {"role": "guest", "max_uses": 3}))
     done(ada.put(f"/v1/admin/users/{carl.id}/role", {"role": "moderator"}))
     done(ada.post(f"/v1/admin/users/{dora.id}/deactivate", {"policy": "anonymise"}))
+    done(ada.post(f"/v1/messages/{ben.say(room, 'weeds')['id']}/flag", {"reason": "notifies Carl"}))
+    # No question signs him in, so his last activity stays.
+    done(register(node, "gustav").post("/auth/logout"))
+    done(ada.put("/v1/admin/settings", {"icon_file_id": files.upload_icon(ada)}))
     done(ada.put("/v1/admin/settings", {"name": "Allotment", "edit_window_seconds": 86_400}))
     done(ada.patch(f"/v1/channels/{room}", {"topic": "what grows", "mention_right": "owners"}))
     done(ada.patch(f"/v1/channels/{cellar}", {"name": "wine cellar"}))
@@ -242,4 +246,5 @@ def fill(node):
         f"ben /v1/channels/{room}/pins", f"ben /v1/channels/{cellar}/members",
         f"ben /v1/channels/{room}/overview", f"ben /v1/channels/{cellar}/changes", f"ben /v1/channels/{pair}/seen",
         f"ada /v1/users/{dora.id}", "ada /v1/channels?limit=200",
+        "ada /v1/admin/users?query=gustav", "carl /v1/notifications",
     ], until, kept
