@@ -138,3 +138,11 @@ Deno.test("a draft in a thread is listed, and marks its channel", async () => {
   assert.deepEqual(client.drafts.all(), [{ channelId: general, threadId: root, text: "half a reply" }])
   assert.deepEqual([client.drafts.hasIn(general), client.drafts.hasIn(random)], [true, false])
 })
+
+Deno.test("a thread's marker is dropped when the user has left its channel", async () => {
+  const client = await open([unread])
+  client.threads.read(root, 7)
+  await client.receive({ type: "channel.left", channel_id: general })
+  await client.advance(1_000)
+  assert.deepEqual(await client.pending(`PUT /v1/threads/${root}/read`), [])
+})

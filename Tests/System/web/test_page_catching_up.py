@@ -9,13 +9,23 @@ from selenium.webdriver.common.keys import Keys
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
 
 
+@pytest.fixture
+def quiet_scene(quiet_scene):
+    """A direct conversation cannot be left, so an earlier test may have left it unread."""
+    ada = quiet_scene[1]
+    for channel in ada.get("/v1/users/me/channels?limit=200").json()["items"]:
+        if channel["unread"]:
+            assert ada.put(f"/v1/channels/{channel['id']}/read", {"seq": channel["seq"]}).is_success
+    return quiet_scene
+
+
 def thread_state(person, root):
     return person.get(f"/v1/threads/{root['id']}").json()
 
 
 def badges(page, *channels):
     rows = ", ".join(f".sidebar a[href='#/c/{each}'] .badge.calls" for each in channels)
-    return [each.text for each in page.all(rows) if each.is_displayed()]
+    return [int(each.text.split()[0]) for each in page.all(rows) if each.is_displayed()]
 
 
 def test_a_link_to_a_thread_leaves_its_channel_unread_until_the_user_turns_to_it(quiet_scene):
@@ -40,9 +50,9 @@ def test_the_inbox_and_the_red_badges_agree(quiet_scene):
     for text in ("unrelated", f"first @{ada.name}", f"second @{ada.name}"):
         ben.say(room, text)
     page.go("#/inbox")
-    page.until(lambda: badges(page, room) == ["2"])
+    page.until(lambda: badges(page, room) == [2])
     page.find(".inbox a", "first").click()
-    page.until(lambda: badges(page, room) == ["1"])
+    page.until(lambda: badges(page, room) == [1])
     page.click("Mark all as read")
     page.until(lambda: page.inbox_badge() == 0 and badges(page, room, direct) == [])
     page.until(lambda: counts(ada, direct) == (0, 0))

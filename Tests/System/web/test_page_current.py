@@ -1,8 +1,9 @@
 """The web client stays current and uncovered: badges, open lists, the sidebar's edges and the bar with a question."""
 # ruff: noqa: F811
 import pytest
+from roostkit.channel_panel import open_panel
 from roostkit.desk import IS_ON_TOP, PHONE
-from roostkit.inbox import reply
+from roostkit.inbox import joined, reply
 from roostkit.rest import register, unique
 
 pytestmark = pytest.mark.usefixtures("chromium")
@@ -72,19 +73,19 @@ def test_a_mention_in_an_unfollowed_thread_is_read_there(scene):
 
 @pytest.mark.long
 @pytest.mark.parametrize("size", [(1440, 900), (1000, 700), PHONE])
-def test_a_question_covers_nothing(scene, size):
+def test_a_question_moves_nothing_and_covers_no_header(scene, size):
     page, ada, ben, room = scene
     root = ben.say(room, "plan")
     page.go(f"#/c/{room}")
     page.write("@kim, hello")
     page.find(".offers .offer")
     page.resize(*size)
-    for place in (f"c/{room}/t/{root['seq']}", "inbox", "browse"):
+    ben.say(joined(ben, ada), "news")
+    for place, part in [(f"c/{room}/t/{root['seq']}", "aside.thread .head"), ("browse", "main.plain .head"),
+                        ("unreads", ".unreads .head"), ("unreads", ".unread-group > header")]:
         page.go(f"#/{place}")
-        part = page.find("aside.thread" if "/t/" in place else "main.plain")
-        bar, box = page.find(".offers").rect, page.until(lambda: page.all("aside.thread, main")[-1].rect)
-        assert part and bar["y"] == 0 and abs(box["y"] - bar["height"]) <= 1
-        assert abs(box["y"] + box["height"] - size[1]) <= 1
+        head, question = page.find(part).rect, page.find(".offers").rect
+        assert head["y"] + head["height"] <= question["y"] and (head["y"] == 0 or "group" in part)
 
 
 @pytest.mark.long
@@ -100,7 +101,7 @@ def test_direct_messages_and_the_own_name_are_in_view_with_many_channels(scene):
     ben.say(direct, "hello")
     page.until(lambda: page.execute_script(IS_ON_TOP, page.find(f".sidebar a[href='#/c/{direct}']")))
     marker, rows = page.find(".more-unread.below", "More unread").rect, page.find(".places-scroller").rect
-    assert marker["y"] >= rows["y"] + rows["height"] - 1
+    assert rows["y"] + rows["height"] / 2 < marker["y"] and marker["width"] < rows["width"]
     page.click("More unread below")
     page.until(lambda: page.execute_script(IS_ON_TOP, page.find(f".sidebar a[href='#/c/{last}']")))
     name = page.find(".self .title", "King")
@@ -162,6 +163,5 @@ def test_saved_threads_and_pins_follow_edits(scene):
     page.go("#/threads")
     follows("second", "third", ".threads")
     page.enter(room)
-    page.find(".channel .head > button:last-child").click()
-    page.click("Pinned messages", ".menu button")
+    open_panel(page, "pins")
     follows("third", "fourth", "dialog .results")

@@ -113,7 +113,9 @@ def test_a_monday_by_keyboard(monday):
     page.until(lambda: set(before) - set(unread(ada)) == {first})
     with_key(page, Keys.CONTROL, "z")
     page.until(lambda: unread(ada) == before and page.execute_script(CURRENT) == first)
-    page.type("j", Keys.ESCAPE, "k", Keys.ESCAPE)
+    page.type("j")
+    assert abs(page.find(".unread-group.current").rect["y"] - page.find(".list-scroller").rect["y"]) <= 1
+    page.type(Keys.ESCAPE, "k", Keys.ESCAPE)
     page.until(lambda: len(unread(ada)) == len(before) - 2 and first not in unread(ada))
     with_key(page, Keys.SHIFT, Keys.ESCAPE)
     page.sees("You are all caught up", ".unreads")

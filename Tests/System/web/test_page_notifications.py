@@ -3,7 +3,8 @@ import time
 
 import pytest
 from roostkit.desk import SETTLE
-from roostkit.inbox import choose, counts, joined, read, reply, watched
+from roostkit.inbox import SETTINGS, choose, counts, joined, read, reply, watched
+from selenium.webdriver.common.keys import Keys
 
 pytestmark = pytest.mark.usefixtures("chromium")
 
@@ -170,18 +171,16 @@ def test_mark_as_unread_holds_until_the_channel_is_opened_again(quiet_scene):
 def test_levels_keywords_and_pauses_are_set_in_the_client(quiet_scene):
     page, ada, ben, room = quiet_scene
     page.go("#/settings")
-    page.fill("keywords", "Café, ?!")
-    page.click("Save", ".settings:has([name=keywords]) button")
+    page.fill("keywords", "Café, ?!" + Keys.ENTER)
     page.sees("Each keyword needs", ".field-error")
-    page.fill("keywords", "Café、障害")
-    page.click("Save", ".settings:has([name=keywords]) button")
-    page.sees("Saved", ".notice")
+    page.fill("keywords", "Café、障害" + Keys.ENTER)
+    page.until(lambda: len(ada.get(SETTINGS).json().get("notifications", {}).get("keywords") or []) == 2)
     assert watched(ben, ada, room, "cafeteria or CAFE") == ["keyword"]
     page.enter(room)
     page.until(lambda: page.execute_script("""return [...CSS.highlights.get("keyword") ?? []]
         .map((range) => range.startContainer.data.slice(range.startOffset, range.endOffset))[0]""") == "CAFE")
 
-    page.find(".channel .head > .icon-button:last-child").click()
+    page.click("More actions", ".channel .head button")
     page.click("Notifications", ".menu button")
     page.click("All messages", ".menu button")
     assert watched(ben, ada, room, "anything") == ["message"]

@@ -10,6 +10,8 @@ from PIL import Image
 from roostkit import cleartext
 from roostkit.bringing import png
 from roostkit.browser import Browser
+from roostkit.channel_panel import open_panel
+from roostkit.gestures import long_press
 from roostkit.nodes import ROOT, Cluster
 from roostkit.rest import register
 from roostkit.team import upload
@@ -68,7 +70,7 @@ def open_menu(page, message):
     page.point_at(row(message), "")
     page.click("More", f"{row(message)} .tools button")
     page.find(".menu")
-    return [item.text for item in page.all(".menu button")]
+    return [item.text.split("\n")[0] for item in page.all(".menu button")]
 
 
 def press(page, *keys):
@@ -358,30 +360,14 @@ def test_the_menus_actions_have_keys(team, page, room):
     page.until(lambda: "> Keep this" in page.find(".channel .composer textarea").get_property("value"), "it is quoted")
 
 
-def test_on_a_phone_delete_is_not_next_to_the_finger(team, page, room):
+def test_on_a_phone_lifting_the_finger_presses_nothing_in_the_menu(team, page, room):
     page.resize(390, 844)
     message = team.ben.say(room, "Mine")
-    page.find(f"{row(message)} .text").click()
-    assert open_menu(page, message)[-2:] == ["Delete message", "Cancel"]
-    delete, button = page.all(".menu button")[-2].rect, page.find(".tools > button:last-child").rect
-    assert abs(delete["y"] - button["y"]) > 1.5 * delete["height"]
-    page.click("Cancel", ".menu button")
-
-
-def test_the_tap_that_shows_the_toolbar_presses_nothing(team, page, room):
-    page.resize(390, 844)
-    message = team.kim.say(room, "Tap me")
-    top = page.find(row(message)).rect["y"]
-
-    def tap():
-        for kind, points in (("touchStart", [{"x": 190, "y": top + 12}]), ("touchEnd", [])):
-            page.driver.execute_cdp_cmd("Input.dispatchTouchEvent", {"type": kind, "touchPoints": points})
-    tap()
-    page.until(lambda: page.find(f"{row(message)} .tools").is_displayed())
-    time.sleep(0.5)  # A reaction would have arrived, and the second tap is no double tap.
-    assert not team.kim.get(f"/v1/messages/{message['id']}").json()["reactions"]
-    tap()
-    page.find(f"{row(message)} .reaction")
+    long_press(page, page.find(f"{row(message)} .text"))
+    time.sleep(0.5)  # The item under the finger would have acted by now.
+    assert page.find(".menu button", "Delete message").is_displayed() and not page.all("dialog")
+    page.driver.back()
+    page.until(lambda: not page.all(".menu"))
 
 
 def test_a_group_is_highlighted_for_its_members(team, page, room):
@@ -398,8 +384,7 @@ def test_a_group_is_highlighted_for_its_members(team, page, room):
 def test_search_and_pins_go_beyond_their_first_page(team, page, room):
     for number in range(55):
         team.kim.put(f"/v1/messages/{team.kim.say(room, f'barnacle {number}')['id']}/pin")
-    page.click("About this channel")
-    page.click("Pinned messages")
+    open_panel(page, "pins")
     page.click("Show more", "dialog button")
     page.until(lambda: len(page.all("dialog .results li")) == 55, "all pins are listed")
     press(page, Keys.ESCAPE)
@@ -432,8 +417,7 @@ def test_back_closes_what_covers_the_page(team, page, room):
     page.click("Image quay.png")
     back_closes("dialog.viewer")
     page.resize(390, 844)
-    page.click("About this channel")
-    page.click("Pinned messages")
+    open_panel(page, "pins")
     back_closes("dialog")
     page.click("Image quay.png")
     page.click("Close", "dialog button")

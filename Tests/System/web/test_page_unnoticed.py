@@ -1,6 +1,7 @@
 """The web client drops nothing silently: mentions of non-members, unsaved settings, drafts, emoji and strikethrough."""
 import pytest
 from roostkit.browser import Browser
+from roostkit.channel_panel import open_panel
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
@@ -130,7 +131,7 @@ def test_a_preview_keeps_strikethrough(page, ada, room):
 def test_a_phone_has_a_back_button_and_room_for_the_members_scrollbar(page, room):
     page.resize(390, 844)
     assert page.find(".channel .back").get_attribute("aria-label") == "Back"
-    page.find(".channel .count").click()
+    open_panel(page, "members")
     page.sees("Owner", ".members .quiet")
     assert page.execute_script("""
         const right = (selector) => document.querySelector(selector).getBoundingClientRect().right

@@ -3,6 +3,7 @@
 
 import { held } from "./attention.js"
 import { changed } from "./changes.js"
+import { channels, unavailable } from "./channel.js"
 import { me } from "./people.js"
 import { get, put, remove } from "./rest.js"
 import { keepOverReload } from "./unsent-markers.js"
@@ -168,7 +169,10 @@ export const threads = {
   },
 }
 
+const hasLeft = (channelId) => !channels.has(channelId) && !unavailable.has(channelId)
+
 function sayRead() {
+  for (const id of unsaid) if (hasLeft(id.split(".")[0])) threads.cancelRead(id)
   const requests = [...unsaid].slice(0, requestsPerPause).map((id) => {
     unsaid.delete(id)
     const seq = unconfirmed.get(id) ?? readTo.get(id)
