@@ -27,6 +27,9 @@ def team():
 @pytest.fixture(scope="module")
 def page(team):
     with Browser(team.ada.node.http, size=(1280, 720)) as browser:
+        # The offer to turn them on would cover a table's header.
+        denial = {"permission": {"name": "notifications"}, "setting": "denied"}
+        browser.driver.execute_cdp_cmd("Browser.setPermission", denial)
         browser.sign_in("ada")
         yield browser
 
@@ -119,7 +122,7 @@ def test_channels_and_integrations_are_managed_from_their_rows(team, page):
     page.click("Add")
     page.click("New incoming webhook", ITEM)
     page.fill("name", "Builds\n")
-    page.sees("/hooks/", "dialog code")
+    page.sees("/hooks.incoming/", "dialog code")
     page.click("Close", "dialog button")
     page.click("Actions for Builds")
     page.click("Delete…", ITEM)

@@ -28,7 +28,7 @@ def test_a_manifest_becomes_an_app_with_a_log():
         ben = register(node, "ben")
         with Browser(node.http) as page:
             page.sign_in("ben")
-            page.go("#/settings")
+            page.go("#/settings/integrations")
             page.click("New Slack app…")
             page.fill("manifest", "features: [")
             page.sees("line 2", "dialog .field-error")

@@ -2,6 +2,7 @@
 import pytest
 from roostkit.accessibility import violations
 from roostkit.browser import OTHER_NAME, Browser
+from roostkit.channel_panel import open_panel
 from roostkit.large_status import large_status, show_status
 from roostkit.load import until
 from roostkit.nodes import Cluster
@@ -59,12 +60,11 @@ def test_over_plain_http_every_view_outlives_the_node_that_served_the_client():
             page.sign_in(admin.name)
             page.until(lambda: page.execute_script(ALL_FETCHED), "the browser has been idle")
             # Nodes are numbered in the order of their random ids.
-            where = page.find(".perch[data-state=live]", "Connected").get_attribute("title")
+            where = page.find(".perch[data-state=live]").get_attribute("title")
             first.kill()
-            page.find(f".perch[data-state=live]:not([title='{where}'])", "Connected")
+            page.find(f".perch[data-state=live]:not([title='{where}'])")
 
-            page.click("About this channel")
-            page.sees("Pinned messages", ".menu")
+            open_panel(page, "pins")
             for place, part in {"inbox": "Inbox", f"search?in={room}": "Search", "settings": "Settings"}.items():
                 page.go(f"#/{place}")
                 page.find(f"main[aria-label={part}]")

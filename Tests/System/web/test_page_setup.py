@@ -1,6 +1,7 @@
 """The web client's forms, questions and administration, on one node that is reached over plain HTTP."""
 import pytest
 from roostkit.browser import OTHER_NAME, Browser
+from roostkit.channel_panel import open_panel
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register, unique
 from selenium.webdriver import ActionChains
@@ -8,7 +9,6 @@ from selenium.webdriver.common.keys import Keys
 
 pytestmark = pytest.mark.usefixtures("chromium")
 SETTINGS = "/v1/admin/settings"
-MENU = "About this channel"
 
 
 @pytest.fixture(scope="module")
@@ -85,11 +85,9 @@ def test_a_newcomer_is_told_what_is_wrong_and_is_not_offered_what_is_forbidden(b
         page.sign_up("ben")
         page.until(lambda: page.driver.current_url.endswith(f"#/c/{room}"), "he is in the default channel")
 
-        page.click(MENU)
-        page.click("Channel settings")
-        page.find("dialog [name=topic]")
-        assert [button.text for button in page.all("dialog form button")] == ["Save"]
-        assert not page.all("dialog [name=name]")
+        open_panel(page)
+        page.find("dialog [aria-label='Edit topic']")
+        assert not page.all("dialog [data-part=settings]")
         page.type(Keys.ESCAPE)
         page.click("Settings", ".sidebar a")
         page.until(lambda: page.driver.title == "Settings · Harbor Labs", "the title names the page")
@@ -100,8 +98,7 @@ def test_archiving_asks_and_the_directory_finds_the_channel_again(boss, page):
     path = f"/v1/channels/{room['id']}"
     page.go(f"#/c/{room['id']}")
     page.sees(room["name"], ".channel h1")
-    page.click(MENU)
-    page.click("Channel settings")
+    open_panel(page, "settings")
     page.click("Archive…")
     page.click("Cancel")
     assert boss.get(path).json()["archived_at"] is None
@@ -109,13 +106,13 @@ def test_archiving_asks_and_the_directory_finds_the_channel_again(boss, page):
     page.click("Archive")
     page.sees("This channel is archived")
 
-    page.click("All channels", ".sidebar a")
+    page.find(".workspace").click()
+    page.click("All channels")
     page.find(".directory li")
     assert room["name"] not in page.find(".directory").text
     page.click("Archived")
-    page.click(f"Open {room['name']}")
-    page.click(MENU)
-    page.click("Channel settings")
+    page.find(".directory a", room["name"]).click()
+    open_panel(page, "settings")
     page.click("Unarchive")
     page.until(lambda: boss.get(path).json()["archived_at"] is None, "it is active again")
 
@@ -128,8 +125,8 @@ def test_destructive_actions_wait_for_a_confirmation(boss, page):
     for place, presses, verb, listed in [
         ("admin/invites", ["Revoke…"], "Revoke", "/v1/admin/invites"),
         (f"webhooks/{room}", ["Delete…"], "Delete", f"/v1/webhooks/incoming?channel_id={room}"),
-        ("settings", ["Delete…"], "Delete", "/v1/bots"),
-        (f"c/{room}", [MENU, "Leave channel"], "Leave", "/v1/users/me/channels"),
+        ("settings/integrations", ["Delete…"], "Delete", "/v1/bots"),
+        (f"c/{room}", ["More actions", "Leave channel"], "Leave", "/v1/users/me/channels"),
     ]:
         def count(listed=listed):
             return len(boss.get(listed).json()["items"])
@@ -176,10 +173,10 @@ def test_settings_are_saved_and_the_audit_log_tells_it_in_sentences(boss, page):
     assert (saved["push_text"], saved["retention_days"], saved["mention_right"]) == ("never", 30, "owners")
 
     page.click("Audit log")
-    page.sees("Workspace name: Harbor Labs → Pier <b>9", ".entry")
-    page.sees("Days after which messages are deleted: Never → 30", ".entry")
-    page.sees("ada created an invite with the role Member, for up to 50 people", ".entry")
-    assert "inv_" not in page.find(".rows").text and "max_uses" not in page.find(".rows").text
+    page.sees("Workspace name: Harbor Labs → Pier <b>9", ".data-table td")
+    page.sees("Days after which messages are deleted: Never → 30", ".data-table td")
+    page.sees("ada created an invite with the role Member, for up to 50 people", ".data-table td")
+    assert "inv_" not in page.find(".data-table").text and "max_uses" not in page.find(".data-table").text
 
 
 @pytest.mark.long
@@ -211,7 +208,7 @@ def test_lists_go_on_after_their_first_page(boss, page):
 @pytest.mark.long
 def test_signing_out_other_devices_asks_first(boss, page):
     phone = login(boss.node, "ada")
-    page.go("#/settings")
+    page.go("#/settings/security")
     page.click("Sign out everywhere else")
     page.sees("sign in again", "dialog")
     assert phone.get("/v1/users/me").status_code == 200

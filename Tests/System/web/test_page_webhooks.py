@@ -4,6 +4,7 @@ from pathlib import Path
 import pytest
 from roostkit import cleartext
 from roostkit.browser import Browser
+from roostkit.channel_panel import open_panel
 from roostkit.rest import register, unique
 from selenium.webdriver.common.keys import Keys
 
@@ -39,16 +40,15 @@ def test_a_tool_gets_an_address_and_posts(cluster):
     channel = owner.channel()["id"]
     member.post(f"/v1/channels/{channel}/join")
     with open_page(cluster.nodes[0], owner, f"#/c/{channel}", FAKE) as page:
-        page.click("About this channel")
-        page.click("Channel settings")
-        page.click("Webhooks")
+        open_panel(page, "integrations")
         page.fill("name", "builds")
         page.click("Create webhook")
         address = page.find(SECRET, "/hooks.incoming/").text
         page.find("summary", "Alertmanager").click()
         page.sees(f"url: {address}/alertmanager", "dialog details[open]")
-        page.click("Close")
+        page.click("Close", "dialog:last-of-type button")
         page.sees("builds", ".rows li")
+        page.click("Close", "dialog button")
 
         for name, icon in (("Grafana", ":fire:"), ("Grafana", ":fire:"), ("<b>Jenkins", "https://x.example/a.png")):
             kind = "icon_url" if icon.startswith("http") else "icon_emoji"
@@ -59,7 +59,7 @@ def test_a_tool_gets_an_address_and_posts(cluster):
         assert authors == [["Grafana", "app"], ["Grafana", "app"], ["<b>Jenkins", "app"]]
         page.until(lambda: [each.text for each in page.all(".message .avatar")] == ["🔥", "🔥", "B"], "the avatars are shown")
         assert not page.all(".message a.author, .message img")
-        page.find("nav.sidebar button", "Jump to").click()
+        page.find(".jump-to").click()
         page.find(".switcher input").send_keys("Jenkins")
         page.sees("Search messages", ".switcher li")
         assert len(page.all(".switcher li")) == 1, "nobody can write to a webhook"
@@ -77,10 +77,9 @@ def test_a_tool_gets_an_address_and_posts(cluster):
         assert page.complaints() == []
 
     with open_page(cluster.nodes[0], member, f"#/c/{channel}") as page:
-        page.click("About this channel")
-        page.click("Channel settings")
-        page.find("dialog [name=topic]")
-        assert not page.all("dialog a[href^='#/webhooks']") and page.complaints() == []
+        open_panel(page)
+        page.find("dialog [aria-label='Edit topic']")
+        assert not page.all("dialog [data-part=integrations]") and page.complaints() == []
 
 
 @pytest.mark.long
@@ -154,7 +153,7 @@ def test_a_bot_gets_a_token(cluster):
         page.go(f"#/c/{channel}")
         page.sees(f"{name}\nbot", ".message .author")
 
-        page.go("#/settings")
+        page.go("#/settings/integrations")
         page.click("New token…")
         page.click("New token", "dialog button")
         page.until(lambda: page.find(SECRET, "bot_").text != token)
