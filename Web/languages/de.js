@@ -1249,7 +1249,7 @@ export default {
     joined: "Dabei seit",
     hasFactor: "Nutzt Zwei-Faktor-Authentifizierung",
     editAccount: "Konto bearbeiten …",
-    showInAuditLog: "Im Protokoll zeigen",
+    showInAuditLog: "Im Audit-Log zeigen",
     searchChannels: "Name oder Thema",
     channelStatuses: {
       active: "Alle",
@@ -1282,7 +1282,7 @@ export default {
       bot: "Bots",
       app: "Slack-Apps",
     },
-    owner: "Gehört",
+    owner: "Verantwortlich",
     add: "Hinzufügen",
     newIncoming: "Neuer eingehender Webhook",
     newOutgoing: "Neuer ausgehender Webhook",
@@ -1299,7 +1299,7 @@ export default {
     guests: "Gäste",
     guestsAbout: "Nur in ihren Kanälen",
     recentlyActive: (number) => `${number} in 30 Tagen aktiv`,
-    inactivePeople: (number) => `${number} weitere inaktiv`,
+    inactivePeople: (number) => `Seit 30 Tagen inaktiv: ${number}`,
     privateChannels: (number) => `${number} privat`,
     openReports: (number) =>
       count(number, { one: "# gemeldete Nachricht wartet", other: "# gemeldete Nachrichten warten" }),

@@ -913,7 +913,7 @@ export default {
     guests: "Guests",
     guestsAbout: "In their channels only",
     recentlyActive: (number) => `${number} active in 30 days`,
-    inactivePeople: (number) => `${number} more inactive`,
+    inactivePeople: (number) => `Inactive for 30 days: ${number}`,
     privateChannels: (number) => `${number} private`,
     openReports: (number) =>
       count(number, { one: "# reported message is waiting", other: "# reported messages are waiting" }),
