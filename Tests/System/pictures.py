@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes pictures of the page: a cluster of three nodes, a workspace, a browser.
+"""Takes screenshots of the web client.
 
     .venv/bin/python Tests/System/pictures.py [FOLDER]           the one in README.md (docs)
     .venv/bin/python Tests/System/pictures.py --views FOLDER     every view: wide and narrow, light and dark, each
@@ -37,18 +37,17 @@ LOOKS = {
 
 def picture_of_readme(folder):
     hours = round((MONDAY_MORNING.timestamp() - time.time()) / 3600)
-    with Cluster(3) as cluster:
-        clock = ahead(cluster.folder, hours)
-        for node in cluster.nodes:
-            node.environment = clock
+    with Cluster(1) as cluster:
+        (node,) = cluster.nodes
+        node.environment = ahead(cluster.folder, hours)
         lived_in(cluster.start(), end=time.time() + hours * 3600)
         with Browser("about:blank", size=(1280, 860)) as page:
             page.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "UTC"})
             page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": SHIFT_DATE % hours})
-            page.driver.get(cluster.nodes[1].http)
+            page.driver.get(node.http)
             page.sign_in("ada")
             page.sees("Northwind", ".channel .message")
-            page.find(".brand").click()  # The pointer leaves the messages.
+            page.point_at(".channel .head", "")  # The pointer leaves the messages.
             time.sleep(2)   # until faces, pictures, presence and the caret are where they stay
             page.picture(folder / "page.png")
 

@@ -96,6 +96,10 @@ def test_sections_and_order_outlast_a_reload(page, person):
         script = "return [...document.querySelectorAll('div:not(.vacant) > .section h2, .section + .places .title')].map((each) => each.textContent)"
         page.until(lambda: tuple(page.execute_script(script)[:len(texts)]) == texts, f"the sidebar begins with {texts}")
 
+    def open_section_menu(name):
+        page.point_at(".section h2", name)
+        page.click(f"Change section {name}")
+
     def move(channel, section):
         enter(page, channel)
         page.find(MENU).click()
@@ -109,16 +113,16 @@ def test_sections_and_order_outlast_a_reload(page, person):
         submit(page)
     move(second, MARKUP)
     begins(MARKUP, first["name"], second["name"], "Other", third["name"], "Channels")
-    page.click("Change section Channels")
+    open_section_menu("Channels")
     page.click("Sort the sidebar")
     page.click("All by activity")
     person.say(second["id"], "news")
     begins(MARKUP, second["name"], first["name"])
-    page.click("Change section Other")
+    open_section_menu("Other")
     page.click("Move up")
     page.driver.refresh()
     begins("Other", third["name"], MARKUP, second["name"], first["name"])
-    page.click(f"Change section {MARKUP}")
+    open_section_menu(MARKUP)
     page.click("Remove section")
     submit(page)
     begins("Other", third["name"], "Channels", second["name"])
@@ -131,10 +135,10 @@ def test_an_owner_sets_the_rules_of_a_channel(page, person):
     page.find("[name=type] [value=private]").click()
     page.find("[name=mention_right] [value=owners]").click()
     page.fill("name", taken["name"] + "\n")
-    page.find("dialog .grave").click()  # Retention deletes old messages, so it is confirmed.
+    page.find("dialog ~ dialog .grave").click()  # Retention deletes old messages, so it is confirmed.
     page.sees("This name is already taken.", "dialog .refusal")
     page.fill("name", channel["name"] + "\n")
-    page.find("dialog .grave").click()
+    page.find("dialog ~ dialog .grave").click()
     page.sees("Saved", ".notice")
     page.click("Close")
     now = person.get(f"/v1/channels/{channel['id']}").json()

@@ -76,7 +76,7 @@ def test_each_pattern_for_a_failed_delivery_matches_a_text_of_the_server():
 def test_english_has_the_words_of_other_chat_products():
     texts = " ".join(re.findall(r'["`](.*)["`]', text_of("en")))
     usual = ("Message #", "Next unread: ", "Jump to latest", "Direct messages", "Create an account", "Create webhook",
-             "Incoming webhooks let other apps post here.", "No results. Try fewer words.", "Browser default", "Animals")
+             "Incoming webhooks let other apps post here.", "No results", "Browser default", "Animals")
     assert [words for words in usual if words not in texts] == []
     assert re.findall(r"(?i)\b(?:can not|for ever|may not do|no such thing|tools?|beasts|read on)\b", texts) == []
 
@@ -118,7 +118,7 @@ def test_the_browser_decides_until_the_person_does(cluster):
         page.driver.execute_cdp_cmd("Network.setUserAgentOverride", {"userAgent": agent, "acceptLanguage": "fr-FR"})
         page.driver.refresh()
         page.sign_in(person.name)
-        page.go("#/settings")
+        page.go("#/settings/appearance")
         for choice, shown in {"日本語": "設定", "Deutsch": "Einstellungen", "English": "Settings"}.items():
             page.find("[name=language] option", choice).click()
             page.sees(shown, "main h1")
