@@ -178,7 +178,6 @@ export default {
   monthAgo: "A month ago",
   firstMessage: "First message",
   chooseDate: "Choose a date…",
-  goToDate: "Go to date",
   day: "Day",
   whoReads: "Who can read this channel and its history",
   onlyMembers: "Only its members",

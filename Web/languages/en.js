@@ -111,6 +111,7 @@ export default {
 
   // The sidebar
   channelsAndPeople: "Channels and people",
+  goToDate: "Go to date",
   reportsWaiting: (number) => form(number, { one: "open report", other: "open reports" }),
   mainViews: "Main views",
   homeTab: "Home",
