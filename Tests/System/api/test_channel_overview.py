@@ -2,8 +2,9 @@
 import json
 
 import pytest
+from roostkit import factors, sample_fourth, samples
 from roostkit.load import until
-from roostkit.rest import check_problem, unique
+from roostkit.rest import check_problem, login, unique
 from roostkit.sync_sockets import frame, socket_of
 
 SETTINGS = "/v1/users/me/settings"
@@ -127,3 +128,25 @@ def test_bookmarks_are_checked_announced_and_listed_with_the_pins(ada, ben, room
     assert overview(ada, room)["bookmarks"] == []
     ada.post(f"/v1/channels/{room}/archive").raise_for_status()
     check_problem(ada.put(f"{path}/runbook", RUNBOOK), 409, "channel_archived")
+
+
+@pytest.mark.long
+def test_before_finalize_the_overview_has_pins_and_nothing_new_is_stored():
+    with samples.opened("format-4") as (node, _, _):
+        ada = factors.session(node, sample_fourth.import_passkey(samples.kept(node)["passkeys"]["ada"]).sign_in(node))
+        ben, room = login(node, "ben"), ada.channel()["id"]
+        path, message = f"/v1/channels/{room}", ada.say(room, "Read this")["id"]
+        talk = ben.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"]
+        ada.put(f"/v1/messages/{message}/pin").raise_for_status()
+        ada.patch(path, {"topic": "Before"}).raise_for_status()
+        shown = overview(ada, room)
+        assert (shown["pinned_message_ids"], shown["bookmarks"], shown["changes"]["items"]) == ([message], [], [])
+        check_problem(ada.put(f"{path}/bookmarks/runbook", RUNBOOK), 409, "unsupported_version")
+        check_problem(prefer(ben, seen=True), 409, "unsupported_version")
+        assert ben.patch(SETTINGS, {"theme": "light"}).json()["preferences"] == DEFAULTS
+        assert ben.get(f"/v1/channels/{talk}/seen").json()["items"] == []
+
+        ada.post("/v1/cluster/upgrade/finalize").raise_for_status()
+        until(lambda: ada.put(f"{path}/bookmarks/runbook", RUNBOOK).is_success)
+        assert [each["type"] for each in overview(ada, room)["changes"]["items"]] == ["bookmark_added"]
+        assert prefer(ben, seen=True).json()["preferences"]["seen"] is True

@@ -71,6 +71,8 @@ def test_a_guest_a_topic_and_a_bookmark_show_in_the_header_and_the_history(page,
     assert page.find(".channel .topic a").get_attribute("href") == "https://example.org/run"
     assert page.find(".bookmarks a", "Board").get_attribute("href") == "https://example.org/board"
     page.sees("1 guest can read this", ".guest-warning")
+    warning, box = (page.find(part).rect["x"] for part in (".guest-warning .icon", ".channel .composer-box"))
+    assert 0 <= warning - box < 24, "the warning stands above the message box"
     page.sees("1 guest", ".channel .head")
     workspace.call("ada", "PATCH", path, {"name": "port"})
     for words in ("set the topic: Runbook", "added a bookmark: Board", "added Tom", "from #harbour to #port"):
@@ -111,6 +113,17 @@ def test_a_conversation_tells_namesakes_apart_and_closes_when_its_partner_is_dea
 
 
 @pytest.mark.long
+def test_a_guest_is_marked_in_their_conversation_and_in_completion(page, workspace):
+    talk_with(page, workspace, "tom")
+    for place in (".channel h1", ".sidebar .places [aria-current]"):
+        page.sees("Guest", place)
+    page.sees("1 guest can read this", ".guest-warning")
+    assert violations(page) == []
+    page.find(".channel .composer textarea").send_keys("@tom")
+    page.sees("@tom · Guest", ".completion")
+
+
+@pytest.mark.long
 def test_a_third_person_joins_in_a_new_conversation(page, workspace):
     workspace.call("carl", "PATCH", "/v1/users/me", {"time_zone": "Asia/Tokyo"})
     talk_with(page, workspace, "carl")
@@ -125,7 +138,7 @@ def test_a_third_person_joins_in_a_new_conversation(page, workspace):
 @pytest.mark.long
 def test_the_panel_works_by_keyboard_and_on_a_phone(page, workspace):
     path = new_channel(page, workspace, "quay")
-    workspace.call("ada", "PUT", f"{path}/members/{workspace.user_ids['ben']}")
+    workspace.call("ada", "PUT", f"{path}/members/{workspace.user_ids['ben']}", {})
     page.find(".channel-title").send_keys(Keys.ENTER)
     page.find("dialog [data-part=settings]")
     page.type(Keys.ARROW_RIGHT)

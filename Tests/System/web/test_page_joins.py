@@ -105,7 +105,7 @@ def test_a_search_finds_members_beyond_the_listed_ones(crowded):
     with Browser(f"{ada.node.http}/#/c/{channel}") as page:
         page.sign_in(ada.name)
         page.click("Add people")
-        for user, button in (members[-1], "Remove"), (outsider, "Add"):
+        for user, button in (members[-1], "[aria-haspopup]"), (outsider, ".add"):
             page.fill("person", names[user])
             page.until(lambda: len(page.all("dialog .people li")) == 1)
-            assert page.find("dialog .people li", names[user]).text.endswith(button)
+            page.sees(names[user], f"dialog .people li:has({button})")

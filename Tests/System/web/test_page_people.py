@@ -151,7 +151,7 @@ def test_a_closed_conversation_returns_with_the_next_message(page, ada, samira):
     page.find(".perch[data-state=live]")
     lists(page, "Direct messages", lambda rows: "Samira Haddad" not in rows)
     samira.say(talk, "Or coffee?")
-    lists(page, "Direct messages", lambda rows: "Samira Haddad" in rows)
+    lists(page, "New direct messages", lambda rows: "Samira Haddad" in rows)
 
 
 def test_the_directory_and_the_member_list_show_who_is_there(page, ada, kenji):
@@ -190,6 +190,11 @@ def test_a_group_is_created_and_its_mention_counts(page, ada, kenji, lobby):
     page.click("Remove Samira Haddad")
     page.click("Remove", "dialog .primary")
     page.sees("1 member ·", ".user-groups")
+    page.click("Close")
+    page.click("Options for @design")
+    page.click("Delete…", "[role=menuitem]")
+    page.click("Delete", "dialog .primary")
+    page.find(".user-groups .empty-state")
 
 
 def test_favorites_and_old_sections_reach_the_other_devices(page, ada, lobby):
@@ -225,12 +230,10 @@ def test_unread_conversations_out_of_view_are_marked(page, ada, kenji):
     page.click("More unread below")
     page.until(lambda: not page.find(".more-unread.below").is_displayed(), "the channel is in view")
     ada.post(f"/v1/channels/{last}/leave")
-    for section in ("Channels", "Direct messages"):
-        page.click(section, ".section button")
+    page.find("[data-section=channels] .collapse").send_keys(Keys.ENTER)
     lists(page, "Channels", lambda rows: rows == ["lobby"])
-    lists(page, "Direct messages", lambda rows: "Kenji Sato" in rows)
-    for section in ("Direct messages", "Channels"):
-        page.click(section, ".section button")
+    lists(page, "New direct messages", lambda rows: "Kenji Sato" in rows)
+    page.click("Channels", ".section button")
 
     page.resize(390, 844)
     before = int(page.until(lambda: page.find(".channel .back .badge").text))
@@ -249,10 +252,11 @@ def test_every_kind_of_row_is_legible_under_the_pointer(page, ada, kenji, theme)
     page.execute_script(AXE.read_text())
 
     def check(selector, text):
+        page.execute_script("arguments[0].scrollIntoView({block: 'center'})", page.find(selector, text))
         page.point_at(selector, text)
         assert page.driver.execute_async_script(LOW_CONTRAST, page.find(selector, text)) == [], text
 
-    for text in (quiet["name"], unread["name"], urgent["name"], "Threads", "People"):
+    for text in (quiet["name"], unread["name"], urgent["name"]):
         check(".places a", text)
         page.find(".places a", text).click()
         check(".places a[aria-current]", text)

@@ -10,10 +10,11 @@ import { attempt } from "../messages/actions.js"
 import { pagedList } from "../admin/paged-list.js"
 import { confirm } from "../widgets/confirm.js"
 import { openDialog } from "../widgets/dialog.js"
-import { element, named } from "../widgets/element.js"
+import { element, iconButton, named } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
 import { field } from "../widgets/form.js"
 import { openForm } from "../widgets/form-dialog.js"
+import { openMenu } from "../widgets/popover.js"
 import { peopleFrame } from "./people-frame.js"
 import { PeoplePicker } from "./people-picker.js"
 import { followPresence, personLink } from "./person-facts.js"
@@ -50,8 +51,15 @@ export function groupsPage() {
 }
 
 function row(group) {
-  const button = (text, label, act) =>
-    element("button.secondary", { type: "button", "aria-label": label, onclick: () => act(group) }, text)
+  const handle = `@${group.handle}`
+  const label = phrases.optionsOf(handle)
+  const menu = iconButton("more", label, () =>
+    openMenu(menu, label, [
+      { text: phrases.editGroup, icon: "pencil", act: () => editGroup(group) },
+      "-",
+      { text: phrases.askToEnd, icon: "trash", isGrave: true, act: () => deleteGroup(group) },
+    ]), { "aria-haspopup": "menu" })
+  const members = { type: "button", "aria-label": phrases.membersOf(handle), onclick: () => showMembers(group) }
   const facts = [phrases.memberCount(group.member_count), group.is_member && phrases.includingYou].filter(Boolean)
   return element(
     "li",
@@ -60,11 +68,10 @@ function row(group) {
       "div.what",
       {},
       element("strong", {}, named(group.name)),
-      element("p.quiet", {}, named(`@${group.handle}`), ` · ${facts.join(" · ")}`),
+      element("p.quiet", {}, named(handle), ` · ${facts.join(" · ")}`),
     ),
-    button(phrases.members, phrases.membersOf(`@${group.handle}`), showMembers),
-    isModerator() && button(phrases.editGroup, phrases.editNamed(`@${group.handle}`), editGroup),
-    isModerator() && button(phrases.askToEnd, phrases.endNamed(`@${group.handle}`), deleteGroup),
+    element("button.secondary", members, phrases.members),
+    isModerator() && menu,
   )
 }
 
