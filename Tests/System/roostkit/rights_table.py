@@ -64,6 +64,22 @@ def message_in_a_notification(scene):
 
 
 @row(SESSION | MEMBERSHIP)
+def channel_overview(scene):
+    return lambda: scene.person.get(f"/v1/channels/{scene.private}/overview").is_success
+
+
+@row({"deactivated"})
+def seen_marker(scene):
+    for person in (scene.person, scene.colleague):
+        response = person.patch("/v1/users/me/settings", {"preferences": {"seen": True}})
+        if response.json().get("code") == "unsupported_version":
+            return None
+        ok(response)
+    talk = ok(scene.colleague.post("/v1/dms", {"user_ids": [scene.person.id]}))["id"]
+    return lambda: scene.person.id in scene.colleague.get(f"/v1/channels/{talk}/seen").text
+
+
+@row(SESSION | MEMBERSHIP)
 def push_device(scene):
     path = unique("push")
     subscription = Subscription(scene.receiver.url(path))
