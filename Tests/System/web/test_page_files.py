@@ -5,6 +5,7 @@ import pytest
 from roostkit import cleartext
 from roostkit.bringing import CHOOSE, bring, drop, paste, png, uploaded
 from roostkit.browser import Browser
+from roostkit.channel_panel import open_panel
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, login, register, unique
 from selenium.webdriver.common.keys import Keys
@@ -65,7 +66,7 @@ def test_files_go_with_a_message_and_are_seen_by_others(cluster, talk):
     page.click("Remove wrong.txt")
     uploaded(page, 2)
     page.go("#/inbox")      # The files wait where they were put.
-    page.find("main.plain")
+    page.find("main.list-detail")
     page.go(f"#/c/{channel}")
     uploaded(page, 2)
     send(page)
@@ -85,8 +86,7 @@ def test_files_go_with_a_message_and_are_seen_by_others(cluster, talk):
         other.sees(picture["name"], "dialog.viewer h2")
         other.driver.switch_to.active_element.send_keys(Keys.ESCAPE)
         other.until(lambda: not other.all("dialog"))
-        other.click("About this channel")
-        other.click("Files")
+        open_panel(other, "files")
         other.sees("<b>tide.txt", ".channel-files")
 
 

@@ -21,7 +21,8 @@ import { facesMax } from "./message-row.js"
 import { MessageTools } from "./message-tools.js"
 import { readOutNotes } from "./notes.js"
 import { readOut } from "../widgets/notice.js"
-import { plainName } from "../people/signed.js"
+import { channelLabel, plainName } from "../people/signed.js"
+import { linkedText } from "../channels/linked-text.js"
 import { plainText } from "../text/rich-text.js"
 import { addressOf, replaceWith, route, shownPlace } from "../shell/route.js"
 import { drawLetters, Rows } from "./rows.js"
@@ -528,8 +529,8 @@ function beginning(channel) {
   return element(
     "header.beginning",
     {},
-    element("h2", {}, named(sign)),
-    topic && element("p", {}, named(topic)),
+    element("h2", {}, isDirect ? channelLabel(channel) : named(sign)),
+    topic && element("p", {}, linkedText(topic)),
     element("p", {}, phrases.begunOn(dateOf(created_at))),
     mayAdd && element("button.secondary", { type: "button", onclick: () => openMembers(channel) }, phrases.addPeople),
   )

@@ -19,7 +19,7 @@ export function alertColour(text) {
 export function quietLabels(text) {
   for (const node of [...text.childNodes]) {
     if (!(node instanceof Text)) continue
-    const pieces = node.data.split(/(?<=\n| · |[,.] )([a-z][\w./-]*:)(?= )/)
+    const pieces = node.data.split(/(?<=\n| · |[,.] )([a-z][\w./-]*: )/)
     node.replaceWith(...pieces.map((piece, index) => (index % 2 ? element("span.quiet", {}, piece) : piece)))
   }
   return text
