@@ -15,8 +15,9 @@ import { chime, mayChime } from "./chime.js"
 import { handlesNotifications } from "../shell/install.js"
 import { highlightKeywords } from "./keywords.js"
 import { offer } from "../widgets/notice.js"
+import { plainName } from "../people/signed.js"
 import { plainText } from "../text/rich-text.js"
-import { addressOf, route } from "../shell/route.js"
+import { addressOf, shownPlace } from "../shell/route.js"
 
 const iconLink = document.querySelector("link[rel=icon]")
 const fileAddress = (name) => new URL(name, iconLink.href).href
@@ -91,11 +92,11 @@ async function alert(notification) {
 }
 
 function isInSight({ type, channel_id, message_id, message }) {
-  if (!attention.isHere || !message_id || route.channelId !== channel_id) return false
+  if (!attention.isHere || !message_id || shownPlace().channelId !== channel_id) return false
   if (type === "reminder" || type === "scheduled_failed") return false
-  if (message?.thread_id && route.threadSeq === seqOf(message.thread_id)) return true
+  if (message?.thread_id && shownPlace().threadSeq === seqOf(message.thread_id)) return true
   if (message?.thread_id && !message.also_in_channel) return false
-  return Boolean(document.querySelector("main.channel")?.list.isShowingEnd)
+  return Boolean(document.querySelector(".channel")?.list?.isShowingEnd)
 }
 
 async function describe({ id, type, actor_id, channel_id, message_id, message: told, text }) {
@@ -111,7 +112,7 @@ async function describe({ id, type, actor_id, channel_id, message_id, message: t
     provisioning_stopped: phrases.reasonProvisioning,
     report: phrases.reasonReport,
   }[type]
-  const who = own ?? (message ? people.authorOf(message).display_name : people.name(actor_id))
+  const who = own ?? plainName(message ? people.authorOf(message) : people.get(actor_id))
   return {
     tag: `roost-${id}`,
     title: channel?.type === "group"

@@ -6,6 +6,7 @@ import { me, people } from "../../state/people.js"
 import { get, post, put } from "../../state/rest.js"
 import { locale, phrases } from "../../phrases.js"
 import { attempt } from "../messages/actions.js"
+import { plainName } from "../people/signed.js"
 import { offer, say } from "../widgets/notice.js"
 
 const pageSize = 200
@@ -100,12 +101,7 @@ async function sendAgain(messageId) {
 }
 
 function names(ids) {
-  const shown = ids.slice(0, namesMax).map((id) => distinctName(people.get(id)))
+  const shown = ids.slice(0, namesMax).map((id) => plainName(people.get(id)))
   if (ids.length > namesMax) shown.push(texts.more(ids.length - namesMax))
   return new Intl.ListFormat(locale).format(shown)
-}
-
-function distinctName({ id, display_name, username }) {
-  const isShared = people.accounts.some((other) => other.id !== id && other.display_name === display_name)
-  return isShared ? `${display_name} (@${username})` : display_name
 }

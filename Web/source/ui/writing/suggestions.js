@@ -66,14 +66,15 @@ function fitFullName(part, name = "") {
 
 function mentions(part, channel) {
   const inChannel = membersOf(channel)
-  const option = (handle, name, { isMe = false, isMember = true }, picture) => {
+  const option = (handle, name, { isMe = false, isMember = true, role }, picture) => {
     const match = part.includes(" ") ? fitFullName(part, name) : fit(part, handle, name)
     const rank = [Math.min(match, 2), isMe, !isMember, match]
-    return { fit: match, rank, name: name || handle, note: `@${handle}`, insert: `@${handle}`, picture }
+    const note = role === "guest" ? `@${handle} · ${phrases.guest}` : `@${handle}`
+    return { fit: match, rank, name: name || handle, note, insert: `@${handle}`, picture }
   }
   const named = best([
-    ...people.accounts.filter((person) => !person.deactivated_at).map(({ id, username, display_name }) =>
-      option(username, display_name, { isMe: id === me.id, isMember: inChannel.has(id) }, () => avatar(id))
+    ...people.accounts.filter((person) => !person.deactivated_at).map(({ id, username, display_name, role }) =>
+      option(username, display_name, { isMe: id === me.id, isMember: inChannel.has(id), role }, () => avatar(id))
     ),
     ...groups.all.map(({ handle, name }) => option(handle, name, {}, () => icon("people"))),
   ])
