@@ -42,6 +42,12 @@ HIDDEN = {
     ("PUT", "/v1/channels/{channel}/read"): {"seq": 1},
     ("PUT", "/v1/channels/{channel}/unread"): {"seq": 1},
     ("GET", "/v1/channels/{channel}/pins"): None,
+    ("GET", "/v1/channels/{channel}/overview"): None,
+    ("GET", "/v1/channels/{channel}/changes"): None,
+    ("PUT", "/v1/channels/{channel}/bookmarks/wave"): {"title": "Mine", "url": "https://example.org"},
+    ("DELETE", "/v1/channels/{channel}/bookmarks/sun"): None,
+    ("GET", "/v1/channels/{channel}/seen"): None,
+    ("PUT", "/v1/channels/{channel}/seen"): {},
     ("GET", "/v1/channels/{channel}/files"): None,
     ("POST", "/v1/files"): {"channel_id": "{channel}", "name": "in.txt", "size": 1},
     ("POST", "/v1/messages"): {"channel_id": "{channel}", "text": "let me in"},
@@ -149,7 +155,7 @@ UNNAMED |= {
 
 
 def shape(path):
-    return re.sub(r"\{[^}]*\}|(?<=/reactions/)\w+", "{}", path.split("?")[0])
+    return re.sub(r"\{[^}]*\}|(?<=/reactions/)\w+|(?<=/bookmarks/)\w+", "{}", path.split("?")[0])
 
 
 @pytest.fixture(scope="module")
@@ -193,7 +199,7 @@ class Place:
         return [there.get(path).json() for path in (
             f"/v1/channels/{self.channel}", f"/v1/channels/{self.channel}/members", f"/v1/channels/{self.channel}/pins",
             f"/v1/messages?channel_id={self.channel}&limit=200", f"/v1/messages/{self.message}/reactions",
-            f"/v1/threads/{self.message}", "/v1/users/me/channels?limit=200")]
+            f"/v1/channels/{self.channel}/overview", f"/v1/threads/{self.message}", "/v1/users/me/channels?limit=200")]
 
 
 def furnish(channel, owner, member):
@@ -202,6 +208,7 @@ def furnish(channel, owner, member):
     assert owner.put(f"/v1/messages/{root['id']}/pin").status_code == 200
     assert member.put(f"/v1/messages/{root['id']}/reactions/sun").status_code == 200
     assert owner.patch(f"/v1/messages/{root['id']}", {"text": f"{SECRET} root, edited"}).status_code == 200
+    assert owner.put(f"/v1/channels/{channel}/bookmarks/sun", {"title": SECRET, "url": "https://example.org"}).is_success
     gone = owner.say(channel, f"{SECRET} gone")
     assert owner.delete(f"/v1/messages/{gone['id']}").status_code == 204
     return Place(channel, root["id"], reply["id"], member, owner)

@@ -173,7 +173,7 @@ def test_typing_on_a_closed_select_searches_it(page, ada, room):
 
 
 def test_the_form_derives_a_username_and_escape_loses_nothing(page):
-    page.go("#/settings")
+    page.go("#/settings/integrations")
     page.click("New Slack app…")
     page.find("dialog [name=manifest]").send_keys(Keys.ESCAPE)
     wait_closed(page)

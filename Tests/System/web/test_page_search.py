@@ -22,6 +22,12 @@ def search(page, query):
     page.fill("q", query + Keys.ENTER)
 
 
+def sees_refusal(page, text):
+    page.sees(text, ERROR)
+    [logged] = page.complaints()
+    assert "status of 422" in logged
+
+
 def test_a_search_from_its_shortcut_to_the_message(scene):
     page, ada, ben, room = scene
     root = ben.say(room, "deploy failed with ECONNRESET")
@@ -40,7 +46,7 @@ def test_a_search_from_its_shortcut_to_the_message(scene):
     page.sees("ECONNRESET", ".detail .thread")
 
     search(page, "deploy is:unread")
-    page.sees("is not a filter", ERROR)
+    sees_refusal(page, "is not a filter")
     page.sees("Earlier results", ".result-count")
     search(page, "econn")
     page.sees("No exact matches", ".search-notes")
@@ -57,13 +63,13 @@ def test_a_shared_name_and_a_date_are_chosen_from_lists(scene):
         twin.say(room, f"budget {twin.name}")
     page.go("#/search")
     search(page, "budget from:Alex Kim")
-    page.sees("fits several people", ERROR)
-    page.click(twins[1].name, OPTIONS)
+    sees_refusal(page, "fits several people")
+    page.until(lambda: page.find(OPTIONS, twins[1].name).click() or True)
     page.until(lambda: hits(page) == [f"budget {twins[1].name}"])
 
     page.click("Add filter")
-    page.click("Before a date", ".menu button")
-    page.click("Choose a date", OPTIONS)
+    page.find(".menu button", "Before a date").click()
+    page.until(lambda: page.find(OPTIONS, "Choose a date").click() or True)
     page.execute_script("arguments[0].value = '2020-01-02'", page.find("dialog [name=day]"))
     page.click("Search", "dialog button")
     page.sees("No results")
