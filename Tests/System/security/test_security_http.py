@@ -23,7 +23,7 @@ SEALS = {
 }
 ANY = {"id": "chn_" + "0" * 26, "user_id": "usr_" + "0" * 26, "channel_id": "chn_" + "0" * 26, "emoji": "sun",
        "name": "sun", "provider": "sun", "token": "0" * 52, "delivery": "evt_" + "0" * 26 + "_1",
-       "method": "users.info"}
+       "method": "users.info", "bookmark_id": "sun"}
 
 
 @pytest.fixture(scope="module")

@@ -153,7 +153,7 @@ def test_the_panel_works_by_keyboard_and_on_a_phone(page, workspace):
         open_panel(page, part)
         assert violations(page) == [], part
         page.driver.back()
-        page.until(lambda: not page.all("dialog") and page.find(".channel h1").is_displayed(), "Back closes only the panel")
+        page.until(lambda: not page.all("dialog") and page.find(".channel h1").is_displayed(), "only the panel closes")
 
 
 @pytest.mark.long

@@ -272,7 +272,8 @@ def test_every_kind_of_row_is_legible_under_the_pointer(page, ada, kenji, theme)
 @pytest.mark.long
 def test_on_a_phone_each_dialog_leads_to_the_conversation(page, lobby):
     def is_open(title):
-        page.until(lambda: not page.all("dialog") and page.find(".channel h1 .channel-name > bdi").text == title, f"{title} is open")
+        name = ".channel h1 .channel-name > bdi"
+        page.until(lambda: not page.all("dialog") and page.find(name).text == title, f"{title} is open")
 
     page.resize(390, 844)
     open_panel(page, "members")
@@ -319,7 +320,7 @@ def test_lists_of_people_go_on_beyond_their_first_page(page, node, ada):
     page.go(f"#/c/{channel['id']}")
     page.click("210 members")
     page.fill("person", bot["username"])
-    page.until(lambda: len(page.all("dialog li")) == 1 and page.all("dialog li [aria-haspopup]"), "the last member is found")
+    page.until(lambda: len(page.all("dialog li")) == 1 and page.all("dialog li [aria-haspopup]"), "the member is found")
     type_keys(page, Keys.BACKSPACE * len(bot["username"]))
     for shown in (100, 200):
         page.until(lambda shown=shown: len(page.all("dialog li")) == shown)
