@@ -12,7 +12,11 @@ import { clockTime, tomorrowAt } from "../widgets/times.js"
 
 export const isPaused = () => presence.status.get(me.id) === "dnd"
 
-export async function choosePresence(status, until = undefined) {
+/**
+ * @param {string} status
+ * @param {Date} [until]
+ */
+export async function choosePresence(status, until) {
   const state = await attempt(put("/v1/presence", { status, ...(until && { until: until.toISOString() }) }))
   if (state) presence.hear(state)
 }
