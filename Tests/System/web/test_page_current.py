@@ -92,6 +92,7 @@ def test_a_question_moves_nothing_and_covers_no_header(scene, size):
 def test_direct_messages_and_the_own_name_are_in_view_with_many_channels(scene):
     page, ada, ben, room = scene
     ada.patch("/v1/users/me", {"display_name": "Ada Lovelace King"})
+    page.resize(1280, 720)
     for _ in range(20):
         ada.channel(unique("a"))
     last = ada.channel(unique("zz"))["id"]

@@ -70,7 +70,7 @@ def open_menu(page, message):
     page.point_at(row(message), "")
     page.click("More", f"{row(message)} .tools button")
     page.find(".menu")
-    return [item.text.split("\n")[0] for item in page.all(".menu button")]
+    return [item.text for item in page.all(".menu button")]
 
 
 def press(page, *keys):

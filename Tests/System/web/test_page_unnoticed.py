@@ -98,6 +98,7 @@ def test_leaving_the_settings_saves_keywords_or_says_why_not(page, ada, room):
         page.fill("keywords", typed)
         page.driver.back()
         page.sees(notice, ".notice")
+        page.find(".channel .composer")
         assert sorted(ada.get("/v1/users/me/settings").json()["notifications"]["keywords"]) == ["invoice", "outage"]
 
 
