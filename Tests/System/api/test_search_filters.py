@@ -141,7 +141,8 @@ def test_the_assistant_s_tool_has_the_same_filters_and_errors(team):
     assert line.endswith("reply")
     note, line = ask(f"econnreset{team.word[:-1]}")
     assert "begin with" in note and "ECONNRESET" in line
-    assert ask("in:#enginering-x") == ["The argument 'query' has 'in:#enginering-x', which names no channel that you can see."]
+    [error] = ask("in:#enginering-x")
+    assert error == "The argument 'query' has 'in:#enginering-x', which names no channel that you can see."
 
 
 def test_files_are_found_by_name_in_both_searches(team):

@@ -468,7 +468,7 @@ def test_who_is_deactivated_is_a_stranger_to_every_route(cluster, world, contrac
     assert world.ada.put(f"/v1/channels/{place.channel}/members/{eve.id}").status_code == 200
     assert cluster.admin.post(f"/v1/admin/users/{eve.id}/deactivate").status_code == 204
     names = place.names(eve) | {"id": place.channel, "channel_id": place.channel, "user_id": eve.id, "emoji": "sun",
-                                "name": "sun", "provider": "sun"}
+                                "name": "sun", "provider": "sun", "bookmark_id": "sun"}
     for node in cluster.nodes:
         there = eve.on(node)
         end = time.monotonic() + 1
@@ -492,7 +492,7 @@ def test_nobody_signed_in_is_a_401_and_nobody_without_the_power_passes(cluster, 
     """No token is 401 on every route; administration is 403 for members and guests, whatever it names."""
     place = world.places["private"]
     names = place.names(world.ben) | {"id": world.ben.id, "user_id": NOBODY, "channel_id": place.channel,
-                                      "emoji": "sun", "name": "sun", "provider": "sun"}
+                                      "emoji": "sun", "name": "sun", "provider": "sun", "bookmark_id": "sun"}
     for method, path in contract:
         load = {} if method == "GET" else {"json": {}}
         if shape(path) not in OPEN:

@@ -87,7 +87,8 @@ def test_without_the_server_the_loaded_messages_are_searched(scene):
     page.find("[name=q]")
     page.execute_script("""
         window.realFetch = fetch
-        window.fetch = (url, options) => url.includes('/v1/search/') ? Promise.reject(new Error()) : realFetch(url, options)
+        window.fetch = (url, options) =>
+            url.includes('/v1/search/') ? Promise.reject(new Error()) : realFetch(url, options)
     """)
     search(page, f"{word} during:december")
     page.sees("needs the server’s search", ERROR)

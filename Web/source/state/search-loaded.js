@@ -39,7 +39,7 @@ export function searchLoaded(query, isForFiles) {
   if (isForFiles) return messages.flatMap(filesOf).filter(({ file }) => isInName(fold(file.name)))
   const wanted = words.filter(({ isExcluded }) => !isExcluded).map(({ pattern }) => pattern)
   return messages.filter((message) => hasWords(fold(shownText(message))))
-    .map((message) => ({ message, matches: places(message.text, wanted) }))
+    .map((message) => ({ message, matches: places(message.text ?? "", wanted) }))
 }
 
 /** @param {Message} message */
@@ -50,7 +50,7 @@ const filesOf = ({ id, channel_id, user_id, created_at, files }) =>
 
 /** @param {Message} message */
 const shownText = ({ text, parsed, files }) =>
-  [text, ...parsed.mentions.map((id) => `@${people.name(id)}`), ...files.map(({ name }) => name)].join("\n")
+  [text, ...(parsed?.mentions ?? []).map((id) => `@${people.name(id)}`), ...files.map(({ name }) => name)].join("\n")
 
 /** @param {Token[]} tokens */
 function interpret(tokens) {
@@ -94,7 +94,7 @@ function patternOf(word, isWhole) {
 
 /** @type {Record<string, Test>} */
 const features = {
-  "has:link": ({ text }) => /https?:\/\//.test(text),
+  "has:link": ({ text = "" }) => /https?:\/\//.test(text),
   "has:file": ({ files }) => files.length > 0,
   "has:image": ({ files }) => files.some(({ content_type }) => content_type.startsWith("image/")),
   "has:pin": ({ pinned_at }) => Boolean(pinned_at),
@@ -116,7 +116,7 @@ function testFor(name, value) {
   const id = personId(value)
   if (!id) return undefined
   if (name === "from") return ({ user_id }) => user_id === id
-  if (name === "mentions") return ({ parsed }) => parsed.mentions.includes(id)
+  if (name === "mentions") return ({ parsed }) => Boolean(parsed?.mentions.includes(id))
   return ({ channel_id, user_id }) => {
     const { isDirect, others } = channels.get(channel_id)
     return isDirect && (id === me.id || others.includes(id)) && (name === "with" || user_id !== id)
@@ -169,6 +169,7 @@ function places(text, patterns) {
     folded += fold(character)
     while (sources.length < folded.length) sources.push([index, index + character.length])
   }
+  /** @type {{ offset: number, length: number }[]} */
   const found = []
   const matches = patterns.flatMap((pattern) => [...folded.matchAll(pattern)])
   for (const { 0: { length }, index } of matches.sort((one, other) => one.index - other.index)) {

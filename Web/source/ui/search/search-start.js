@@ -11,8 +11,11 @@ import { filterIcon } from "./search-options.js"
 const texts = phrases.searching
 const listedFilters = ["from", "in", "with", "mentions", "has", "is", "during"]
 
-/** @param {{ onsearch: (query: string) => unknown, onfilter: (text: string) => unknown }} handlers */
-export function searchStart({ onsearch, onfilter }) {
+/**
+ * @param {(filter: string) => boolean} isOffered
+ * @param {{ onsearch: (query: string) => unknown, onfilter: (text: string) => unknown }} handlers
+ */
+export function searchStart(isOffered, { onsearch, onfilter }) {
   const recent = element("section", {}, element("h2", {}, texts.recent), element("ul", {}, recentSearches().map(row)))
   recent.hidden = !recentSearches().length
 
@@ -51,7 +54,7 @@ export function searchStart({ onsearch, onfilter }) {
     "section",
     {},
     element("h2", {}, texts.narrow),
-    element("ul", {}, listedFilters.map(filterRow)),
+    element("ul", {}, listedFilters.filter(isOffered).map(filterRow)),
     element("p.quiet", {}, texts.syntax),
   )
   return element("div.search-start", {}, recent, filters)
