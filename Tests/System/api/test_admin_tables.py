@@ -16,7 +16,8 @@ PEOPLE, CHANNELS, HOOKS = "/v1/admin/users", "/v1/admin/channels", "/v1/admin/we
 def team():
     with Cluster(1) as cluster:
         workspace = lived_in(cluster.start(), people=16, channels=8, messages=100)
-        workspace.ada, workspace.ben, workspace.carl = (login(cluster.nodes[0], name) for name in ("ada", "ben", "carl"))
+        people = (login(cluster.nodes[0], name) for name in ("ada", "ben", "carl"))
+        workspace.ada, workspace.ben, workspace.carl = people
         yield workspace
 
 
