@@ -99,7 +99,8 @@ def test_seen_appears_when_both_have_turned_it_on(page, workspace):
 
 @pytest.mark.long
 def test_a_conversation_tells_namesakes_apart_and_closes_when_its_partner_is_deactivated(page, workspace):
-    talk_with(page, workspace, "alex.kim2")
+    _, channel = talk_with(page, workspace, "alex.kim2")
+    workspace.call("alex.kim2", "POST", "/v1/messages", {"channel_id": channel, "text": "Goodbye"})
     page.sees("@alex.kim2", ".channel h1")
     page.sees("@alex.kim2", ".sidebar [aria-current]")
     page.find(".channel .composer textarea").send_keys("Half a thought")
@@ -107,6 +108,8 @@ def test_a_conversation_tells_namesakes_apart_and_closes_when_its_partner_is_dea
     workspace.call("ada", "POST", f"{user}/deactivate", {"policy": "keep"})
     page.sees("was deactivated and cannot receive messages", ".composer.closed")
     page.sees("deactivated", ".channel h1")
+    name = page.find(".message .author:has(.kind) bdi", "Alex Kim")
+    assert name.get_property("scrollWidth") <= name.get_property("clientWidth"), "the marks leave the name whole"
     assert page.find(".kept-draft textarea").get_property("value") == "Half a thought"
     workspace.call("ada", "POST", f"{user}/reactivate")
     page.until(lambda: not page.all(".composer.closed"), "one can write again")
