@@ -5,7 +5,11 @@ import { element, named } from "../widgets/element.js"
 import { emojiSign } from "../emoji/emoji-sign.js"
 import { actionLength, entitiesOf, labelOf } from "./references.js"
 
-/** Strings and elements for a part of the text. `matches` are spans to wrap in `<mark>`. */
+/**
+ * Strings and elements for a part of the text. `matches` are spans to wrap in `<mark>`.
+ * @param {any} message
+ * @param {{ from?: number, to?: number, matches?: object[] }} [part]
+ */
 export function linePieces(message, { from = 0, to = message.text.length, matches = [] } = {}) {
   const units = shownUnits(message, matches)
   const strikes = entitiesOf(message.parsed).filter(({ type }) => type === "strike")
