@@ -196,7 +196,7 @@ def test_a_browser_subscribes_shows_opens_and_unsubscribes(ada, service):
         page.find(".push li button", "Remove").click()
         until(lambda: not devices(ben) and not is_subscribed())
         page.driver.refresh()
-        page.sees("No device gets push notifications yet.")
+        page.sees("It gets no push notifications yet.")
         page.click("Turn on for this device")
         page.sees("this device", ".push .device")
 
@@ -216,7 +216,7 @@ def test_safari_on_an_iphone_is_told_to_install_the_app(ada):
         page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": safari})
         page.driver.refresh()
         page.sign_in("ada")
-        page.go("/settings")
+        page.go("/settings/notifications")
         page.sees("Add to Home Screen", ".push")
         assert not page.find(".push .secondary").is_displayed()
         assert page.driver.execute_cdp_cmd("Page.getAppManifest", {})["errors"] == []

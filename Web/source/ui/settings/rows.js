@@ -75,6 +75,7 @@ export function controlRow({ label, hint, control }) {
  */
 export function setting({ source = {}, read, store, ...parts }) {
   const { label, control } = parts
+  const { hash } = location
   const row = controlRow(parts)
   const error = element("p.field-error.refusal", { id: `${control.id}-error`, role: "alert" })
   const property = control.type === "checkbox" ? "checked" : "value"
@@ -91,7 +92,8 @@ export function setting({ source = {}, read, store, ...parts }) {
   function showProblem(problem) {
     control.ariaInvalid = problem && "true"
     if (!problem) return error.remove()
-    if (!row.isConnected) return say(phrases.settingNotSaved(label, problem), { isRefusal: true })
+    const hasLeft = !row.isConnected || location.hash !== hash // The row stays until the next page has loaded.
+    if (hasLeft) return say(phrases.settingNotSaved(label, problem), { isRefusal: true })
     error.textContent = problem
     control.setAttribute("aria-errormessage", error.id)
     row.append(error)
