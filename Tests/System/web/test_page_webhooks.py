@@ -160,7 +160,7 @@ def test_a_bot_gets_a_token(cluster):
         page.click("Close")
         page.click("Delete…")
         page.click("Delete", "dialog button")
-        page.sees("You have no bots yet")
+        page.sees("No bots yet")
         assert page.complaints() == []
 
 
