@@ -93,7 +93,7 @@ def test_the_sender_is_told_about_people_who_cannot_be_added(page, node, ada, ro
 
 @pytest.mark.long
 def test_leaving_the_settings_saves_keywords_or_says_why_not(page, ada, room):
-    for typed, notice in [("outage, invoice", "Saved"), ("?!", "were not saved")]:
+    for typed, notice in [("outage, invoice", "Saved"), ("?!", "was not saved")]:
         page.go("#/settings")
         page.fill("keywords", typed)
         page.driver.back()
@@ -136,5 +136,5 @@ def test_a_phone_has_a_back_button_and_room_for_the_members_scrollbar(page, room
     page.sees("Owner", ".members .quiet")
     assert page.execute_script("""
         const right = (selector) => document.querySelector(selector).getBoundingClientRect().right
-        return right(".members .people") - right(".members li > .quiet")""") >= 8
+        return right(".panel-body") - right(".members li > .quiet")""") >= 8
     page.type(Keys.ESCAPE)
