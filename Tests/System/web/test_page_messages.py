@@ -67,7 +67,8 @@ def network(scene):
     def turn(is_on):
         page.driver.execute_cdp_cmd("Network.enable", {})
         page.driver.execute_cdp_cmd("Network.setBlockedURLs", {"urls": [] if is_on else ["*/v1/*"]})
-        page.execute_script("(window.isOffline = !arguments[0]) ? socket.close() : dispatchEvent(new Event('online'))", is_on)
+        switch = "(window.isOffline = !arguments[0]) ? socket.close() : dispatchEvent(new Event('online'))"
+        page.execute_script(switch, is_on)
         page.find(".perch[data-state=live]" if is_on else ".perch:not([data-state=live])")
 
     yield turn
