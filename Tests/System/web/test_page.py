@@ -136,7 +136,7 @@ def test_what_people_do_all_day(cluster):
         ada.go(f"#/search?q={guest.name}")
         ada.sees("again", ".results")
         ada.go("#/search?q=nobodysaidthis")
-        ada.sees("No results", ".results")
+        ada.sees("No results", ".search-results")
         ben.go("#/inbox")
         ben.sees("Look at this", ".results")
         # The cluster is shared, so only a recent entry is on the audit log's first page.

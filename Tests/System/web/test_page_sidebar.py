@@ -22,7 +22,8 @@ return [...document.querySelectorAll(".places a:has(.sign)")].map((row) => row.g
 DRAG = """
 const [row, target, done] = arguments
 const dataTransfer = new DataTransfer()
-const send = (element, type) => element.dispatchEvent(new DragEvent(type, { bubbles: true, cancelable: true, dataTransfer }))
+const send = (element, type) =>
+  element.dispatchEvent(new DragEvent(type, { bubbles: true, cancelable: true, dataTransfer }))
 send(row, "dragstart")
 setTimeout(() => {
   const isAccepted = !send(target, "dragover")
@@ -202,7 +203,8 @@ def test_a_channel_is_dragged_into_a_section_and_back_but_not_among_direct_messa
     workspace.call("ada", "PATCH", SIDEBAR, {"sections": {"harbor": {"name": "Harbor"}}})
 
     def drag(section):
-        return page.driver.execute_async_script(DRAG, page.find(row(channel_id)), page.find(f"[data-section={section}] h2"))
+        heading = page.find(f"[data-section={section}] h2")
+        return page.driver.execute_async_script(DRAG, page.find(row(channel_id)), heading)
 
     assert not drag("direct")
     assert drag("harbor")
