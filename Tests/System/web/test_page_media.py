@@ -135,8 +135,8 @@ def test_a_heic_becomes_an_avatar(session, tmp_path):
     page, ada = session
     (tmp_path / "me.HEIC").write_bytes(portrait("HEIF"))
     page.go("#/settings/profile")
-    page.find(".face-button")
-    page.all(".face-button input")[0].send_keys(str(tmp_path / "me.HEIC"))
+    page.find(".picture-row")
+    page.all(".picture-row input")[0].send_keys(str(tmp_path / "me.HEIC"))
     page.find(".cutting canvas")
     page.click("Save")
     page.until(lambda: ada.get("/v1/users/me").json()["avatar_url"], "the avatar is set")
