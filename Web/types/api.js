@@ -74,6 +74,7 @@
  *   display_name: string,
  *   email?: string | null,
  *   email_verified?: boolean,
+ *   has_namesake?: boolean,
  *   id: string,
  *   is_bot?: boolean,
  *   owner_id?: string,
@@ -117,7 +118,7 @@
  *   message_id: string | null,
  *   read: boolean,
  *   text?: string,
- *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "provisioning_stopped",
+ *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "provisioning_stopped" | "report",
  * }} Notification
  */
 
