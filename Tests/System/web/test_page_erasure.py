@@ -19,8 +19,9 @@ def test_a_deactivated_person_is_erased_in_the_list_of_people():
         ok(ada.post(f"/v1/admin/users/{ben.id}/deactivate"))
         with Browser(node.http) as page:
             page.sign_in("ada")
-            page.go("#/admin/people")
-            page.click("Erase…")
+            page.go("#/admin/people?status=deactivated")
+            page.find("tbody tr", "ben").find_element("css selector", "[aria-haspopup=menu]").click()
+            page.click("Erase…", ".menu button")
             Select(page.find("dialog select")).select_by_value("redact")
             page.click("Erase", "dialog button")
             until(lambda: ada.history(channel)[0]["deleted_at"], what="the redaction")

@@ -120,7 +120,7 @@ def test_files_are_deleted_one_by_one(session):
     page.click("Delete c.txt", "dialog button")
     page.click("Delete", "dialog button")
     page.until(lambda: len(page.all(".file-row")) == 2, "the list has 2 files")
-    assert room_of(page, ".file-row")[0] > 500
+    assert room_of(page, ".file-row")[0] > 0.8 * room_of(page, "dialog .part-files")[0]
     page.click("Close", "dialog button")
     remains(2)
     assert [ada.get(f"/v1/files/{file}").status_code for file in files] == [200, 404, 404, 200]
