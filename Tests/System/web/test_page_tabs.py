@@ -136,8 +136,7 @@ def test_signing_out_in_one_tab_is_signing_out_in_all(cluster):
     ada = register(cluster.nodes[0], unique("ada"))
     channel = ada.channel(unique("harbour"))["id"]
     with Tabs(f"{cluster.nodes[0].http}/#/c/{channel}", ada.name) as page:
-        page.use(1 - page.leader()).go("#/people/me")
-        page.find(".self").click()
+        page.use(1 - page.leader()).find(".self").click()
         page.click("Sign out")
         for index in (0, 1):
             page.use(index).find("[name=username]")
