@@ -15,6 +15,7 @@ package struct ResolvedNotification: Sendable, Hashable {
     package var author: UserID?
     /// The display name, or else the username, or a webhook's name; empty without an author.
     package var authorName = ""
+    package var isByGuest = false
     /// The message without Markdown, or the names of its files. A reminder's own text is in `record.text`.
     package var text = ""
 
@@ -106,6 +107,7 @@ package struct NotificationReader: Sendable {
             resolved.authorName =
                 accounts[view.author].map { $0.displayName.isEmpty ? $0.username : $0.displayName }
                 ?? Self.webhookName(of: view) ?? ""
+            resolved.isByGuest = accounts[view.author]?.role == .guest
             resolved.text = PlainText.of(view.content)
             return resolved
         }

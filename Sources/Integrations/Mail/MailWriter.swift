@@ -124,6 +124,7 @@ struct MailWriter: Sendable {
         if record.kind == .reminder {
             return (phrases.reminder, [record.text, found.text].filter { !$0.isEmpty }.joined(separator: "\n"))
         }
+        if found.isByGuest { return ("\(found.authorName) (\(phrases.guest))", found.text) }
         return (found.authorName.isEmpty ? phrases.deletedUser : found.authorName, found.text)
     }
 

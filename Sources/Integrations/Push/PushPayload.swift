@@ -83,8 +83,11 @@ extension PushPayload {
         let record = notification.record
         var text = Text(title: notification.authorName, body: notification.text)
         var fallback = phrases.newMessage
-        if let channel = notification.channel, !channel.type.isDirectOrGroup {
-            text.title = text.title.isEmpty ? "#\(channel.name)" : "\(text.title) (#\(channel.name))"
+        var notes = notification.isByGuest ? [phrases.guest] : []
+        if let channel = notification.channel, !channel.type.isDirectOrGroup { notes.append("#\(channel.name)") }
+        if !notes.isEmpty {
+            let joined = notes.joined(separator: ", ")
+            text.title = text.title.isEmpty ? joined : "\(text.title) (\(joined))"
         }
         let titles: [NotificationKind: String] = [
             .reminder: phrases.reminder, .scheduledFailed: phrases.scheduledFailed,

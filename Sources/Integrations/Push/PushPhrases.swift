@@ -1,6 +1,7 @@
 /// The few words of a push notification that are not the sender's, in the languages of the web client.
 struct PushPhrases: Sendable {
     let newMessage: String
+    let guest: String
     let reminder: String
     let scheduledFailed: String
     let provisioningStopped: String
@@ -13,19 +14,20 @@ struct PushPhrases: Sendable {
         switch language.prefix(while: \.isLetter).lowercased() {
         case "de":
             PushPhrases(
-                newMessage: "Neue Nachricht", reminder: "Erinnerung",
+                newMessage: "Neue Nachricht", guest: "Gast", reminder: "Erinnerung",
                 scheduledFailed: "Geplante Nachricht nicht gesendet",
                 provisioningStopped: "SCIM-Bereitstellung angehalten", report: "Eine Nachricht wurde gemeldet",
                 test: "Testbenachrichtigung",
                 testBody: "Push-Benachrichtigungen funktionieren auf diesem Gerät.")
         case "ja":
             PushPhrases(
-                newMessage: "新しいメッセージ", reminder: "リマインダー", scheduledFailed: "予約メッセージを送信できませんでした",
+                newMessage: "新しいメッセージ", guest: "ゲスト", reminder: "リマインダー", scheduledFailed: "予約メッセージを送信できませんでした",
                 provisioningStopped: "SCIM プロビジョニングが停止しました", report: "メッセージが報告されました", test: "テスト通知",
                 testBody: "このデバイスでプッシュ通知を受信できます。")
         default:
             PushPhrases(
-                newMessage: "New message", reminder: "Reminder", scheduledFailed: "Scheduled message not sent",
+                newMessage: "New message", guest: "Guest", reminder: "Reminder",
+                scheduledFailed: "Scheduled message not sent",
                 provisioningStopped: "SCIM provisioning has stopped", report: "A message was reported",
                 test: "Test notification",
                 testBody: "Push notifications work on this device.")

@@ -50,7 +50,9 @@ import Testing
         #expect(span == begin...begin + days * 86_400_000 - 1)
     }
 
-    @Test(arguments: ["", "5", "12/5", "30 february", "2026-13", "2026-00", "0.0.0000", "may june", "last", "99999"])
+    @Test(arguments: [
+        "", "5", "12/5", "30 february", "2026-13", "2026-00", "0.0.0000", "may june", "last", "99999", "dec 8080",
+    ])
     func `what is no date, or two, is refused`(words: String) { #expect(SearchTime(words: words) == nil) }
 
     @Test(arguments: ["", "noon", "2026-13-01", "2026-02-30", "2026-1-1", "22.12.2026"])

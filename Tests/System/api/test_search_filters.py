@@ -7,8 +7,10 @@ import pytest
 
 from roostkit.files import upload
 from roostkit.inbox import reply
+from roostkit.load import until
 from roostkit.rest import check_problem, register, unique
 from roostkit.rights import create_bot, ok
+from roostkit.scim_client import SCIM
 
 pytestmark = pytest.mark.neighbours
 
@@ -93,6 +95,30 @@ def test_a_mention_is_found_by_the_name_that_readers_see(team):
     [match] = hit["matches"]
     assert hit["message"]["text"][match["offset"] :] == team.maya.name
     assert found(team, "from:me -chen{word}") == {"saved", "sent"}
+
+
+def test_a_part_of_a_longer_name_names_its_bearer(team, person):
+    noor = person()
+    ok(noor.patch("/v1/users/me", {"display_name": f"Noor{team.word} Haddad (Design)"}))
+    message = noor.say(noor.channel()["id"], "sketches for port 8080")
+    month = f"{datetime.fromisoformat(message['created_at']):%B}"
+    for rest in ("sketches", f"during:{month} 8080"):
+        [hit] = ok(search(team.ada, f"from:Noor{team.word} Haddad {rest}"))["items"]
+        assert hit["message"]["id"] == message["id"]
+
+
+def test_a_short_name_is_not_lost_among_those_that_begin_with_it(alone):
+    ada = register(alone, "ada")
+    scim = SCIM(ada)
+    for number in range(200):
+        scim.user(displayName=f"Linda {number}")
+    # Usernames put one of them before all Lindas, and one behind them.
+    for username, name in (("aa1", "Li Na"), ("zz1", "Li Wei")):
+        ok(register(alone, username).patch("/v1/users/me", {"display_name": name}))
+    message = ada.say(ada.channel()["id"], "thanks @zz1")
+    hits = until(lambda: ok(search(ada, "Li Wei"))["items"])
+    assert [hit["message"]["id"] for hit in hits] == [message["id"]]
+    assert refusal(ada, "from:Li") == ("ambiguous", "from:Li")
 
 
 def test_prefixes_are_a_fallback_on_every_page(team):

@@ -97,6 +97,14 @@ def test_one_mail_holds_what_stayed_unread_and_unsubscribes(boss, smtp):
     assert len(digests(smtp, ada)) == 2
 
 
+def test_a_guest_is_marked(boss, smtp):
+    ada, gus = invited(boss), invited(boss)
+    ok(boss.put(f"/v1/admin/users/{gus.id}/role", {"role": "guest"}))
+    mention(gus, room(boss, ada, gus), ada, "the invoice")
+    mail = digest(smtp, ada)
+    assert " (Guest)" in mail.text and " (Guest)" in Markup(mail.html).text
+
+
 def test_with_push_text_never_a_digest_has_only_times_and_links(boss, smtp):
     ada = invited(boss)
     channel = room(boss, ada)

@@ -152,6 +152,16 @@ def test_a_webhook_is_named_and_nobody_can_pose_as_one(ada, room, phone):
     assert phone.wait_for("all is well")["title"] == f"Ada Ñ (#{room['name']})"
 
 
+def test_a_guest_is_marked(ada, ben, room, phone):
+    gus = register(ada.node, "gus")
+    ok(ada.put(f"/v1/admin/users/{gus.id}/role", {"role": "guest"}))
+    add(ada, room["id"], gus)
+    gus.say(room["id"], "@ben the invoice")
+    assert phone.wait_for("the invoice")["title"] == f"gus (Guest, #{room['name']})"
+    gus.say(ok(gus.post("/v1/dms", {"user_ids": [ben.id]}))["id"], "the contract")
+    assert phone.wait_for("the contract")["title"] == "gus (Guest)"
+
+
 def test_devices_are_listed_once_without_keys_and_only_to_their_owner(ada, ben, phone, service):
     again = register_device(ben, phone.body)
     assert set(again) == {"id", "platform", "session_id", "created_at", "last_success_at", "last_error"}

@@ -79,7 +79,7 @@ extension SearchTime {
         }
     }
 
-    /// A month's name, with a day and a year in any order.
+    /// A month's name, with a day and a year in any order. In `december 8080`, the number is a word and no year.
     private static func withMonthName(_ words: [String]) -> SearchTime? {
         var (year, month, day): (Int64?, Int64?, Int64?) = (nil, nil, nil)
         for word in words {
@@ -87,7 +87,7 @@ extension SearchTime {
             let suffix = word[digits.endIndex...]
             if let named = Self.months[word], month == nil {
                 month = named
-            } else if digits.count == 4, suffix.isEmpty, year == nil {
+            } else if digits.count == 4, ["19", "20"].contains(digits.prefix(2)), suffix.isEmpty, year == nil {
                 year = Int64(digits)
             } else if (1...2).contains(digits.count), ["", "st", "nd", "rd", "th"].contains(suffix), day == nil {
                 day = Int64(digits)

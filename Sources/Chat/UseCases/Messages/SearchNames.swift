@@ -38,12 +38,12 @@ struct SearchNames {
         for count in (0...subject.following.count).reversed() {
             if count == 0, let owner { return owner }
             let name = subject.name(with: count)
-            let bearers = try await self.accounts(namedLike: name)
+            let (bearers, isComplete) = try await self.accounts(namedLike: name)
             let exact = bearers.filter { Self.contains(name, $0.displayName) }
-            // "Ada Lindqvist" is a whole name. In `from:Ada report`, only the first word is part of one.
-            let found = exact.isEmpty && count == 0 ? bearers : exact
+            // "Ada Lindqvist" means "Ada Lindqvist (Sales)" unless it is someone's whole name.
+            let found = exact.isEmpty ? bearers : exact
             guard let first = found.first else { continue }
-            guard found.count == 1 else {
+            guard found.count == 1, isComplete else {
                 var filter = filter
                 filter.typed = ([filter.typed ?? ""] + subject.following.prefix(count)).joined(separator: " ")
                 throw filter.problem { .ambiguousFilter($0, usernames: found.prefix(5).map(\.username)) }
@@ -75,14 +75,17 @@ struct SearchNames {
     }
 
     /// Those whose display name has these whole words.
-    private func accounts(namedLike name: String) async throws -> [AccountRecord] {
-        guard name.utf8.count <= FormLimits.displayNameBytesMax else { return [] }
+    ///
+    /// The directory finds beginnings of words, so in a large workspace the Lindas can crowd out a Li.
+    private func accounts(namedLike name: String) async throws -> (found: [AccountRecord], isComplete: Bool) {
+        guard name.utf8.count <= FormLimits.displayNameBytesMax else { return ([], true) }
         let query = FindAccounts(prefix: name, after: "", limit: UInt32(Self.candidatesMax), includesDeactivated: true)
         let marks = Self.marks(name)
         // Each node has the directory, so names are found while its leader is away.
-        let found = try await self.actions.answer(query, .local).filter { !marks.ranges(in: $0.displayName).isEmpty }
+        let candidates = try await self.actions.answer(query, .local)
+        let found = candidates.filter { !marks.ranges(in: $0.displayName).isEmpty }
         let known = try await SharedPeople(self.actions.chat).known(of: found.map(\.id), to: self.viewer)
-        return found.filter { known.contains($0.id) }
+        return (found.filter { known.contains($0.id) }, candidates.count < Self.candidatesMax)
     }
 
     private static func marks(_ words: String) -> SearchMarks {
@@ -98,15 +101,17 @@ struct SearchNames {
         guard terms.count <= Self.aliasedTermsMax else { return terms.map { _ in [] } }
         var aliases: [[UserID]] = []
         for (index, term) in terms.enumerated() {
-            var found = try await self.accounts(namedLike: term.words.text)
-            if found.count > Self.aliasesMax {
-                found = []
+            let (bearers, isComplete) = try await self.accounts(namedLike: term.words.text)
+            var found: [AccountRecord] = []
+            if bearers.count > Self.aliasesMax || !isComplete {
                 for first in [index - 1, index] where terms.indices.contains(first) && first + 1 < terms.count {
-                    found += try await self.accounts(
-                        namedLike: "\(terms[first].words.text) \(terms[first + 1].words.text)")
+                    let name = "\(terms[first].words.text) \(terms[first + 1].words.text)"
+                    found += try await self.accounts(namedLike: name).found
                 }
             }
-            aliases.append(found.prefix(Self.aliasesMax).map(\.id))
+            if bearers.count <= Self.aliasesMax { found += bearers }
+            var seen: Set<UserID> = []
+            aliases.append(Array(found.map(\.id).filter { seen.insert($0).inserted }.prefix(Self.aliasesMax)))
         }
         return aliases
     }
