@@ -1,7 +1,7 @@
 // Shortcuts work on every keyboard layout.
 
 import assert from "node:assert/strict"
-import { keyOf, letterOf } from "../../Web/source/ui/widgets/keys.js"
+import { keyOf, letterOf, plainKeyOf } from "../../Web/source/ui/widgets/keys.js"
 
 Deno.test("a letter is the layout's own if that is Latin, and else the one at its position", () => {
   const cases = [
@@ -31,4 +31,17 @@ Deno.test("digits and the slash are found where the layout has something else", 
     ["any", "Delete", "Delete", "Delete"],
   ]
   for (const [layout, key, code, name] of cases) assert.equal(keyOf({ key, code }), name, `${layout}: ${key}`)
+})
+
+Deno.test("a sign that is typed with Shift is not the shortcut of its digit", () => {
+  const cases = [
+    ["English", "@", "Digit2", true, ""],
+    ["English", "R", "KeyR", true, ""],
+    ["Caps Lock", "R", "KeyR", false, "r"],
+    ["French", "1", "Digit1", true, "1"],
+    ["French", "&", "Digit1", false, "1"],
+  ]
+  for (const [layout, key, code, shiftKey, name] of cases) {
+    assert.equal(plainKeyOf({ key, code, shiftKey }), name, `${layout}: ${key}`)
+  }
 })

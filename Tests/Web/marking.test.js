@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict"
 import { openClient } from "./kit/client.js"
-import { ada, created, general, message, random, timeOf } from "./kit/frames.js"
+import { ada, ben, created, general, message, random, timeOf } from "./kit/frames.js"
 
 const unread = { seq: 9, read_seq: 4, unread: 5, mentions: 1 }
 const root = `${general}.1`
@@ -145,4 +145,43 @@ Deno.test("a thread's marker is dropped when the user has left its channel", asy
   await client.receive({ type: "channel.left", channel_id: general })
   await client.advance(1_000)
   assert.deepEqual(await client.pending(`PUT /v1/threads/${root}/read`), [])
+})
+
+Deno.test("an early undo loses no message that has arrived meanwhile", async () => {
+  const client = await open([{ seq: 5, read_seq: 4, unread: 1 }])
+  const undo = client.markAllRead([client.channel])
+  await client.receive(created(message(6)))
+  const done = undo()
+  const request = await client.request(`PUT /v1/channels/${general}/unread`)
+  assert.deepEqual(request.body, { seq: 5 })
+  await request.respond(state(general, 4, 2))
+  await done
+  await client.advance(1_000)
+  assert.deepEqual([client.channel.unread, client.sent("read")], [2, []])
+})
+
+Deno.test("marking a reply as unread waits for the thread's marker that is on its way", async () => {
+  const client = await open([{ seq: 9 }])
+  client.threads.read(root, 9)
+  await client.advance(500)
+  const marker = await client.request(`PUT /v1/threads/${root}/read`)
+  const done = client.markUnread(message(9, { thread_id: root }))
+  assert.deepEqual(await client.pending(`PUT /v1/threads/${root}/unread`), [])
+  await marker.respond({ unread: 0 })
+  await (await client.request(`PUT /v1/threads/${root}/unread`)).respond({ unread: 1 })
+  await done
+  assert.equal(client.threads.newReplies(root), 1)
+})
+
+Deno.test("the others hear of a marker only when the server has stored it", async () => {
+  const client = await open([{ ...unread, type: "direct" }])
+  const { learnPreferences } = await client.import("preferences")
+  const route = `PUT /v1/channels/${general}/seen`
+  client.channel.others = [ben]
+  learnPreferences({ seen: true })
+  client.markAllRead([client.channel])
+  await client.advance(500)
+  assert.deepEqual(await client.pending(route), [])
+  await confirm(client, client.sent("read"))
+  assert.equal((await client.pending(route)).length, 1)
 })

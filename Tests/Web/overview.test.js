@@ -89,9 +89,9 @@ Deno.test("a name is shared if the server says so or two known people have it, u
 
 Deno.test("a read marker is announced once, and only with the preference", async () => {
   const client = await openClient([{ type: "direct", user_ids: [ada, ben], seq: 5 }])
-  const { learnPreferences, seenBy } = await client.import("preferences", "seen")
+  const { announceSeen, learnPreferences, seenBy } = await client.import("preferences", "seen")
   const route = `PUT /v1/channels/${general}/seen`
-  const read = (read_seq) => client.count(client.channel, { read_seq, unread: 0, mentions: 0 })
+  const read = (read_seq) => announceSeen(Object.assign(client.channel, { read_seq }))
   read(4)
   assert.deepEqual(await client.pending(route), [])
   learnPreferences({ seen: true })

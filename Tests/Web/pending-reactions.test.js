@@ -3,7 +3,7 @@
 import assert from "node:assert/strict"
 import { settle } from "./kit/browser.js"
 import { openClient } from "./kit/client.js"
-import { ada, ben, message, reaction } from "./kit/frames.js"
+import { ada, ben, message, random, reaction } from "./kit/frames.js"
 
 const { id } = message(1)
 const place = `roost.pending-reactions.${ada}`
@@ -90,4 +90,14 @@ Deno.test("a user who is not among the named people learns of their reaction by 
   await respond(client)
   await client.receive(reaction(3, "removed", 1, "🎉", ada))
   assert.deepEqual(shown(client), ["🎉 29"])
+})
+
+Deno.test("a reaction in an unavailable channel does not hold up those in other channels", async () => {
+  const client = await open()
+  client.pendingReactions.set(`${random}.1`, "👀", true)
+  client.pendingReactions.set(id, "👍", true)
+  await respond(client, { type: "error", code: "unavailable", detail: "No leader.", title: "Unavailable" })
+  await client.advance(1_000)
+  await respond(client)
+  assert.deepEqual(sent(client), ["react 👀", "react 👍", "react 👀"])
 })

@@ -18,6 +18,8 @@ const eventWait = 3_000 // The event may follow the response, and a repeated rea
 const placeOf = (person) => `roost.pending-reactions.${person}`
 /** @type {(one: Choice, other: Choice) => boolean} */
 const isSameReaction = (one, other) => one.message_id === other.message_id && one.emoji === other.emoji
+/** @type {(one: Choice, other: Choice) => boolean} */
+const isSameChannel = (one, other) => one.message_id.split(".")[0] === other.message_id.split(".")[0]
 /** @param {Reaction} group */
 const isOwn = ({ user_ids }) => user_ids.includes(me.id)
 
@@ -94,7 +96,11 @@ class PendingReactions {
     this.#isSending = true
     const isSettled = await this.#send(choice)
     this.#isSending = false
-    if (!isSettled) return void setTimeout(() => this.flush(), retryDelay)
+    if (!isSettled) {
+      // A channel that is unavailable must not hold up the others.
+      this.#write(this.#read().toSorted((one, other) => +isSameChannel(one, choice) - +isSameChannel(other, choice)))
+      return void setTimeout(() => this.flush(), retryDelay)
+    }
     // The user may have chosen the opposite meanwhile.
     this.#write(this.#read().filter((each) => !isSameReaction(each, choice) || each.isOn !== choice.isOn))
     this.flush()

@@ -23,6 +23,7 @@ import { openReactors } from "./reactors.js"
 import { say } from "../widgets/notice.js"
 import { openMenu } from "../widgets/popover.js"
 import { plainLine } from "../text/rich-text.js"
+import { inMinutes, nextMondayAt } from "../scheduling/moments.js"
 import { signed } from "../people/signed.js"
 import { briefTime, clockTime, fullTime, inTime, tomorrowAt } from "../widgets/times.js"
 
@@ -102,16 +103,14 @@ function itemsFor(message, channel, { isDeletable, areFilesDeletable, isFollowin
 }
 
 function reminderItems(message) {
-  const inMinutes = (minutes) => () => remind(message, new Date(Date.now() + minutes * 60_000))
-  const tomorrow = tomorrowAt(9)
-  const monday = new Date(tomorrow)
-  monday.setDate(monday.getDate() + ((8 - monday.getDay()) % 7 || 7))
+  const after = (minutes) => () => remind(message, inMinutes(minutes))
+  const [tomorrow, monday] = [tomorrowAt(9), nextMondayAt(9)]
   return [
-    { text: inTime(20, "minute"), act: inMinutes(20) },
-    { text: inTime(1, "hour"), act: inMinutes(60) },
-    { text: inTime(3, "hour"), act: inMinutes(180) },
+    { text: inTime(20, "minute"), act: after(20) },
+    { text: inTime(1, "hour"), act: after(60) },
+    { text: inTime(3, "hour"), act: after(180) },
     { text: phrases.remindTomorrow, note: clockTime(tomorrow), act: () => remind(message, tomorrow) },
-    {
+    monday > tomorrow && {
       text: phrases.remindNextWeek,
       note: `${briefTime(monday)}, ${clockTime(monday)}`,
       act: () => remind(message, monday),

@@ -32,7 +32,11 @@ export const pauseItems = () => [
 /** Says when the pause ends. It is empty without a pause. */
 export function pauseState() {
   const state = element("span.quiet", { role: "status" })
+  let shown = null
   watch(presence, state, async () => {
+    const version = `${isPaused()} ${presence.ownChanges}`
+    if (version === shown) return // Somebody else has come or gone.
+    shown = version
     if (!isPaused()) return state.replaceChildren()
     state.textContent ||= phrases.notificationsPaused
     const answer = await get("/v1/presence", { user_ids: me.id }).catch(() => null) // Then the end is left out.

@@ -24,6 +24,7 @@ export function filterPills(label, options, chosen, onchange) {
   }
 
   function update(newOptions = options, newChosen = chosen) {
+    const isNewChoice = newChosen !== chosen
     options = newOptions
     chosen = newChosen
     while (row.childElementCount > options.length) row.lastElementChild?.remove()
@@ -35,8 +36,19 @@ export function filterPills(label, options, chosen, onchange) {
       pill.setAttribute("data-value", String(value))
       pill.replaceChildren(text, ...(number ? [" ", element("span.filter-count", {}, number)] : []))
     }
+    if (isNewChoice) reveal()
+  }
+
+  /** On a phone the row scrolls. `scrollIntoView` would also move the page. */
+  function reveal() {
+    const pill = row.querySelector("[aria-pressed=true]")?.getBoundingClientRect()
+    const { left, right } = row.getBoundingClientRect()
+    if (pill && (pill.left < left || pill.right > right)) row.scrollLeft += (pill.left + pill.right - left - right) / 2
   }
 
   update()
+  // Only a row in the page has sizes, and counts that arrive later make the pills wider.
+  const sizes = new ResizeObserver(reveal)
+  for (const part of [row, ...row.children]) sizes.observe(part)
   return Object.assign(row, { update })
 }

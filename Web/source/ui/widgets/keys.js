@@ -30,6 +30,12 @@ export function keyOf({ key = "", code = "" }) {
 }
 
 /**
+ * For shortcuts without a modifier. Shift types something else, such as "@", unless the layout needs it for a digit.
+ * @param {{ key?: string, code?: string, shiftKey?: boolean }} event
+ */
+export const plainKeyOf = (event) => (event.shiftKey && !/^\d$/.test(event.key ?? "") ? "" : keyOf(event))
+
+/**
  * Ctrl or ⌘. Windows reports AltGr, which types characters, as Ctrl and Alt.
  * @param {KeyboardEvent} event
  */

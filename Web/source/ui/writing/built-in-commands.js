@@ -55,8 +55,7 @@ function status(words) {
  * @param {string} words
  * @param {Channel} channel
  */
-async function topic(words, { id, isDirect, topic: before }) {
-  if (isDirect) throw new Error(texts.topicInChannels)
+async function topic(words, { id, topic: before }) {
   if (!words) return say(before ? texts.topicIs(before) : texts.noTopic, { isLong: true })
   const path = `/v1/channels/${id}`
   await patch(path, { topic: words })

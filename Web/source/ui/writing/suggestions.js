@@ -108,7 +108,7 @@ function slashCommands(part, channel) {
     const match = fit(part, name)
     return { fit: match, rank: [match, isBuiltIn], picture, name: `/${name}`, note, insert: `/${name}` }
   }
-  const isOfUse = (name) => !commands.offers(`/${name}`) && !(channel?.isDirect && ["invite", "topic"].includes(name))
+  const isOfUse = (name) => !commands.offers(`/${name}`) && !(channel?.isDirect && name === "invite")
   return best([
     ...commands.offered.map(({ name, hint, about, bot_id }) =>
       option(name, [hint, about].filter(Boolean).join(" · "), () => avatar(bot_id), false)
