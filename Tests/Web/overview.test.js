@@ -101,3 +101,12 @@ Deno.test("a read marker is announced once, and only with the preference", async
   await client.receive({ type: "seen.updated", channel_id: general, user_id: ben, read_seq: 4 })
   assert.deepEqual([seenBy(client.channel, 4), seenBy(client.channel, 5), client.channel.seq], [[ben], [], 5])
 })
+
+Deno.test("a conversation takes no messages once all the others are deactivated", async () => {
+  const client = await openClient([{ type: "group" }])
+  const { people } = await client.import("people")
+  people.learn(person("usr_kim", "Kim", { deactivated_at: timeOf(1) }))
+  people.learn(person(ben, "Ben"))
+  const isDeserted = (others) => Object.assign(client.channel, { others }).isDeserted
+  assert.deepEqual([[], [ben, "usr_kim"], ["usr_kim"]].map(isDeserted), [false, false, true])
+})

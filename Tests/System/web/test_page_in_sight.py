@@ -15,6 +15,7 @@ return row.scrollWidth > row.clientWidth && pill.left >= outer.left - 1 && pill.
 PRESENCE_REQUESTS = """
 return performance.getEntriesByType("resource").filter(({ name }) => name.includes("/v1/presence"))
 """
+HAS_SEARCHES = 'return Object.keys(localStorage).some((key) => key.startsWith("roost.searches."))'
 CHOOSE_AND_TYPE_ON = """
 document.querySelector(".menu [role=menuitem]").click()
 document.querySelector(arguments[0]).value += ", and more"
@@ -79,3 +80,14 @@ def test_the_end_of_a_pause_is_not_fetched_again_when_others_come_and_go(scene):
     ok(ada.put("/v1/presence", {"status": "online"}))
     page.until(lambda: "Paused until" not in page.find(".list-pane .head").text)
     assert page.execute_script(PRESENCE_REQUESTS) == []
+
+
+def test_a_session_that_is_ended_elsewhere_leaves_no_recent_searches(scene):
+    page, ada, _, _ = scene
+    page.go("#/search?q=salary")
+    page.until(lambda: page.execute_script(HAS_SEARCHES))
+    assert ada.delete("/auth/sessions").is_success
+    page.find(".door")
+    assert not page.execute_script(HAS_SEARCHES)
+    page.sign_in(ada.name)
+    page.complaints()  # The requests that the ended session made were refused.

@@ -13,6 +13,7 @@ import { Pages } from "./pages.js"
 import { me, people } from "./people.js"
 import { forgetPreferences } from "./preferences.js"
 import { forgetPush } from "./push.js"
+import { forgetSearches } from "./recent-searches.js"
 import { sections } from "./sections.js"
 import { owner, signOut } from "./session.js"
 import { connection } from "./socket.js"
@@ -109,6 +110,7 @@ function dropDue() {
 
 /** The session was ended elsewhere: what was read is deleted, what was written waits for the same person. */
 export async function forgetLog() {
+  forgetSearches(localStorage.getItem(place))
   await Promise.all([clear("log"), forgetPush()])
   closeStore() // What is still due would be written when the page goes.
 }
@@ -128,6 +130,6 @@ async function erase(person) {
   forgetPreferences()
   localStorage.removeItem(place)
   localStorage.removeItem("roost.place")
-  localStorage.removeItem(`roost.searches.${person}`)
+  forgetSearches(person)
   await Promise.all([deleteStore(person), forgetPush()])
 }

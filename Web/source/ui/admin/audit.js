@@ -4,7 +4,7 @@ import { people } from "../../state/people.js"
 import { phrases } from "../../all-phrases.js"
 import { element, named } from "../widgets/element.js"
 import { channelName, knowChannel } from "../hooks/channel-name.js"
-import { signed } from "../people/signed.js"
+import { plainName, signed } from "../people/signed.js"
 import { dateOf, fullTime } from "../widgets/times.js"
 import { roles } from "./roles.js"
 import { durationText, settingChoices, settingNames } from "./setting-names.js"
@@ -62,7 +62,7 @@ function describe(action, name, value = "") {
 /** The lines below the sentence. An action of a newer release has no sentence here, so all its details are listed. */
 function notes({ action, details }, template) {
   if (!template) return Object.entries(details).map(([name, value]) => [`${name}: `, named(value)])
-  if (details.user_ids) return [named(listed(details).map((id) => people.name(id)).join(", "))]
+  if (details.user_ids) return [named(listed(details).map((id) => plainName(people.get(id))).join(", "))]
   if (action.startsWith("app.")) return Object.entries(details).map(([name, value]) => appNotes[name] ?? named(value))
   if (action !== "workspace.update") return [details.note, details.result].filter(Boolean).map(named)
   const settings = Object.keys(details).filter((key) => key.endsWith(".to")).map((key) => key.slice(0, -".to".length))

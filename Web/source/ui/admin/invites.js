@@ -4,6 +4,7 @@ import { me, people } from "../../state/people.js"
 import { remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { copy } from "../messages/actions.js"
+import { plainName } from "../people/signed.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
@@ -71,7 +72,7 @@ function row(item, reload) {
           roles[role],
           email ? phrases.mail.inviteStates[isDelayed(item) ? "delayed" : mail_state] : phrases.used(uses, max_uses),
           phrases.until(dateOf(expires_at)),
-          phrases.by(people.name(created_by)),
+          phrases.by(plainName(people.get(created_by))),
         ].join(" · "),
       ),
     ),

@@ -67,7 +67,7 @@ export function personFilter(label, initial, onchange) {
         page.items.map((one) => ({
           key: one.id,
           picture: avatar(one.id),
-          title: people.name(one.id),
+          title: signed(people.get(one.id), { showsUsername: true }),
           note: `@${one.username}`,
         })),
       )

@@ -12,7 +12,7 @@ import { emptyState } from "../widgets/empty-state.js"
 import { openForm } from "../widgets/form-dialog.js"
 import { field } from "../widgets/form.js"
 import { showOnce } from "../widgets/once.js"
-import { signed } from "../people/signed.js"
+import { plainName, signed } from "../people/signed.js"
 import { dateOf } from "../widgets/times.js"
 
 const path = "/v1/bots"
@@ -117,7 +117,7 @@ function row({ user, scopes: allowed, has_app }, reload) {
   const facts = [
     phrases.since(dateOf(created_at)),
     ...allowed.map((scope) => scopes[scope]),
-    owner_id !== me.id && phrases.by(people.name(owner_id)),
+    owner_id !== me.id && phrases.by(plainName(people.get(owner_id))),
   ]
   return element(
     "li",

@@ -10,7 +10,7 @@ import { icon } from "../widgets/icons.js"
 import { closedComposer } from "../writing/closed-composer.js"
 
 /** @import { Channel } from "../../../types/api.js" */
-/** @typedef {Channel & { isDirect: boolean, others: string[] }} Place */
+/** @typedef {Channel & { isDirect: boolean, isDeserted: boolean, others: string[] }} Place */
 
 /**
  * @param {Place} channel
@@ -42,8 +42,8 @@ export function guardedComposer(channel, threadId, makeComposer) {
 }
 
 /** @param {Place} channel */
-function whyClosed({ others }) {
-  if (!others.length || !others.every((id) => people.get(id).deactivated_at)) return ""
+function whyClosed({ isDeserted, others }) {
+  if (!isDeserted) return ""
   return others.length > 1 ? phrases.partnersDeactivated : phrases.partnerDeactivated(people.name(others[0]))
 }
 

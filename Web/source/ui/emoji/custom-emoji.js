@@ -7,6 +7,7 @@ import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
 import { pagedList } from "../admin/paged-list.js"
 import { backButton } from "../shell/back-button.js"
+import { plainName } from "../people/signed.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
@@ -152,7 +153,7 @@ function row({ name, created_by }, renew) {
       "div.what",
       {},
       element("strong", { dir: "ltr" }, text),
-      element("p.quiet", {}, phrases.by(people.name(created_by))),
+      element("p.quiet", {}, phrases.by(plainName(people.get(created_by)))),
     ),
     mayEnd &&
       element(

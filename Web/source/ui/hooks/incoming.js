@@ -6,6 +6,7 @@ import { post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
 import { select } from "../admin/select.js"
+import { plainName } from "../people/signed.js"
 import { confirm } from "../widgets/confirm.js"
 import { element, named } from "../widgets/element.js"
 import { openForm } from "../widgets/form-dialog.js"
@@ -82,7 +83,12 @@ function row(hook, reload) {
       "div.what",
       {},
       element("strong", {}, named(name)),
-      element("p.quiet", {}, `${phrases.since(dateOf(created_at))} · `, named(phrases.by(people.name(created_by)))),
+      element(
+        "p.quiet",
+        {},
+        `${phrases.since(dateOf(created_at))} · `,
+        named(phrases.by(plainName(people.get(created_by)))),
+      ),
       disabled_reason && element("p.refusal", {}, named(disabled_reason)),
     ),
     disabled_reason && conditionOf({ enabled: false }),

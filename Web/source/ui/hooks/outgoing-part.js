@@ -5,6 +5,7 @@ import { get, patch, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { numeral } from "../../phrases.js"
 import { attempt } from "../messages/actions.js"
+import { plainName } from "../people/signed.js"
 import { confirm } from "../widgets/confirm.js"
 import { element, named } from "../widgets/element.js"
 import { say } from "../widgets/notice.js"
@@ -87,7 +88,12 @@ function facts(hook) {
     element("p.address", {}, named(url)),
     element("p", {}, listed(events.map((type) => element("code", {}, type)))),
     element("p", {}, channel_ids ? listed(channel_ids.map(channelName)) : phrases.allPublicChannels),
-    element("p.quiet", {}, `${phrases.since(dateOf(created_at))} · `, named(phrases.by(people.name(created_by)))),
+    element(
+      "p.quiet",
+      {},
+      `${phrases.since(dateOf(created_at))} · `,
+      named(phrases.by(plainName(people.get(created_by)))),
+    ),
   ]
 }
 

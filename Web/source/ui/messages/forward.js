@@ -125,7 +125,7 @@ function destinationPicker(onchosen) {
 function destinations(query) {
   const wanted = fold(query.replace(/^[#@]/, ""))
   const conversations = [...channels.values()]
-    .filter((channel) => !channel.archived_at && !(wanted && channel.type === "direct"))
+    .filter((channel) => !channel.archived_at && !channel.isDeserted && !(wanted && channel.type === "direct"))
     .sort((one, other) => (other.last_message_at ?? "").localeCompare(one.last_message_at ?? ""))
     .map((channel) => ({
       channelId: channel.id,

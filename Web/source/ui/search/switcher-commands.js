@@ -6,8 +6,6 @@ import { me } from "../../state/people.js"
 import { isModerator } from "../../state/rights.js"
 import { phrases } from "../../all-phrases.js"
 import { choosePresence, isPaused } from "../notifications/pause.js"
-import { inMinutes } from "../scheduling/moments.js"
-import { markAllAsRead, newChannel, newReminder, openKeyMap, openNewMessage } from "../shell/later.js"
 import { go, route } from "../shell/route.js"
 import { setTheme, theme } from "../shell/theme.js"
 import { onDemand } from "../widgets/on-demand.js"
@@ -18,10 +16,16 @@ import { searchChannel } from "./search-keys.js"
  * @typedef {{ title: string, icon: string, act: () => unknown, note?: string, words?: string }} Command
  */
 
+const markAllAsRead = onDemand(() => import("../messages/mark-read.js"), "markAllAsRead")
+const newChannel = onDemand(() => import("../channels/directory.js"), "newChannel")
+const newReminder = onDemand(() => import("../scheduling/scheduling.js"), "newReminder")
 const openInviteDialog = onDemand(() => import("../admin/invite-dialog.js"), "openInviteDialog")
+const openKeyMap = onDemand(() => import("../shell/key-map.js"), "openKeyMap")
+const openNewMessage = onDemand(() => import("../channels/new-message.js"), "openNewMessage")
 const openStatusDialog = onDemand(() => import("../people/own-status.js"), "openStatusDialog")
 
 const texts = phrases.switcher
+const hour = 3_600_000
 
 /** @type {() => Command[]} */
 export const commands = () => [...pages(), ...settingsPages(), ...adminPages(), ...actions()]
@@ -84,7 +88,7 @@ function actions() {
         title: texts.pauseForHour,
         icon: "silent",
         words: "pause snooze dnd",
-        act: () => choosePresence("dnd", inMinutes(60)),
+        act: () => choosePresence("dnd", new Date(Date.now() + hour)),
       },
     ...["light", "dark", "system"].filter((name) => name !== theme()).map((name) => ({
       title: texts.themes[name],
