@@ -112,10 +112,13 @@ def test_a_short_name_is_not_lost_among_those_that_begin_with_it(alone):
     scim = SCIM(ada)
     for number in range(200):
         scim.user(displayName=f"Linda {number}")
+    room = ada.channel()["id"]
     # Usernames put one of them before all Lindas, and one behind them.
     for username, name in (("aa1", "Li Na"), ("zz1", "Li Wei")):
-        ok(register(alone, username).patch("/v1/users/me", {"display_name": name}))
-    message = ada.say(ada.channel()["id"], "thanks @zz1")
+        person = register(alone, username)
+        ok(person.patch("/v1/users/me", {"display_name": name}))
+        ok(person.post(f"/v1/channels/{room}/join"))
+    message = ada.say(room, "thanks @zz1")
     hits = until(lambda: ok(search(ada, "Li Wei"))["items"])
     assert [hit["message"]["id"] for hit in hits] == [message["id"]]
     assert refusal(ada, "from:Li") == ("ambiguous", "from:Li")

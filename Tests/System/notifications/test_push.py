@@ -158,7 +158,7 @@ def test_a_guest_is_marked(ada, ben, room, phone):
     add(ada, room["id"], gus)
     gus.say(room["id"], "@ben the invoice")
     assert phone.wait_for("the invoice")["title"] == f"gus (Guest, #{room['name']})"
-    gus.say(ok(gus.post("/v1/dms", {"user_ids": [ben.id]}))["id"], "the contract")
+    gus.say(ok(ben.post("/v1/dms", {"user_ids": [gus.id]}))["id"], "the contract")
     assert phone.wait_for("the contract")["title"] == "gus (Guest)"
 
 
