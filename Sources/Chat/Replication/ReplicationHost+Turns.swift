@@ -129,10 +129,8 @@ extension ReplicationHost {
         guard self.shardMap.contains(item.shard), let replica = self.replica(for: item) else { return }
         let message = item.message
         if message.isFromLeader { self.leaderHeard(by: replica) }
-        // A replica that is damaged or still loads its file may win an election, if its log is needed. It takes over
-        // from no living leader, because commands would wait for it.
-        let isUnfit: Bool = replica.damage != nil || replica.isSwitchingState
-        if message.body == .timeoutNow, isUnfit || !self.mayLead(replica) { return }
+        // A damaged replica may win an election, if its log is needed, but takes over from no living leader.
+        if message.body == .timeoutNow, !self.mayLead(replica) || replica.damage != nil { return }
         replica.step(.received(message))
     }
 

@@ -4,7 +4,6 @@ import Foundation
 import NIOCore
 import Placement
 import Projections
-import Raft
 import Synchronization
 import Testing
 import WriteAheadLog
@@ -105,44 +104,6 @@ private struct SlowLoading: ForwardingPlatform {
         gate.open()
         #expect(
             await cluster.eventually { (try? await host.loop.submit { host.statistics.replicasRemoved }.get()) == 1 })
-        try await scene.finish()
-    }
-
-    @Test func `a replica that still loads its snapshot does not take over`() async throws {
-        let scene = try await BackupScene(voters: 1, .forgetful)
-        let (cluster, shard, first, gate) = (scene.cluster, scene.shard, scene.router.host, Gate())
-        for number in 1...40 { try await scene.post("message \(number)") }
-        #expect(await cluster.eventually { await cluster.standings(of: shard).first??.baseIndex ?? .zero > .zero })
-        let platform = SlowLoading(base: DiskPlatform(directory: cluster.folder(2)), gate: gate)
-        let second = try await cluster.start(2, on: platform).host
-        #expect(try await scene.router.result(RegisterNode(cluster.record(2))) == .done)
-        #expect(try await scene.router.result(ActivateNodes([second.node])) == .done)
-        #expect(await cluster.eventually(30) { gate.arrivals.load(ordering: .relaxed) > 0 })
-
-        @Sendable func loadingVoter() -> ShardID? {
-            second.replicas.compactMap { $0 }.first {
-                $0.standing == .installing(after: nil) && $0.raft.configuration.isVoter($0.raft.id)
-            }?.shard
-        }
-        #expect(await cluster.eventually(30) { (try? await second.loop.submit(loadingVoter).get()) != nil })
-        let loading: ShardID = try #require(try await second.loop.submit(loadingVoter).get())
-
-        /// Whether the second node begins a new term when the leader tells it to take over.
-        func takesOver() async throws -> Bool {
-            let raft = try #require(try await second.loop.submit { second.replicas[Int(loading.rawValue)]?.raft }.get())
-            let voters = raft.configuration.voters
-            let order = RaftMessage(
-                from: try #require(voters.first { $0.node == first.node }),
-                to: try #require(voters.first { $0.node == second.node }), term: raft.term, body: .timeoutNow)
-            second.received(
-                RaftBatch(
-                    cluster: first.cluster, from: first.node, to: second.node,
-                    messages: [RaftBatch.ShardMessage(shard: loading, message: order)]), from: first.node)
-            return try await second.loop.submit { second.replicas[Int(loading.rawValue)]?.raft.term }.get() != raft.term
-        }
-        #expect(try await !takesOver())
-        gate.open()
-        #expect(await cluster.eventually { (try? await takesOver()) == true })
         try await scene.finish()
     }
 
