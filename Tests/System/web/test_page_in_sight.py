@@ -1,7 +1,8 @@
 """Details of the web client: what floats or scrolls hides nothing, and the message box loses nothing."""
 
 import pytest
-from roostkit.desk import PHONE
+from roostkit.desk import PHONE, reload
+from roostkit.inbox import reply
 from roostkit.rights import ok
 
 pytestmark = [pytest.mark.usefixtures("chromium"), pytest.mark.long]
@@ -12,8 +13,8 @@ const row = document.querySelector(".list-top .filters")
 const [outer, pill] = [row, row.querySelector("[aria-pressed=true]")].map((part) => part.getBoundingClientRect())
 return row.scrollWidth > row.clientWidth && pill.left >= outer.left - 1 && pill.right <= outer.right + 1
 """
-PRESENCE_REQUESTS = """
-return performance.getEntriesByType("resource").filter(({ name }) => name.includes("/v1/presence"))
+REQUESTS = """
+return performance.getEntriesByType("resource").filter(({ name }) => name.includes(arguments[0]))
 """
 HAS_SEARCHES = 'return Object.keys(localStorage).some((key) => key.startsWith("roost.searches."))'
 CHOOSE_AND_TYPE_ON = """
@@ -22,20 +23,36 @@ document.querySelector(arguments[0]).value += ", and more"
 """
 
 
-def test_the_offer_of_notifications_waits_while_a_thread_is_open(scene):
+def test_the_offer_of_notifications_covers_neither_a_page_nor_a_channel_in_the_sidebar(scene):
     page, ada, ben, room = scene
-    root = ben.say(room, "plan")
-    page.go("#/saved")
-    page.find(".list-pane")
     page.execute_script("desk.permission = 'default'")
     ben.say(room, f"@{ada.name} look")
-    offer = page.find(".offers .offer")
-    for place in [f"c/{room}/t/{root['seq']}", f"threads?open={room}/t/{root['seq']}"]:
-        page.go(f"#/{place}")
-        page.find(".thread .message")
-        page.until(lambda: not offer.is_displayed())
-    page.go(f"#/c/{room}")
-    page.until(offer.is_displayed)
+    offer, places = page.find(".notice.offer").rect, page.find(".places-scroller").rect
+    assert offer["x"] + offer["width"] <= page.find("main").rect["x"]
+    assert offer["y"] >= places["y"] + places["height"] - 1
+
+
+def test_threads_fetches_replies_only_for_the_rows_in_sight(scene):
+    page, ada, ben, room = scene
+    for number in range(16):
+        root = ada.say(room, f"plan {number}")
+        reply(ben, root, f"answer {number}.")
+    page.resize(1280, 500)
+    page.execute_script("performance.clearResourceTimings()")
+    page.go("#/threads")
+    page.sees("answer 15.", ".threads")
+    assert len(page.execute_script(REQUESTS, "/v1/threads/")) < 10
+    page.execute_script("document.querySelector('.threads > :last-child').scrollIntoView()")
+    page.sees("answer 0.", ".threads")
+
+
+def test_keys_have_their_german_names(scene):
+    page = scene[0]
+    page.execute_script("localStorage.setItem('roost.language', 'de')")
+    reload(page)
+    shown = page.find(".jump-to kbd").text
+    page.execute_script("localStorage.removeItem('roost.language')")
+    assert shown == "Strg K"
 
 
 def test_the_chosen_filter_is_in_sight_on_a_phone(scene):
@@ -79,7 +96,7 @@ def test_the_end_of_a_pause_is_not_fetched_again_when_others_come_and_go(scene):
     page.sees("Offline", "dialog.profile")
     ok(ada.put("/v1/presence", {"status": "online"}))
     page.until(lambda: "Paused until" not in page.find(".list-pane .head").text)
-    assert page.execute_script(PRESENCE_REQUESTS) == []
+    assert page.execute_script(REQUESTS, "/v1/presence") == []
 
 
 def test_a_session_that_is_ended_elsewhere_leaves_no_recent_searches(scene):

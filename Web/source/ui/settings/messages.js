@@ -3,7 +3,7 @@
 
 import { phrases } from "../../all-phrases.js"
 import { select } from "../admin/select.js"
-import { keysText } from "../widgets/keys.js"
+import { keysText } from "../widgets/key-names.js"
 import { openFormattingHelp } from "../writing/preview.js"
 import { actionRow, button, group, preference, toggle } from "./rows.js"
 

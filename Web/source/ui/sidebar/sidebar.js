@@ -10,7 +10,8 @@ import { openNewMessage, openSwitcher, openUserMenu } from "../shell/later.js"
 import { resizer } from "../shell/resizer.js"
 import { element, iconButton, named } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
-import { keysText } from "../widgets/keys.js"
+import { keysText } from "../widgets/key-names.js"
+import { sidebarOffers } from "../widgets/notice.js"
 import { perch } from "./perch.js"
 import { moveByArrows } from "./sidebar-keys.js"
 import { sidebarSections } from "./sidebar-sections.js"
@@ -32,6 +33,7 @@ export function sidebar() {
     element("div.finder", { "data-line": true }, searchButton(), unreadSwitch()),
     viewLinks(),
     withUnreadMarkers(element("div.places-scroller", { tabindex: -1 }, setUpLink(), sidebarSections())),
+    sidebarOffers,
     perch(),
     element(
       "footer",

@@ -25,6 +25,7 @@ import { timeLabel } from "../widgets/times.js"
 const step = 20
 const requestMax = 100
 const repliesMax = 3
+const firstScreen = 6
 const refreshPause = 500
 
 export function threadsPage() {
@@ -35,11 +36,35 @@ export function threadsPage() {
   /** A thread keeps its place while the page is open, so that a reply does not send J back to the top. */
   const places = new Map()
   let previews = new Map()
+  /** Replies cost a request for each thread, so only rows that have come into sight have them. */
+  const sighted = new Set()
+  const sight = new IntersectionObserver((entries) => {
+    for (const { target } of entries.filter(({ isIntersecting }) => isIntersecting)) {
+      sight.unobserve(target)
+      fillIn(target)
+    }
+  })
   let timer = null
+
+  async function fillIn({ root, showReplies }) {
+    sighted.add(root.id)
+    const found = await preview(root, previews)
+    if (previews.has(root.id)) previews.set(root.id, found)
+    await people.know(found.replies.flatMap(peopleIn))
+    showReplies(found.replies)
+  }
+
+  function watchedRow(item) {
+    const made = row(item, () => list.refresh())
+    if (!item.version) sight.observe(made)
+    return made
+  }
 
   async function read(length) {
     const { items, hasMore, hasGaps } = await followed(length, filter.value() === "unread")
-    previews = new Map(await Promise.all(items.map(async ({ root }) => [root.id, await preview(root, previews)])))
+    for (const { root } of items.slice(0, firstScreen)) sighted.add(root.id)
+    const previewOf = (root) => (sighted.has(root.id) ? preview(root, previews) : { version: null, replies: [] })
+    previews = new Map(await Promise.all(items.map(async ({ root }) => [root.id, await previewOf(root)])))
     await people.know(items.flatMap(({ root }) => [root, ...previews.get(root.id).replies]).flatMap(peopleIn))
     for (const { root } of items) if (!places.has(root.id)) places.set(root.id, activeAt(root))
     items.sort((one, other) => places.get(other.root.id).localeCompare(places.get(one.root.id)))
@@ -52,7 +77,7 @@ export function threadsPage() {
     step,
     isReturn: Boolean(route.open),
     read,
-    row: (item) => row(item, () => list.refresh()),
+    row: watchedRow,
     keep: (item) => filter.value() === "unread" && threads.follows(item.key) && item,
     empty: () =>
       filter.value() === "unread"
@@ -156,8 +181,11 @@ function row({ root, read_seq, replies }, refresh) {
       iconButton("silent", phrases.unfollowThread, () => unfollow(id, refresh), { "aria-keyshortcuts": "U" }),
     ),
   )
-  const unread = replies.filter((reply) => reply.seq > read_seq && reply.user_id !== me.id)
-  lines.append(...(unread.length ? unread : replies.slice(-1)).map(replyLine))
+  function showReplies(newest) {
+    const unread = newest.filter((reply) => reply.seq > read_seq && reply.user_id !== me.id)
+    lines.replaceChildren(...(unread.length ? unread : newest.slice(-1)).map(replyLine))
+  }
+  showReplies(replies)
   watch([threads, inboxCalls, drafts], made, () => {
     const count = threads.newReplies(id)
     const { length } = inbox.callsIn(id)
@@ -168,7 +196,7 @@ function row({ root, read_seq, replies }, refresh) {
     calls.textContent = length ? phrases.mentionCount(length) : ""
     draft.hidden = !drafts.of(channel_id, id).trim()
   })
-  return made
+  return Object.assign(made, { root, showReplies })
 }
 
 const replyLine = (reply) =>

@@ -1,7 +1,7 @@
 // @ts-check
-// Reads shortcuts on every keyboard layout, and writes them as the user's system does.
+// Reads shortcuts on every keyboard layout.
 
-const isMac = /Mac|iPhone|iPad/.test(navigator.platform)
+export const isMac = /Mac|iPhone|iPad/.test(navigator.platform)
 
 /** The Hebrew and Greek layouts have punctuation on these letter keys. */
 const lettersWithPunctuation = ["KeyQ/", "KeyQ;", "KeyW'"]
@@ -40,10 +40,3 @@ export const plainKeyOf = (event) => (event.shiftKey && !/^\d$/.test(event.key ?
  * @param {KeyboardEvent} event
  */
 export const hasCommand = (event) => (isMac ? event.metaKey : event.ctrlKey && !event.getModifierState("AltGraph"))
-
-/**
- * "Ctrl K" is "⌘ K" on a Mac. "Control" is the Ctrl key there too.
- * @param {string} keys
- */
-export const keysText = (keys) =>
-  isMac ? keys.replace("Ctrl", "⌘").replace("Alt", "⌥").replace("Control", "⌃") : keys.replace("Control", "Ctrl")

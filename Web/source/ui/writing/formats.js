@@ -1,7 +1,8 @@
 // What the formatting buttons and keys do. Each format toggles, and is one step for undo.
 
 import { phrases } from "../../phrases.js"
-import { hasCommand, keyOf, keysText } from "../widgets/keys.js"
+import { keysText } from "../widgets/key-names.js"
+import { hasCommand, keyOf } from "../widgets/keys.js"
 import { isUrl, lineEnd, lineStart, openFence, replaceRange } from "./text.js"
 
 /** The keys are pressed with Ctrl, or with ⌘ on a Mac. */

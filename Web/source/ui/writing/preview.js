@@ -5,6 +5,7 @@ import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { openDialog } from "../widgets/dialog.js"
 import { element } from "../widgets/element.js"
+import { keysText } from "../widgets/key-names.js"
 import { richText } from "../text/rich-text.js"
 import { formats, shortcutOf } from "./formats.js"
 import { isTooLong } from "./text.js"
@@ -46,7 +47,7 @@ export function openFormattingHelp() {
         row(phrases.formatHeading, "## …"),
         row(phrases.formatTable, "| … | … |\n| --- | --- |"),
         row(phrases.formatLiteral, "\\*"),
-        row(phrases.newLine, "", enterSends() ? "Shift Enter" : "Enter"),
+        row(phrases.newLine, "", enterSends() ? keysText("Shift Enter") : "Enter"),
         row(enterSends() ? phrases.sendFromCodeBlock : phrases.send, "", shortcutOf({ keys: "Enter" })),
       ),
     ))
