@@ -184,6 +184,7 @@ export default {
   showAllConversations: "Alle Unterhaltungen anzeigen",
   unreadConversationsOnly: "Nur Ungelesene anzeigen",
   threadWidth: "Breite des Threads",
+  keyNames: { Ctrl: "Strg", Shift: "Umschalt", Delete: "Entf", PageUp: "Bild↑", PageDown: "Bild↓" },
   sidebarWidth: "Breite der Seitenleiste",
   newMessage: "Neue Nachricht",
   newConversation: "Neue Unterhaltung",

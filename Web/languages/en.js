@@ -120,6 +120,7 @@ export default {
   showAllConversations: "Show all conversations",
   unreadConversationsOnly: "Show unread only",
   threadWidth: "Width of the thread",
+  keyNames: { Ctrl: "Ctrl", Shift: "Shift", Delete: "Delete", PageUp: "PageUp", PageDown: "PageDown" },
   sidebarWidth: "Width of the sidebar",
   search: "Search",
   newMessage: "New message",

@@ -178,6 +178,7 @@ export default {
   showAllConversations: "すべての会話を表示",
   unreadConversationsOnly: "未読のみ表示",
   threadWidth: "スレッドの幅",
+  keyNames: { Ctrl: "Ctrl", Shift: "Shift", Delete: "Delete", PageUp: "PageUp", PageDown: "PageDown" },
   sidebarWidth: "サイドバーの幅",
   newMessage: "新しいメッセージ",
   newConversation: "新しい会話",

@@ -3,7 +3,7 @@
 import { phrases } from "../../all-phrases.js"
 import { openDialog } from "../widgets/dialog.js"
 import { element } from "../widgets/element.js"
-import { keysText } from "../widgets/keys.js"
+import { keysText } from "../widgets/key-names.js"
 
 /** Two spaces separate the keys of one line. */
 const groups = {
