@@ -19,6 +19,7 @@ export function invitesPart() {
   const list = pagedList("/v1/admin/invites", {
     row: (invite) => row(invite, reload),
     peopleOf: (invite) => [invite.created_by],
+    kind: "ul.rows.invites",
     empty: () => emptyState({ title: phrases.noInvite, text: phrases.adminPages.invitesAbout }),
   })
   const invite = element(
