@@ -23,6 +23,12 @@ const begin = (client, q) => {
   return { search, done: search.begin() }
 }
 
+Deno.test("a filter may be typed in full width", async () => {
+  const { tokensOf } = await openSearch()
+  const [{ name, value, typed, isExcluded }] = tokensOf("－ｆｒｏｍ：＠ben")
+  assert.deepEqual([name, value, typed, isExcluded], ["from", "@ben", "－ｆｒｏｍ：＠ben", true])
+})
+
 Deno.test("a query is cut into words, phrases and filters", async () => {
   const { tokensOf } = await openSearch()
   const tokens = tokensOf('a -FROM: @ben in:#"Team Lounge" „is:dm“ --force x:y has:')

@@ -67,6 +67,11 @@ package struct AccountTable: Sendable {
     /// The active ones.
     package var guests: TreeSet<UserID> { self.traits.guests }
 
+    /// Active moderators and administrators. This goes through all accounts.
+    package var moderators: [UserID] {
+        self.byID.values.filter { $0.role >= .moderator && $0.deactivatedAt == nil }.map(\.id)
+    }
+
     package func hasNamesake(_ user: UserID) -> Bool { self.byID[user].map(self.traits.hasNamesake) ?? false }
 
     package func hasSecondFactor(_ user: UserID) -> Bool { self.verifiedSessions[user] != nil }

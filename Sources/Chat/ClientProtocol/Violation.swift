@@ -177,6 +177,11 @@ extension Violation {
         Violation(.invalidReference, "has '\(typed)', which names no \(kind) that you can see")
     }
 
+    package static func unknownAuthor(_ typed: String) -> Violation {
+        let advice = "For a webhook's messages, use 'in:' with its channel"
+        return Violation(.invalidReference, "has '\(typed)', which names no user that you can see. \(advice)")
+    }
+
     package static func ambiguousFilter(_ typed: String, usernames: [String]) -> Violation {
         let choices = usernames.map { "@\($0)" }.joined(separator: " or ")
         return Violation(.ambiguous, "has '\(typed)', which names several users. Use a username, such as \(choices)")

@@ -121,6 +121,7 @@ package struct ChatTools: Sendable {
         guard !text.isEmpty else { throw Problem([FieldError(field: "query", .noSearchTerm)]) }
         let found = try await self.lookups.search(text, UInt32(Tool.limitDefault))
         var notes = text.filtersAsText.map { "'\($0)' is not a filter. It was searched for as text." }
+        notes += found.commonNames.map { "Too many people are called '\($0)' to match mentions. Use mentions:@user." }
         if found.isByPrefix { notes.append("No message has these words. These have words that begin with them.") }
         guard !found.hits.isEmpty else { return (notes + ["No messages found."]).joined(separator: "\n") }
         let ids = Array(Set(found.hits.map(\.message.id.channel)))

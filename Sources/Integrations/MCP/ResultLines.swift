@@ -13,7 +13,7 @@ struct ResultLines {
     ///   - channel: named in the line, for results from several channels.
     ///   - matches: what a search has found inside its files.
     func message(_ message: MessageView, in channel: ChannelRecord? = nil, matches: [FileMatch] = []) -> String {
-        var notes: [String] = []
+        var notes = self.isGuest(message.author) ? ["guest"] : []
         if let channel { notes.append("in " + (channel.type.isDirectOrGroup ? "\(channel.id)" : "#\(channel.name)")) }
         if let root = message.content.thread { notes.append("reply to \(root)") }
         if let count = message.thread?.replyCount, count > 0 {
@@ -37,12 +37,15 @@ struct ResultLines {
         let channel = view.channel
         let people = view.side?.people.map { "@" + self.name(of: $0) } ?? []
         let name = channel.type.isDirectOrGroup ? people.joined(separator: ",") : "#\(channel.name)"
-        let notes = [channel.type.name, view.member == nil ? "not a member" : "member"]
+        var notes = [channel.type.name, view.member == nil ? "not a member" : "member"]
+        notes += (view.side?.people ?? []).filter(self.isGuest).map { "@\(self.name(of: $0)) is a guest" }
         return Self.line("\(channel.id) \(name)", notes, channel.topic)
     }
 
     /// A webhook has no account. The brackets cannot occur in a username.
     private func name(of user: UserID) -> String { self.chat.directory.accounts[user]?.username ?? "[webhook]" }
+
+    private func isGuest(_ user: UserID) -> Bool { self.chat.directory.accounts[user]?.role == .guest }
 
     private static func line(_ head: String, _ notes: [String], _ text: String) -> String {
         var line = head + (notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))") + (text.isEmpty ? "" : ": ")

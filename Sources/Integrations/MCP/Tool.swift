@@ -34,7 +34,9 @@ enum Tool: String, CaseIterable, Sendable {
     }
 
     private var description: String {
-        let format = "Each line is one message: its id, time, author and text. Line breaks in a text are shown as \\n."
+        let format =
+            "Each line is one message: its id, time, author and text. Line breaks in a text are shown as \\n. "
+            + "An author from outside the organization is marked (guest)."
         return switch self {
         case .listChannels:
             "List the public channels, and the private channels and direct messages that you are in. "

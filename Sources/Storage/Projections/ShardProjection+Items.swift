@@ -76,7 +76,7 @@ extension ItemAnswer {
     /// Nil if the result needs every row of its page.
     fileprivate var resultsMax: Int? {
         switch self {
-        case .audit(_, let limit), .notifications(_, _, let limit, _), .deliveries(_, _, _, let limit),
+        case .audit(_, let limit, _), .notifications(_, _, let limit, _), .deliveries(_, _, _, let limit),
             .keptFiles(let limit):
             limit
         case .flags, .drafts, .filePieces, .surface, .keyed, .channelChanges: nil

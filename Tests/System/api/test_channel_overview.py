@@ -5,6 +5,7 @@ import pytest
 from roostkit import factors, sample_fourth, samples
 from roostkit.load import until
 from roostkit.rest import check_problem, login, unique
+from roostkit.rights import create_bot
 from roostkit.sync_sockets import frame, socket_of
 
 SETTINGS = "/v1/users/me/settings"
@@ -121,7 +122,8 @@ def test_bookmarks_are_checked_announced_and_listed_with_the_pins(ada, ben, room
         assert frame(socket, "channel.updated", 10)["actor_id"] == ben.id
     shown = overview(ada, room)
     assert (shown["bookmarks"], shown["pinned_message_ids"]) == ([{"id": "runbook", **RUNBOOK}], [message])
-    for url in ("javascript:void(0)", "example.org", "https://", "https://a b", "https://example.org/" + "a" * 1024):
+    hosts = ("", "a b", "not%20a%20url/", ":80", "a:port", "a..b", "<a>", "example.org@example.com", "a/" + "a" * 1024)
+    for url in ("javascript:void(0)", "example.org", "not a url", *(f"https://{host}" for host in hosts)):
         assert wrong_fields(ben.put(f"{path}/other", RUNBOOK | {"url": url})) == ["url"], url
     assert wrong_fields(ben.put(f"{path}/Other", RUNBOOK | {"title": ""})) == ["bookmark_id", "title"]
     assert [ada.delete(f"{path}/runbook").status_code for _ in range(2)] == [204, 204]
@@ -150,3 +152,26 @@ def test_before_finalize_the_overview_has_pins_and_nothing_new_is_stored():
         until(lambda: ada.put(f"{path}/bookmarks/runbook", RUNBOOK).is_success)
         assert [each["type"] for each in overview(ada, room)["changes"]["items"]] == ["bookmark_added"]
         assert prefer(ben, seen=True).json()["preferences"]["seen"] is True
+
+
+@pytest.mark.neighbours
+def test_each_change_of_a_bookmark_has_a_line(ada, ben, room):
+    path = f"/v1/channels/{room}/bookmarks/runbook"
+    ada.put(path, RUNBOOK).raise_for_status()
+    urls = ("http://wiki/a", "http://[::1]:8080", "https://bücher.example./?to=a@b", "https://10.0.0.1:8443")
+    for url in (*urls, urls[-1]):
+        ben.put(path, RUNBOOK | {"url": url}).raise_for_status()
+    ben.put(path, RUNBOOK | {"title": "Manual"}).raise_for_status()
+    lines = [each for each in overview(ada, room)["changes"]["items"] if each["type"] == "bookmark_changed"]
+    assert [(each["actor_id"], each["previous"], each["text"]) for each in lines] == [
+        (ben.id, "Runbook", title) for title in ["Manual"] + ["Runbook"] * len(urls)]
+
+
+@pytest.mark.neighbours
+def test_a_bot_that_is_removed_with_its_owner_has_a_line(ada, ben):
+    room, bot = ada.channel(kind="private")["id"], create_bot(ben)
+    ada.put(f"/v1/channels/{room}/members/{ben.id}").raise_for_status()
+    ben.put(f"/v1/channels/{room}/members/{bot.id}").raise_for_status()
+    ada.delete(f"/v1/channels/{room}/members/{ben.id}").raise_for_status()
+    assert [(each["type"], each["user_id"]) for each in overview(ada, room)["changes"]["items"][:2]] == [
+        ("member_removed", bot.id), ("member_removed", ben.id)]

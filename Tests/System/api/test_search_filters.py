@@ -122,6 +122,20 @@ def test_a_short_name_is_not_lost_among_those_that_begin_with_it(alone):
     hits = until(lambda: ok(search(ada, "Li Wei"))["items"])
     assert [hit["message"]["id"] for hit in hits] == [message["id"]]
     assert refusal(ada, "from:Li") == ("ambiguous", "from:Li")
+    assert "common_names" not in ok(search(ada, "Li Wei")) | ok(search(ada, "Linda 17"))
+    assert ok(search(ada, "thanks Linda"))["common_names"] == ["Linda"]
+
+
+def test_a_filter_may_be_typed_in_full_width(team):
+    for q in ("from：@{ben}", "ｆｒｏｍ：＠{ben}", "from：\u3000＠{ben}", "－from：me -from:＠{maya}"):
+        assert found(team, q) == {"root", "received"}, q
+    assert refusal(team.ada, "form：＠ben") == ("unknown_filter", "form：＠ben")
+    assert ok(search(team.ada, "status：open"))["searched_as_text"] == ["status：open"]
+
+
+def test_an_unknown_author_may_be_a_webhook(team):
+    [error] = check_problem(search(team.ada, "from:Alertmanager"), 422, "invalid")["errors"]
+    assert "webhook's messages, use 'in:'" in error["message"]
 
 
 def test_prefixes_are_a_fallback_on_every_page(team):

@@ -80,6 +80,13 @@ def test_the_official_client_lists_reads_searches_and_posts(cluster, room):
     assert owner.id in str(reply["parsed"])
 
 
+def test_a_guest_is_marked(room, person):
+    (owner, bot, channel), guest = room, person("guest")
+    add(owner, channel["id"], guest)
+    post(guest, channel, "hello")
+    until(lambda: lines(bot, "read_messages", channel=channel["id"])[-1].endswith(f" {guest.name} (guest): hello"))
+
+
 def test_pages_and_threads(room):
     owner, bot, channel = room
     first, second, third = (post(owner, channel, text) for text in ("one", "two", "three"))

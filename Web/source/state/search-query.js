@@ -22,16 +22,22 @@ const token = new RegExp(
   "gi",
 )
 
+/**
+ * A Japanese input method types the full-width forms of a filter's characters. The length stays the same.
+ * @param {string} text
+ */
+const narrow = (text) => text.replace(/[Ａ-Ｚａ-ｚ：＠＃－]/g, (wide) => wide.normalize("NFKC"))
+
 /** @type {(query: string) => Token[]} */
 export const tokensOf = (query) =>
-  [...query.matchAll(token)].map(({ 0: typed, 1: dash, 2: name = "", 3: sigil, 4: phrase, 5: word, index }) => ({
+  [...narrow(query).matchAll(token)].map(({ 0: all, 1: dash, 2: name = "", 3: sigil, 4: phrase, 5: word, index }) => ({
     name: name.toLowerCase(),
     value: word ?? sigil + phrase,
     isExcluded: Boolean(dash),
     isQuoted: word === undefined,
-    typed,
+    typed: query.slice(index, index + all.length),
     start: index,
-    end: index + typed.length,
+    end: index + all.length,
   }))
 
 const nameWordsMax = 4
@@ -48,7 +54,7 @@ export function tokensAt(query, caret) {
   const goesOn = filter && filter !== last && personFilters.includes(filter.name) && /^[^@#]/.test(filter.value)
   if (!goesOn || filter.isQuoted) return [last]
   const typed = query.slice(filter.start, last.end)
-  return [{ ...filter, value: typed.slice(typed.indexOf(":") + 1), typed, end: last.end }, last]
+  return [{ ...filter, value: typed.slice(narrow(typed).indexOf(":") + 1), typed, end: last.end }, last]
 }
 
 /**

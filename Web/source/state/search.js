@@ -5,7 +5,7 @@ import { Problem } from "./http.js"
 import { people, peopleIn } from "./people.js"
 import { get } from "./rest.js"
 import { searchLoaded } from "./search-loaded.js"
-import { needsNewerNode } from "./search-query.js"
+import { dateFilters, needsNewerNode, tokensOf } from "./search-query.js"
 
 const pageSize = 50
 /** A page of files may be empty and still have a next one. */
@@ -21,6 +21,11 @@ export class Search {
   isByPrefix = false
   /** @type {string[]} */
   searchedAsText = []
+  /**
+   * Words that are the name of too many people to find their mentions.
+   * @type {string[]}
+   */
+  commonNames = []
   /**
    * Why the server did not search, if the hits are from loaded messages.
    * @type {Problem | null}
@@ -66,11 +71,12 @@ export class Search {
 
   async #readPage() {
     const { q, kind, sort } = this.asked
+    const hasDate = tokensOf(q).some(({ name }) => dateFilters.includes(name))
     const page = await get(`/v1/search/${kind}`, {
       q,
       limit: pageSize,
       ...(kind === "messages" && { sort, fallback: "prefix" }),
-      ...(/(before|after|on|during):/i.test(q) && { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone }),
+      ...(hasDate && { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone }),
       ...(this.#cursor && { cursor: this.#cursor }),
     })
     // Only a node of an earlier release leaves `complete` out. Its search for files knows no filters at all.
@@ -84,6 +90,7 @@ export class Search {
     this.isPartial ||= page.complete === false
     this.isByPrefix ||= Boolean(page.matched_prefixes)
     this.searchedAsText = page.searched_as_text ?? []
+    this.commonNames = page.common_names ?? []
     return items
   }
 }

@@ -59,7 +59,30 @@ extension Bookmark {
             return .invalidURLScheme
         }
         let rest = url.utf8.dropFirst(scheme.utf8.count)
-        let hasHost = rest.first.map { !"/?#\\".utf8.contains($0) } ?? false
+        let hasHost = Self.isAuthority(Array(rest.prefix { !"/?#".utf8.contains($0) }))
         return hasHost && rest.allSatisfy { $0 > 0x20 && $0 != 0x7F } ? nil : .invalidURL
+    }
+
+    /// A host name or an IP address, with or without a port. A user name before it would disguise where the link leads.
+    private static func isAuthority(_ bytes: [UInt8]) -> Bool {
+        var host = bytes[...]
+        if let colon = host.lastIndex(of: UInt8(ascii: ":")), host.last != UInt8(ascii: "]") {
+            guard UInt16(String(decoding: host[(colon + 1)...], as: UTF8.self)) != nil else { return false }
+            host = host[..<colon]
+        }
+        if host.count > 2, host.first == UInt8(ascii: "["), host.last == UInt8(ascii: "]") {
+            return host.dropFirst().dropLast().allSatisfy { "0123456789abcdefABCDEF:.".utf8.contains($0) }
+        }
+        if host.last == UInt8(ascii: ".") { host.removeLast() }
+        return host.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).allSatisfy { label in
+            !label.isEmpty && label.allSatisfy(Self.isInHostName)
+        }
+    }
+
+    private static func isInHostName(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case "a"..."z", "A"..."Z", "0"..."9", "-", "_": true
+        default: byte >= 0x80
+        }
     }
 }

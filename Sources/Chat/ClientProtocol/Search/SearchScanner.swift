@@ -10,7 +10,9 @@ struct SearchScanner {
         var typed = ""
 
         var filter: SearchFilter.Name? { self.name.flatMap(SearchFilter.Name.init) }
-        var isPlainWord: Bool { self.name == nil && !self.isQuoted && !self.typed.hasPrefix("-") }
+        var isPlainWord: Bool {
+            self.name == nil && !self.isQuoted && self.typed.unicodeScalars.first.map(SearchScanner.narrow) != "-"
+        }
     }
 
     private typealias Scalars = Substring.UnicodeScalarView
@@ -40,11 +42,11 @@ struct SearchScanner {
 
     private mutating func piece() -> Piece {
         var piece = Piece()
-        let hasDash = self.rest.first == "-" && self.isAtStart
+        let hasDash = self.rest.first.map(Self.narrow) == "-" && self.isAtStart
         if hasDash {
             self.rest.removeFirst()
             // `--force` and a dash between words are text.
-            piece.isExcluded = !self.isCommand && self.rest.first != "-"
+            piece.isExcluded = !self.isCommand && self.rest.first.map(Self.narrow) != "-"
         }
         if let phrase = self.phrase() {
             piece.isQuoted = true
@@ -53,11 +55,13 @@ struct SearchScanner {
         }
         let word = self.word()
         piece.text = String(word)
-        guard let colon = word.firstIndex(of: ":"), (2...12).contains(word[..<colon].count),
-            word[..<colon].allSatisfy({ $0.isASCII && $0.properties.isAlphabetic })
-        else { return piece }
-        let name = String(word[..<colon]).lowercased()
-        var value = String(word[word.index(after: colon)...])
+        guard let colon = word.firstIndex(where: { Self.narrow($0) == ":" }) else { return piece }
+        let letters = word[..<colon].map(Self.narrow)
+        guard (2...12).contains(letters.count), letters.allSatisfy({ $0.isASCII && $0.properties.isAlphabetic }) else {
+            return piece
+        }
+        let name = String(String.UnicodeScalarView(letters)).lowercased()
+        var value = Self.value(word[word.index(after: colon)...])
         guard SearchFilter.Name(rawValue: name) != nil else {
             // Not `https://…`, `std::vector` or `Error:`.
             if let first = value.first, first != "/", first != ":" { piece.name = name }
@@ -65,9 +69,9 @@ struct SearchScanner {
         }
         if value.isEmpty {
             let next = self.rest.drop(while: { $0.properties.isWhitespace })
-            if next.first == "@" || next.first == "#" {
+            if Self.sigil(of: next) != nil {
                 self.rest = next
-                value = String(self.word())
+                value = Self.value(self.word())
             }
         }
         // In `in:"Team Lounge"` and `in:#"Team Lounge"` the value is behind the quotation mark.
@@ -79,6 +83,19 @@ struct SearchScanner {
         piece.text = value
         piece.isExcluded = hasDash
         return piece
+    }
+
+    /// A Japanese input method types the full-width forms of ASCII.
+    private static func narrow(_ scalar: Unicode.Scalar) -> Unicode.Scalar {
+        (0xFF01...0xFF5E).contains(scalar.value) ? Unicode.Scalar(UInt8(scalar.value - 0xFEE0)) : scalar
+    }
+
+    private static func sigil(of text: Scalars) -> Unicode.Scalar? {
+        text.first.map(Self.narrow).flatMap { $0 == "@" || $0 == "#" ? $0 : nil }
+    }
+
+    private static func value(_ text: Scalars) -> String {
+        Self.sigil(of: text).map { String($0) + String(text.dropFirst()) } ?? String(text)
     }
 
     /// Whether a space or nothing is before the next piece.

@@ -84,7 +84,7 @@ package struct SearchText: Hashable, Sendable {
         }
         guard let filter = piece.filter else {
             let value = piece.text.dropFirst(name.count + 1)
-            guard !Self.foreignFilters.contains(name), value.first != "@", value.first != "#" else {
+            guard !Self.foreignFilters.contains(name), !"@#＠＃".contains(value.first ?? " ") else {
                 throw SearchFilter.problem(piece.typed, Violation.unknownFilter)
             }
             self.filtersAsText.append(piece.typed)

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import Logging
 
 extension ChatActions {
     /// `deleted` deletes the message first. If this is cut off in between, the flag stays open and can be resolved again.
@@ -19,6 +20,38 @@ extension ChatActions {
             try await self.performRepeatedly(ResolveFlag(id, request.action, note: request.note, by: actor))
         } catch let problem as Problem where problem.code == .notFound {
             // Somebody else was first.
+        }
+    }
+
+    /// If no report is open, marks the moderators' notifications of reports as read.
+    ///
+    /// A moderator whose shard is down keeps them until the next time. That does not fail the resolution.
+    package func clearReportNotifications(by actor: Principal, _ logger: Logger) async {
+        let open = ListFlags(isOpen: true, after: nil, limit: 1, by: actor)
+        do {
+            guard self.hasFifthVersion, try await self.answer(open).isEmpty else { return }
+            let commands = try await self.chat.read(consistency: .linearizable) { self.readingReports(adding: &$0) }
+            // Again, because one of the notifications may be of a report that has just come.
+            guard !commands.isEmpty, try await self.answer(open).isEmpty else { return }
+            for command in commands { _ = try await self.performRepeatedly(command) }
+        } catch {
+            logger.warning("Cannot mark the notifications of reports as read", metadata: ["error": "\(error)"])
+        }
+    }
+
+    private func readingReports(adding reads: inout ReadSet) -> PendingResult<[ReadNotifications]> {
+        let limit = UInt32(FormLimits.notificationsReadMax)
+        let inboxes = self.chat.directory.accounts.moderators.map { user in
+            let query = ListNotifications(user, kind: .report, unreadOnly: true, before: nil, limit: limit)
+            return (user: user, read: reads.add(query, isOptional: true))
+        }
+        return PendingResult { results in
+            .success(
+                inboxes.compactMap { inbox in
+                    let entries = (try? results[inbox.read].get())?.notifications ?? []
+                    return entries.isEmpty
+                        ? nil : ReadNotifications(inbox.user, entries.map(\.record.number), through: nil)
+                })
         }
     }
 

@@ -12,6 +12,8 @@ package struct FoundMessages: Sendable {
     package var hasAllShards: Bool
     /// Whether the words were matched as the beginnings of words.
     package var isByPrefix = false
+    /// Words that are the name of too many people to look for their mentions.
+    package var commonNames: [String] = []
     fileprivate var request: SearchRequest?
 
     /// Finds in a hit what it was found by.
@@ -80,7 +82,7 @@ extension ChatActions {
         guard found.isIndexed else { throw Problem(.searchBehind) }
         return FoundMessages(
             hits: found.hits, order: request.order, hasAllShards: found.hasAllShards && plan.hasAllShards,
-            request: request, termMarks: SearchMarks(request.terms))
+            commonNames: plan.commonNames, request: request, termMarks: SearchMarks(request.terms))
     }
 }
 

@@ -51,6 +51,7 @@ struct SearchNames {
             self.usedWords += subject.following.prefix(count)
             return first.id
         }
+        if case .from = filter.condition { throw filter.problem(Violation.unknownAuthor) }
         throw filter.problem { .unknownInFilter($0, "user") }
     }
 
@@ -97,9 +98,12 @@ struct SearchNames {
     }
 
     /// For each term, the people whose display name has it. If too many have a word, a neighbouring word narrows them.
-    func aliases(of terms: [SearchTerm]) async throws -> [[UserID]] {
-        guard terms.count <= Self.aliasedTermsMax else { return terms.map { _ in [] } }
+    ///
+    /// - Returns: also the words that too many people still share, so that mentions of them are missed.
+    func aliases(of terms: [SearchTerm]) async throws -> (people: [[UserID]], commonNames: [String]) {
+        guard terms.count <= Self.aliasedTermsMax else { return (terms.map { _ in [] }, []) }
         var aliases: [[UserID]] = []
+        var commonNames: [String] = []
         for (index, term) in terms.enumerated() {
             let (bearers, isComplete) = try await self.accounts(namedLike: term.words.text)
             var found: [AccountRecord] = []
@@ -108,12 +112,15 @@ struct SearchNames {
                     let name = "\(terms[first].words.text) \(terms[first + 1].words.text)"
                     found += try await self.accounts(namedLike: name).found
                 }
+                if found.isEmpty ? !bearers.isEmpty : Set(found.map(\.id)).count > Self.aliasesMax {
+                    commonNames.append(term.words.text)
+                }
             }
             if bearers.count <= Self.aliasesMax { found += bearers }
             var seen: Set<UserID> = []
             aliases.append(Array(found.map(\.id).filter { seen.insert($0).inserted }.prefix(Self.aliasesMax)))
         }
-        return aliases
+        return (aliases, commonNames)
     }
 
     // MARK: Channels

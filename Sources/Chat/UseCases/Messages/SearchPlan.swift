@@ -12,6 +12,8 @@ struct SearchPlan {
     private(set) var request: SearchRequest?
     /// False if a filter could not consider the viewer's conversations in a stopped shard.
     private(set) var hasAllShards = true
+    /// Words that are the name of too many people to look for their mentions.
+    private(set) var commonNames: [String] = []
 
     private var names: SearchNames
     private var wanted: SearchRequest
@@ -57,7 +59,9 @@ struct SearchPlan {
     mutating func addAliases() async throws {
         guard var request = self.request else { return }
         do {
-            for (index, users) in try await self.names.aliases(of: request.terms).enumerated() where !users.isEmpty {
+            let aliases = try await self.names.aliases(of: request.terms)
+            self.commonNames = aliases.commonNames
+            for (index, users) in aliases.people.enumerated() where !users.isEmpty {
                 if request.terms[index].isExcluded {
                     request.filters.excludedMentioned += users
                 } else {

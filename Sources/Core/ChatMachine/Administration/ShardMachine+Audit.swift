@@ -47,7 +47,9 @@ extension ShardMachine {
         let page = ItemPage(
             kind: .audit, from: ItemKey.of(start), to: ItemKey.of(end), limit: Int(Self.auditScanMax),
             isDescending: true)
-        return .needsHistory(.items(page, as: .audit(auditFilter, limit: Self.page(limit))))
+        let person = auditFilter.target.flatMap { UserID($0) }.flatMap { self.account($0) }
+        let usernames = person.map { [$0.username] + (self.directory.formerUsernames[$0.id] ?? []) } ?? []
+        return .needsHistory(.items(page, as: .audit(auditFilter, limit: Self.page(limit), usernames: usernames)))
     }
 }
 

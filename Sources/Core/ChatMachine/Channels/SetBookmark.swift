@@ -55,17 +55,18 @@ extension ShardMachine {
         if let refusal = self.channels.values[index].refusal(of: ChannelPatch(), by: command.actor) { throw refusal }
         var bookmarks = self.channels.values[index].bookmarks
         let position = bookmarks.firstIndex { $0.id.utf8.elementsEqual(command.id.utf8) }
-        var change: (kind: ChannelChange.Kind, title: String)?
+        let change: (kind: ChannelChange.Kind, title: String, previous: String)
         switch (position, command.bookmark) {
         case (nil, nil): return
         case (nil, let new?):
             guard bookmarks.count < Bookmark.countMax else { throw .quota }
             bookmarks.append(new)
-            change = (.bookmarkAdded, new.title)
+            change = (.bookmarkAdded, new.title, "")
         case (let position?, let new?):
             guard !new.hasBytes(of: bookmarks[position]) else { return }
+            change = (.bookmarkChanged, new.title, bookmarks[position].title)
             bookmarks[position] = new
-        case (let position?, nil): change = (.bookmarkRemoved, bookmarks.remove(at: position).title)
+        case (let position?, nil): change = (.bookmarkRemoved, bookmarks.remove(at: position).title, "")
         }
         self.channels.values[index].bookmarks = bookmarks
         let key = RecordKey.of(command.channel)
@@ -77,7 +78,8 @@ extension ShardMachine {
             &effects)
         // The event tells clients to read the bookmarks again.
         self.emitChange(in: index, by: command.actor.user, key: nil, &effects) { .channelUpdated($0, $1) }
-        if let change { self.keepChange(change.kind, in: index, by: command.actor.user, text: change.title, &effects) }
+        self.keepChange(
+            change.kind, in: index, by: command.actor.user, text: change.title, previous: change.previous, &effects)
     }
 
     mutating func restoreBookmarks(_ key: [UInt8], _ value: [UInt8]) throws(WireError) -> Bool {

@@ -33,6 +33,7 @@ extension ShardMachine {
             else { continue }
             if removesBots {
                 _ = self.dismiss(bot, at: index, by: actor.user, key: nil, &effects)
+                self.keepChange(.memberRemoved, in: index, by: actor.user, user: id, &effects)
             } else if bot.role == .owner {
                 self.give(.member, to: bot, in: index, by: actor.user, key: nil, &effects)
             }

@@ -44,8 +44,8 @@ package struct ItemPage: Hashable, Sendable {
 
 /// What becomes of the rows of a page.
 package enum ItemAnswer: Hashable, Sendable {
-    /// Numbered notes that match; at most 10,000 are looked at.
-    case audit(AuditFilter, limit: Int)
+    /// Numbered notes that match; at most 10,000 are looked at. `usernames` are all that the target has had.
+    case audit(AuditFilter, limit: Int, usernames: [String] = [])
     case flags
     /// Whether each was read is told by the row of the same key of `.notificationRead`.
     case notifications(kind: NotificationKind?, unreadOnly: Bool, limit: Int, unread: UInt32)

@@ -5,7 +5,7 @@ import Placement
 // The directory's rules for user groups. Moderators and administrators manage them, and guests do not see them.
 
 extension ShardMachine {
-    /// The ids that one audit entry lists. Its count covers the rest.
+    /// The ids that one audit entry lists.
     private static let auditedMembersMax = 30
 
     /// Sorted by id.
@@ -120,10 +120,17 @@ extension ShardMachine {
             ("user_group.add_members", group.members.filter { !old.contains($0) }),
             ("user_group.remove_members", old.members.filter { !group.contains($0) }),
         ]
-        for (action, users) in changes where !users.isEmpty {
-            let listed = users.prefix(Self.auditedMembersMax).map(\.description).joined(separator: ",")
-            let details = [("handle", group.handle), ("count", String(users.count)), ("user_ids", listed)]
-            self.audit(action, group.id.description, details, by: actor, &effects)
+        // Before data version 5, one entry counts everybody and lists only the first.
+        let step = self.rules >= .fifth ? Self.auditedMembersMax : Int.max
+        for (action, users) in changes {
+            var rest = users[...]
+            while !rest.isEmpty {
+                let part = rest.prefix(step)
+                rest = rest.dropFirst(part.count)
+                let listed = part.prefix(Self.auditedMembersMax).map(\.description).joined(separator: ",")
+                let details = [("handle", group.handle), ("count", String(part.count)), ("user_ids", listed)]
+                self.audit(action, group.id.description, details, by: actor, &effects)
+            }
         }
     }
 

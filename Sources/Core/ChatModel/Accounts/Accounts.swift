@@ -306,6 +306,7 @@ package struct AuditFilter: Hashable, Sendable {
     package var actor: UserID?
     /// Matches as a prefix.
     package var action: String?
+    /// A person or a channel also matches where only the details name it.
     package var target: String?
     package var since: Timestamp?
     package var until: Timestamp?

@@ -48,6 +48,7 @@ package struct ChannelChange: Hashable, Sendable {
         case memberRemoved = 8
         case bookmarkAdded = 9
         case bookmarkRemoved = 10
+        case bookmarkChanged = 11
 
         package static var wireName: StaticStringName { "ChannelChange" }
 
@@ -63,6 +64,7 @@ package struct ChannelChange: Hashable, Sendable {
             case .memberRemoved: "member_removed"
             case .bookmarkAdded: "bookmark_added"
             case .bookmarkRemoved: "bookmark_removed"
+            case .bookmarkChanged: "bookmark_changed"
             }
         }
     }
@@ -76,7 +78,7 @@ package struct ChannelChange: Hashable, Sendable {
     package let user: UserID?
     /// The new name or topic, or the bookmark's title.
     package let text: String
-    /// The name before a rename.
+    /// The name or the bookmark's title before it was changed.
     package let previous: String
 
     package init(

@@ -49,6 +49,7 @@ struct FlagQueueRoutes: Sendable {
     private func resolveFlag(_ call: RestCall) async throws -> RestAnswer {
         let id: FlagID = try call.pathID()
         try await self.actions.resolveFlag(id, try ResolveRequest(try await call.object()), by: try call.actor)
+        await self.actions.clearReportNotifications(by: try call.actor, call.context.logger)
         return .noContent
     }
 }

@@ -100,7 +100,9 @@ extension RouteDoc {
         [
             .query("actor_id", .id(UserID.self), "Only actions by this user."),
             .query("action", .text(bytesMax: FormLimits.nameBytesMax), "Only actions that start with this prefix."),
-            .query("target", .text(bytesMax: FormLimits.auditTargetBytesMax), "Only actions on this target."),
+            .query(
+                "target", .text(bytesMax: FormLimits.auditTargetBytesMax),
+                "Only actions on this target. A user's or channel's id also finds entries that name it in `details`."),
             .query("since", .time, "Only entries at or after this time."),
             .query("until", .time, "Only entries at or before this time."),
         ] + Parameter.page,

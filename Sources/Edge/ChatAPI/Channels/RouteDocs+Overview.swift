@@ -58,7 +58,7 @@ extension RouteDoc {
     private static let bookmarkID = Parameter.path(
         "bookmark_id", .text(pattern: Schema.sectionPattern), "An id of your choice.")
     private static let bookmarkURL = Schema.described(
-        .text(bytesMax: FormLimits.urlBytesMax), "Starts with `https://` or `http://`.")
+        .text(bytesMax: FormLimits.urlBytesMax), "Starts with `https://` or `http://` and a valid host.")
     private static let bookmark = Schema.object([.init("id", .text), .init("title", .text), .init("url", .text)])
 
     private static let changes = Schema.object([
@@ -73,7 +73,8 @@ extension RouteDoc {
                     .init("user_id", .nullable(.described(.id(UserID.self), "The member who was added or removed."))),
                     .init(
                         "text", .described(.text, "The new name or topic, or the bookmark's title. Otherwise empty.")),
-                    .init("previous", .described(.text, "The name before a rename. Otherwise empty.")),
+                    .init(
+                        "previous", .described(.text, "The name or bookmark title before the change. Otherwise empty.")),
                 ]))),
         .init("has_more", .described(.bool, "Pass the last `seq` as `before` to get older changes.")),
     ])

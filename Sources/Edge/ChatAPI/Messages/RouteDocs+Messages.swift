@@ -239,5 +239,8 @@ extension RouteDoc {
         .sometimes(
             "searched_as_text",
             .described(.array(.text), "Words of `q` that look like filters, but were searched for as text.")),
+        .sometimes(
+            "common_names",
+            .described(.array(.text), "Words of `q` that are the name of too many users to match their mentions.")),
     ]
 }

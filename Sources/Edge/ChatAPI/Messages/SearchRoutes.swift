@@ -46,10 +46,11 @@ struct SearchRoutes: Sendable {
                     $1, found.marks(for: $1.message), in: found.order, for: viewer.user, isBot: self.actions.chat.isBot)
             }
             if found.isByPrefix { writer.field("matched_prefixes", true) }
-            if !text.filtersAsText.isEmpty {
-                writer.key("searched_as_text")
+            let notes = [("searched_as_text", text.filtersAsText), ("common_names", found.commonNames)]
+            for (key, words) in notes where !words.isEmpty {
+                writer.key(key)
                 writer.beginArray()
-                for word in text.filtersAsText { writer.value(word) }
+                for word in words { writer.value(word) }
                 writer.endArray()
             }
             writer.endObject()

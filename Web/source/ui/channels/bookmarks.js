@@ -4,6 +4,7 @@
 import { changed, watch } from "../../state/changes.js"
 import { outdate, overviewOf } from "../../state/overview.js"
 import { put, remove } from "../../state/rest.js"
+import { webAddress } from "../../state/web-address.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt, copy } from "../messages/actions.js"
 import { element, iconButton, named } from "../widgets/element.js"
@@ -38,12 +39,12 @@ export function editBookmark(channel, bookmark) {
   const id = bookmark?.id ?? crypto.getRandomValues(new Uint32Array(2)).join("-")
   /** @param {{ url: string, title: string }} values */
   const save = ({ url: typed, title }) => {
-    const text = /^[a-z][a-z+.-]*:(?!\d)/i.test(typed.trim()) ? typed.trim() : `https://${typed.trim()}`
-    if (!URL.canParse(text) || !/^https?:/i.test(text)) {
+    const address = webAddress(typed)
+    if (!address) {
       const message = phrases.fieldErrors.url
       throw Object.assign(new Error(message), { errors: [{ field: "url", message }] })
     }
-    const { href, host } = new URL(text)
+    const { href, host } = address
     return store(channel, id, { url: href, title: title.trim() || host.slice(0, 64) })
   }
   const url = {

@@ -63,6 +63,8 @@ function sentence({ type, actor_id, user_ids, text, previous }) {
       return ["leave", isOwn ? phrases.changeLeft(who) : phrases.changeRemoved(who, personList(user_ids))]
     case "bookmark_added":
       return ["link", phrases.changeBookmarked(who, named(text))]
+    case "bookmark_changed":
+      return ["link", phrases.changeBookmarkEdited(who, named(text === previous ? text : `${previous} → ${text}`))]
     case "bookmark_removed":
       return ["link", phrases.changeUnbookmarked(who, named(text))]
   }

@@ -18,7 +18,8 @@ export function describeFailure(problem) {
   if (!filter) return { message: ["blank", "required"].includes(code) ? texts.blank : texts.tooLong }
   const [{ name, value }] = tokensOf(filter)
   const isPlace = (name === "in" && !value.startsWith("@")) || (name === "to" && value.startsWith("#"))
-  const sentence = code === "invalid_reference" ? texts[isPlace ? "noChannel" : "noPerson"] : texts[code]
+  const missing = isPlace ? "noChannel" : name === "from" ? "noAuthor" : "noPerson"
+  const sentence = texts[code === "invalid_reference" ? missing : code]
   return { message: sentence?.(isolated(filter)) ?? problem.message, filter }
 }
 

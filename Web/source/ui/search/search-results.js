@@ -82,7 +82,7 @@ export class SearchResults {
   }
 
   /** @param {Search} search */
-  #describe({ hits, hasMore, isPartial, isByPrefix, searchedAsText, outage }) {
+  #describe({ hits, hasMore, isPartial, isByPrefix, searchedAsText, commonNames, outage }) {
     const found = hasMore ? phrases.firstResults(hits.length) : phrases.resultCount(hits.length)
     this.#count.textContent = isPartial ? `${found} · ${phrases.searchIncomplete}` : found
     this.#count.classList.toggle("unseen", !hits.length && !hasMore && !isPartial)
@@ -93,6 +93,7 @@ export class SearchResults {
       ...outage ? [element("p.is-partial", {}, `${cause} ${texts.onlyLoaded} `, retry)] : [],
       ...isByPrefix ? [element("p", {}, texts.byPrefix)] : [],
       ...searchedAsText.map((word) => element("p", {}, texts.asText(isolated(word)))),
+      ...commonNames.map((word) => element("p", {}, texts.commonName(isolated(word)))),
     )
   }
 
