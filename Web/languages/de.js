@@ -228,6 +228,8 @@ export default {
     earlier: (query) => `Frühere Ergebnisse für „${query}“`,
     byPrefix: "Keine genauen Treffer. Diese Ergebnisse enthalten Wörter, die mit deiner Eingabe beginnen.",
     asText: (word) => `„${word}“ ist kein Filter und wurde als Text gesucht.`,
+    commonName: (word) =>
+      `Viele Personen heißen „${word}“. Ihre Erwähnungen wurden deshalb nicht gesucht. Den Nachnamen ergänzen oder mentions:@benutzername verwenden.`,
     offline: "Der Server ist nicht erreichbar.",
     onlyLoaded: "Nur die auf diesem Gerät geladenen Nachrichten wurden durchsucht.",
     filters: {
@@ -271,6 +273,8 @@ export default {
         `„${filter}“ ist kein Filter. Wähle einen anderen Wert oder setze den Text in Anführungszeichen.`,
       invalid_format: (filter) => `„${filter}“ braucht ein Datum, etwa 5.12.2026, gestern oder Dezember.`,
       noPerson: (filter) => `Für „${filter}“ wurde keine Person gefunden.`,
+      noAuthor: (filter) =>
+        `Für „${filter}“ wurde keine Person gefunden. Für Nachrichten eines Webhooks in: mit seinem Kanal verwenden.`,
       noChannel: (filter) => `Für „${filter}“ wurde kein Kanal gefunden.`,
       ambiguous: (filter) => `„${filter}“ passt zu mehreren Personen. Wähle eine aus.`,
       conflicts_with: (filter) => `„${filter}“ lässt sich nicht ausschließen. Entferne das Minus.`,
@@ -472,6 +476,7 @@ export default {
   changeLeft: (who) => [who, " hat den Kanal verlassen"],
   changeBookmarked: (who, title) => [who, " hat ein Lesezeichen hinzugefügt: ", title],
   changeUnbookmarked: (who, title) => [who, " hat ein Lesezeichen entfernt: ", title],
+  changeBookmarkEdited: (who, title) => [who, " hat ein Lesezeichen geändert: ", title],
   findOrAddPeople: "Personen finden oder hinzufügen",
   removeFrom: (name, place) => `${name} aus ${place} entfernen?`,
   userGroups: "Gruppen",

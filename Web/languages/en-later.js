@@ -100,6 +100,8 @@ export default {
     earlier: (query) => `Earlier results for “${query}”`,
     byPrefix: "No exact matches. These results have words that begin with what you typed.",
     asText: (word) => `“${word}” is not a filter, so it was searched for as text.`,
+    commonName: (word) =>
+      `Many people are called “${word}”, so their mentions were not searched. Add the last name, or use mentions:@username.`,
     offline: "The server cannot be reached.",
     onlyLoaded: "Only the messages that are loaded on this device were searched.",
     filters: {
@@ -142,6 +144,7 @@ export default {
       not_allowed_value: (filter) => `“${filter}” is not a filter. Choose another value, or put the text in quotes.`,
       invalid_format: (filter) => `“${filter}” needs a date, such as 2026-12-05, yesterday or december.`,
       noPerson: (filter) => `No person was found for “${filter}”.`,
+      noAuthor: (filter) => `No person was found for “${filter}”. For a webhook’s messages, use in: with its channel.`,
       noChannel: (filter) => `No channel was found for “${filter}”.`,
       ambiguous: (filter) => `“${filter}” fits several people. Choose one.`,
       conflicts_with: (filter) => `“${filter}” cannot be excluded. Remove the dash.`,

@@ -210,6 +210,7 @@ export default {
   changeLeft: (who) => [who, " left the channel"],
   changeBookmarked: (who, title) => [who, " added a bookmark: ", title],
   changeUnbookmarked: (who, title) => [who, " removed a bookmark: ", title],
+  changeBookmarkEdited: (who, title) => [who, " changed a bookmark: ", title],
 
   // People of a channel
   addPeople: "Add people",

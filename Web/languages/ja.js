@@ -221,6 +221,8 @@ export default {
     earlier: (query) => `「${query}」の前回の結果`,
     byPrefix: "完全に一致する結果はありません。入力した文字で始まる単語を含む結果を表示しています。",
     asText: (word) => `「${word}」はフィルターではないため、テキストとして検索しました。`,
+    commonName: (word) =>
+      `「${word}」という名前のメンバーが多いため、メンションは検索していません。フルネームを入力するか、mentions:@ユーザー名 を使用してください。`,
     offline: "サーバーに接続できません。",
     onlyLoaded: "この端末に読み込まれているメッセージだけを検索しました。",
     filters: {
@@ -265,6 +267,8 @@ export default {
         `「${filter}」はフィルターではありません。別の値を選ぶか、引用符で囲んでください。`,
       invalid_format: (filter) => `「${filter}」には 2026-12-05、昨日、12月 などの日付が必要です。`,
       noPerson: (filter) => `「${filter}」に該当するメンバーは見つかりません。`,
+      noAuthor: (filter) =>
+        `「${filter}」に該当するメンバーは見つかりません。Webhookのメッセージは、in: でチャンネルを指定して検索してください。`,
       noChannel: (filter) => `「${filter}」に該当するチャンネルは見つかりません。`,
       ambiguous: (filter) => `「${filter}」に該当する人が複数います。1人選んでください。`,
       conflicts_with: (filter) => `「${filter}」は除外できません。マイナスを削除してください。`,
@@ -456,6 +460,7 @@ export default {
   changeLeft: (who) => [who, "さんがチャンネルから退出しました"],
   changeBookmarked: (who, title) => [who, "さんがブックマークを追加しました: ", title],
   changeUnbookmarked: (who, title) => [who, "さんがブックマークを削除しました: ", title],
+  changeBookmarkEdited: (who, title) => [who, "さんがブックマークを変更しました: ", title],
   findOrAddPeople: "メンバーを検索または追加",
   removeFrom: (name, place) => `${name}さんを${place}から外しますか？`,
   userGroups: "グループ",

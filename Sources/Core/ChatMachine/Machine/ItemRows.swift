@@ -80,13 +80,13 @@ extension ItemAnswer {
         _ rows: [ItemRow], isRead: ([UInt8]) -> Bool
     ) throws(WireError) -> QueryAnswer {
         switch self {
-        case .audit(let filter, let limit):
+        case .audit(let filter, let limit, let usernames):
             var entries: [AuditEntry] = []
             var last: UInt64?
             for row in rows {
                 let entry = try AuditEntry(encoded: row.value)
                 last = entry.number
-                if filter.matches(entry.note) { entries.append(entry) }
+                if filter.matches(entry.note, usernames: usernames) { entries.append(entry) }
                 if entries.count == limit { break }
             }
             // The chain begins with number 1; nothing stands before it.
@@ -143,10 +143,23 @@ extension ItemAnswer {
 }
 
 extension AuditFilter {
-    package func matches(_ note: AuditNote) -> Bool {
+    package func matches(_ note: AuditNote, usernames: [String] = []) -> Bool {
         (self.actor == nil || note.actor == self.actor)
             && (self.action.map { note.action.utf8.starts(with: $0.utf8) } ?? true)
-            && (self.target.map { note.target.utf8.elementsEqual($0.utf8) } ?? true)
+            && (self.target.map { note.isAbout($0, usernames: usernames) } ?? true)
             && (self.since.map { note.at >= $0 } ?? true) && (self.until.map { note.at <= $0 } ?? true)
+    }
+}
+
+extension AuditNote {
+    /// People and channels also stand in the details, alone or in lists. A lockout has only the name that was typed.
+    fileprivate func isAbout(_ subject: String, usernames: [String]) -> Bool {
+        if self.target.utf8.elementsEqual(subject.utf8) { return true }
+        if self.action == "session.lock" { return usernames.contains(self.target) }
+        guard subject.hasPrefix(UserID.prefix) || subject.hasPrefix(ChannelID.prefix) else { return false }
+        return self.details.contains { detail in
+            detail.value.utf8.split { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: " ") }
+                .contains { $0.elementsEqual(subject.utf8) }
+        }
     }
 }
