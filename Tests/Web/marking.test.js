@@ -185,3 +185,43 @@ Deno.test("the others hear of a marker only when the server has stored it", asyn
   await confirm(client, client.sent("read"))
   assert.equal((await client.pending(route)).length, 1)
 })
+
+Deno.test("offline, the threads that the client knows are marked, and an undo needs no node", async () => {
+  const client = await open([unread])
+  client.threads.count(root, 2)
+  await client.disconnect()
+  const list = await client.unreadThreads()
+  assert.deepEqual(list, [{ id: root, read_seq: 1, unread: 2 }])
+  const undo = client.markAllRead([client.channel], list)
+  assert.deepEqual([client.channel.unread, client.threads.unread.size], [0, 0])
+  await client.advance(500)
+  for (let tries = 0; tries < 3; tries += 1) await (await client.pending(`PUT /v1/threads/${root}/read`))[0]?.drop()
+  await undo()
+  assert.deepEqual([client.channel.unread, client.threads.newReplies(root)], [5, 2])
+})
+
+Deno.test("entries that are only shown as read leave the Inbox's count, and come back", async () => {
+  const client = await open([unread])
+  const entry = (seq) => ({ id: `ntf_${seq}`, type: "reminder", channel_id: general, read: false })
+  const answer = { items: [entry(2), entry(1)], unread: 2 }
+  const counted = () => (client.inbox.count(false, answer), client.inbox.unread)
+  const stop = client.inbox.showAsRead(["ntf_1"])
+  assert.equal(counted(), 1)
+  stop()
+  assert.equal(counted(), 2)
+})
+
+Deno.test("a mention whose entry came after a count loses its badge too", async () => {
+  const client = await open([unread])
+  const entry = { id: "ntf_6", type: "mention", channel_id: general, message_id: `${general}.6` }
+  const count = async (items) => {
+    const counting = client.inbox.count(false, { items: [], unread: 0 })
+    const requests = await client.pending("GET /v1/notifications")
+    await requests.find(({ query }) => query.type === "mention").respond({ items })
+    await counting
+  }
+  await count([])
+  await client.receive({ type: "notification.created", notification: entry, message: message(6) })
+  await count([{ ...entry, message: message(6), read: true }])
+  assert.equal(client.channel.calls, 0)
+})

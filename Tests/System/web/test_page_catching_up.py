@@ -3,7 +3,9 @@ import time
 
 import pytest
 from roostkit.desk import SETTLE, reload
+from roostkit.gestures import control
 from roostkit.inbox import counts, joined, reply
+from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
@@ -149,3 +151,81 @@ def test_a_draft_in_a_thread_is_found_again(quiet_scene):
     page.click("Undo")
     page.click("Continue")
     page.until(lambda: page.find(".thread textarea").get_property("value") == "half a reply")
+
+
+def test_each_mark_as_read_can_be_undone_and_the_keys_go_on_working(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    rooms = [room, joined(ben, ada), joined(ben, ada)]
+    for each in rooms:
+        ben.say(each, "news")
+
+    def has_unread(number):
+        page.until(lambda: len(page.all(".unread-group")) == number == sum(counts(ada, each)[0] for each in rooms))
+
+    page.go("#/unreads")
+    has_unread(3)
+    page.type("e", "e", "e")
+    has_unread(0)
+    for _ in rooms:
+        control(page, "z", "KeyZ")
+    has_unread(3)
+    for undo in (lambda: control(page, "z", "KeyZ"), lambda: page.click("Undo")):
+        ActionChains(page.driver).key_down(Keys.SHIFT).send_keys(Keys.ESCAPE).key_up(Keys.SHIFT).perform()
+        has_unread(0)
+        undo()
+        has_unread(3)
+        page.find(".unread-group.current a:focus")
+    page.type("j", "e")
+    has_unread(2)
+
+
+def test_a_reply_in_unreads_reads_what_was_shown(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    ben.say(room, f"may I, @{ada.name}?")
+    page.go("#/unreads")
+    page.sees("may I", ".unread-group.current")
+    page.type("r")
+    page.sees("may I", ".detail .message")
+    time.sleep(SETTLE)
+    assert counts(ada, room) == (1, 1)
+    page.write("yes", ".detail")
+    page.until(lambda: counts(ada, room) == (0, 0) and not page.all(".unread-group"))
+
+
+def test_mark_all_in_the_inbox_waits_for_its_undo_but_not_past_the_page(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    ben.say(room, f"look, @{ada.name}")
+    page.go("#/inbox")
+    page.find(".inbox .unread")
+
+    def mark_all():
+        page.click("Mark all as read")
+        page.until(lambda: page.inbox_badge() == 0 and badges(page, room) == [] and not page.all(".inbox .unread"))
+
+    mark_all()
+    page.find(".list-pane :focus")
+    control(page, "z", "KeyZ")
+    page.until(lambda: page.inbox_badge() == 1 and badges(page, room) == [1] and page.all(".inbox .unread"))
+    for end in (lambda: None, lambda: reload(page)):
+        assert ada.get("/v1/notifications").json()["unread"] == 1
+        mark_all()
+        end()
+        page.until(lambda: ada.get("/v1/notifications").json()["unread"] == 0)
+        ben.say(room, f"again, @{ada.name}")
+        page.until(lambda: page.inbox_badge() == 1 and page.all(".inbox .unread"))
+
+
+def test_a_reminder_in_the_inbox_leaves_its_direct_conversation_unread(quiet_scene):
+    page, ada, ben, _ = quiet_scene
+    direct = ben.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"]
+    mine = ada.say(direct, "ask me later")
+    at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 3))
+    assert ada.post("/v1/reminders", {"message_id": mine["id"], "at": at}).is_success
+    ben.say(direct, "something else")
+    page.go("#/inbox")
+    page.find(".inbox a", "ask me later").click()
+    page.sees("something else", ".detail .message")
+    time.sleep(SETTLE)
+    assert counts(ada, direct)[0] == 1
+    page.find(".inbox a", "something else").click()
+    page.until(lambda: counts(ada, direct)[0] == 0)

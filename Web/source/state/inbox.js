@@ -17,12 +17,14 @@ const listeners = new Set()
 let timer = null
 let timerEnd = Infinity
 let turn = 0
+let mentionsHeard = 0
 let isCounting = false
 let isCurrent = false
 let unreadRows = new Set() // their `rowKey`s
 let unreadEntries = null // All of them, or null while they are unknown or more than a page.
 let calls = new Map() // channel or thread id → the seqs of its unread mentions, keywords and direct messages
 const outdated = new Map() // channel id → the last count that may lack one of its keywords
+const readEarly = new Set() // IDs of entries that are shown as read before the server is told
 
 /** Changes with `callsIn`, `knows`, `hasCalls` and `threadCalls`. */
 export const inboxCalls = {}
@@ -50,7 +52,7 @@ export const inbox = {
     isCounting = !given
     unreadEntries = null
     if (isAfterGap) isCurrent = false
-    const { answer, rows } = given ? withRows(given) : await newestUnread().finally(() => {
+    const { answer, rows } = given ? withRows(asShown(given, { unread: true })) : await newestUnread().finally(() => {
       if (asked === turn) isCounting = false
     })
     if (asked !== turn) return
@@ -67,6 +69,19 @@ export const inbox = {
     showCalls(entries.filter(({ message }) => message))
     showKeywords(entries.filter(({ type }) => type === "keyword"))
     await findSeenMentions(entries)
+  },
+
+  /** A page of `GET /v1/notifications`. */
+  page: async (query) => asShown(await get("/v1/notifications", query), query),
+
+  /** Shows entries as read without telling the server. Returns a function that ends this. */
+  showAsRead(ids) {
+    for (const id of ids) readEarly.add(id)
+    this.recount(0)
+    return () => {
+      for (const id of ids) readEarly.delete(id)
+      this.recount(0)
+    }
   },
 
   /** All unread entries, newest first. */
@@ -110,6 +125,15 @@ export const inbox = {
   },
 }
 
+/** The page as it will be when the server has heard of `readEarly`. */
+function asShown(page, query) {
+  if (!readEarly.size) return page
+  const all = page.items.map((item) => (readEarly.has(item.id) ? { ...item, read: true } : item))
+  const items = query.unread ? all.filter(({ id }) => !readEarly.has(id)) : all
+  const isWhole = query.unread && !query.type && !query.cursor && !page.next_cursor
+  return { ...page, items, unread: Math.max(page.unread - (isWhole ? all.length - items.length : readEarly.size), 0) }
+}
+
 /** Whether an unread entry passes the test, or may do so. */
 const mayHave = (test) => inbox.unread > 0 && (unreadEntries?.some(test) ?? true)
 
@@ -139,6 +163,7 @@ function countIn(notification) {
   if (isCounting || mayBeRead || (message_id && !message) || notification.type === "keyword") inbox.recount()
   if (notification.type === "keyword") outdated.set(channel_id, turn)
   if (["mention", "direct"].includes(notification.type)) inbox.hasCalls = true
+  if (notification.type === "mention") mentionsHeard += 1
   const key = rowKey(notification)
   show(inbox.unread + 1, inbox.rows + (unreadRows.has(key) ? 0 : 1))
   unreadRows.add(key)
@@ -155,9 +180,9 @@ const withRows = (answer) => ({ answer, rows: new Set(answer.items.map(rowKey)) 
 /** The first page of unread entries, and the rows of the first few pages. A badge shows no more than "99+". */
 async function newestUnread() {
   const query = { limit: pageLength, unread: true }
-  const { answer, rows } = withRows(await get("/v1/notifications", query))
+  const { answer, rows } = withRows(await inbox.page(query))
   for (let page = answer, read = 1; page.next_cursor && rows.size < 100 && read < rowPagesMax; read += 1) {
-    page = await get("/v1/notifications", { ...query, cursor: page.next_cursor })
+    page = await inbox.page({ ...query, cursor: page.next_cursor })
     for (const item of page.items) rows.add(rowKey(item))
   }
   return { answer, rows }
@@ -168,7 +193,7 @@ async function unreadOf(type, pagesMax = 1) {
   let cursor = null
   do {
     const query = { limit: pageLength, unread: true, ...(type && { type }), ...(cursor && { cursor }) }
-    const page = await get("/v1/notifications", query)
+    const page = await inbox.page(query)
     items.push(...page.items)
     cursor = page.next_cursor
   } while (cursor && (pagesMax -= 1) > 0)
@@ -209,11 +234,12 @@ async function findSeenMentions(entries) {
   }
   const unlisted = [...channels.values()].flatMap(({ id, isDirect, mentions }) => {
     const number = isDirect ? 0 : mentions - (listed.get(id) ?? 0)
-    return number > 0 ? [`${id} ${number}`] : []
+    // A mention's entry may follow its message, so the same number can mean other mentions later.
+    return number > 0 ? [`${id} ${number} ${mentionsHeard}`] : []
   }).join()
   if (unlisted === explained) return
   const asked = turn
-  const { items } = unlisted ? await get("/v1/notifications", { limit: pageLength, type: "mention" }) : { items: [] }
+  const { items } = unlisted ? await inbox.page({ limit: pageLength, type: "mention" }) : { items: [] }
   if (asked !== turn) return
   explained = unlisted
   const before = [...seenMentions.keys()]

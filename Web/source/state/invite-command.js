@@ -3,7 +3,7 @@
 import { phrases } from "../all-phrases.js"
 import { locale } from "../phrases.js"
 import { channels } from "./channel.js"
-import { people } from "./people.js"
+import { me, people } from "./people.js"
 import { put } from "./rest.js"
 
 const texts = phrases.inviteCommand
@@ -22,8 +22,9 @@ export async function invite(channelId, text) {
     try {
       const person = await personNamed(word.slice(1))
       if (!person) throw new Error(texts.unknown)
+      if (person.deactivated_at) throw new Error(phrases.refusals.user_deactivated)
       await put(`/v1/channels/${channelId}/members/${person.id}`, {})
-      added.push(person.display_name)
+      added.push(people.distinctName(person))
     } catch (problem) {
       refusals.push(texts.notAdded(word, problem.message))
     }
@@ -32,8 +33,11 @@ export async function invite(channelId, text) {
   return { remark, refusal: refusals.join(" ") }
 }
 
-/** The person with this username, or undefined. */
+/** The person with this username, or undefined. One who is known as deactivated may be back, so the server is asked. */
 export async function personNamed(name) {
   const isNamed = ({ username }) => username === name
-  return people.accounts.find(isNamed) ?? (await people.search(name)).find(isNamed)
+  const known = people.accounts.find(isNamed)
+  if (known && !known.deactivated_at) return known
+  const withDeactivated = me.role === "admin" // Others may not list them.
+  return (await people.search(name, { withDeactivated })).find(isNamed) ?? known
 }

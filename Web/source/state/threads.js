@@ -146,6 +146,17 @@ export const threads = {
     return found
   },
 
+  /** The same without a request. Where the marker is not known, it stands before the first reply. */
+  knownUnread() {
+    return [...this.unread].map((id) => ({
+      id,
+      read_seq: Math.max(this.markerOf(id), Number(id.split(".")[1])),
+      unread: newCounts.get(id) ?? null,
+    }))
+  },
+
+  isUnconfirmed: (id) => unconfirmed.has(id),
+
   /** Takes a thread's `following` from a response. */
   noteFollowing(id, isFollowing) {
     if (following.get(id) === isFollowing) return

@@ -6,6 +6,7 @@ import { numeral } from "../../phrases.js"
 import { element, iconButton } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
 import { icon } from "../widgets/icons.js"
+import { keepFocus } from "../widgets/keep-focus.js"
 import { onContextMenu } from "../widgets/long-press.js"
 import { openMenu } from "../widgets/popover.js"
 import { briefTime, fullTime } from "../widgets/times.js"
@@ -54,10 +55,23 @@ export function dataTable({ label, columns, filters, keep, read, onpage, menu, e
   const shown = element("p.quiet", { role: "status" })
   const showMore = () => load(pageSize, cursor)
   const more = element("button.secondary", { type: "button", hidden: true, onclick: showMore }, phrases.showMore)
-  const made = element("div.table-place", {}, gaps, table, state, element("div.table-foot", {}, shown, more))
+  const foot = element("div.table-foot", {}, shown, more)
+  const made = element("div.table-place", { tabindex: -1 }, gaps, table, state, foot)
   /** @type {string | null | undefined} */
   let cursor = null
   let turn = 0
+  let focusedIndex = 0
+
+  body.addEventListener("focusin", () => {
+    focusedIndex = [...body.children].findIndex((each) => each.contains(document.activeElement))
+  })
+  // The focus stays with its item, or else with the row that has taken its place.
+  keepFocus(made, (lost) => {
+    const successor = body.children[focusedIndex] ?? body.lastElementChild
+    const target = body.querySelector(`[data-key="${lost.getAttribute("data-key")}"]`) ??
+      successor?.querySelector("[data-key], a, button")
+    ;(target && !table.hidden ? target : made).focus({ preventScroll: true })
+  })
 
   /** @param {Column<Item>} column */
   function header({ title, kind, sort, isHighestFirst }) {
@@ -101,7 +115,6 @@ export function dataTable({ label, columns, filters, keep, read, onpage, menu, e
     if (page instanceof Error) return showFailure(page, () => load(limit, from), Boolean(from))
     const rows = page.items.map(row)
     const hadFocus = more === document.activeElement
-    const key = body.contains(document.activeElement) && document.activeElement?.getAttribute("data-key")
     if (from) body.append(...rows)
     else body.replaceChildren(...rows)
     cursor = page.next_cursor
@@ -114,7 +127,6 @@ export function dataTable({ label, columns, filters, keep, read, onpage, menu, e
     columns.forEach(({ sort }, index) => {
       headers[index].ariaSort = !sort || sort !== sortedBy() ? null : filters.descending ? "descending" : "ascending"
     })
-    if (key) body.querySelector(`[data-key="${key}"]`)?.focus({ preventScroll: true })
     if (hadFocus) rows[0]?.querySelector("a, button")?.focus({ preventScroll: true })
     onpage?.(page)
   }

@@ -9,6 +9,7 @@ import { me, people } from "../../state/people.js"
 import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { avatar } from "../people/avatar.js"
+import { usernameNote } from "../people/signed.js"
 import { route } from "../shell/route.js"
 import { textString } from "./text.js"
 
@@ -67,8 +68,8 @@ function workspaceSource(kind, spec) {
 
   function describe(id) {
     if (isPerson(id)) {
-      const { display_name, username } = people.get(id)
-      return { key: id, value: id, title: display_name, note: `@${username}`, picture: avatar(id) }
+      const person = people.get(id)
+      return { key: id, value: id, title: person.display_name, note: usernameNote(person), picture: avatar(id) }
     }
     const channel = channelOf(id)
     return { key: id, value: id, title: channel?.sign ?? `#${channel?.name ?? phrases.anotherChannel}`, note: "" }

@@ -6,10 +6,18 @@ import { changed } from "../../state/changes.js"
 import { mentionsMe } from "../../state/events.js"
 import { inbox } from "../../state/inbox.js"
 import { me } from "../../state/people.js"
-import { isHeld, markRead, readTo, reopen } from "../../state/reading.js"
+import { isHeld, markRead, readTo, release, reopen } from "../../state/reading.js"
 import { route } from "../shell/route.js"
 
 export const threadOverlays = matchMedia("(width < 75rem)")
+
+let inboxPath = null
+
+/** `path` is that of `route.open` if the Inbox's row stands for new messages, and null for any other row. */
+export function openedFromInbox(path) {
+  inboxPath = path
+  changed(attention)
+}
 
 export class ChannelReading {
   /** The seq up to which the user has seen all messages, or has skipped them by going to the end. */
@@ -20,18 +28,21 @@ export class ChannelReading {
   #firstScreenEnd = null
   /** False while the channel is only the background of a thread that a link led to. */
   #isWanted = false
+  /** Beside Unreads, what the user has seen is read only once they reply. */
+  #awaitsReply = route.page === "unreads"
 
   constructor(channel) {
     this.channel = channel
     if (this.#isDestination) reopen(channel.id)
   }
 
-  /** Beside a list, the user came for one message. Only a row of the Inbox stands for a whole direct conversation. */
+  /** Beside a list, the user came for one message. Unreads, and the Inbox's row of a direct conversation, stand for all. */
   get #isDestination() {
     const { id, isDirect } = this.channel
     const { open, page } = route
     if (!open) return route.channelId === id
-    return open.channelId === id && !open.threadSeq && isDirect && page === "inbox"
+    if (open.channelId !== id || open.threadSeq) return false
+    return page === "unreads" || (page === "inbox" && isDirect && open.path === inboxPath)
   }
 
   /** True while the list may be drawn, but is not what the user reads. */
@@ -102,7 +113,14 @@ export class ChannelReading {
   }
 
   save() {
-    if (this.#seenTo) readTo(this.channel, this.#seenTo)
+    if (this.#seenTo && !this.#awaitsReply) readTo(this.channel, this.#seenTo)
+  }
+
+  replied() {
+    release(this.channel.id)
+    if (!this.#awaitsReply) return
+    this.#awaitsReply = false
+    this.save()
   }
 
   markAll() {

@@ -60,7 +60,7 @@ const confirmPublic = ({ sign }) =>
   confirm({ title: phrases.makeNamedPublic(sign), text: phrases.makePublicAbout, verb: phrases.makePublic })
 
 function rules({ type, mention_right, retention_days }) {
-  const types = { public: phrases.allButGuests, private: phrases.onlyMembers }
+  const types = { public: phrases.allAndAddedGuests, private: phrases.onlyMembers }
   const rights = { "": phrases.asWorkspace, ...settingChoices.mention_right }
   return [
     field(phrases.whoReads, select(types, type, { name: "type" })),

@@ -12,7 +12,7 @@ import { labelled, openForm } from "../widgets/form-dialog.js"
 import { say } from "../widgets/notice.js"
 import { quotableText } from "../text/references.js"
 import { richText } from "../text/rich-text.js"
-import { channelLabel, plainName, signed } from "../people/signed.js"
+import { channelLabel, plainName, signed, usernameNote } from "../people/signed.js"
 import { addressOf } from "../shell/route.js"
 import { writingField } from "../writing/writing.js"
 import { bytesOf, escapeMarkdown, markdownLink, quoted, textBytesMax } from "../writing/text.js"
@@ -137,7 +137,7 @@ function destinations(query) {
     userId: person.id,
     title: person.id === me.id ? phrases.yourself(person.display_name) : person.display_name,
     label: person.id === me.id ? null : signed(person, { showsUsername: true }),
-    note: `@${person.username}`,
+    note: usernameNote(person),
     names: [person.username, person.display_name],
   }))
   const rank = ({ names }) => {

@@ -10,7 +10,7 @@ import { inboxCalls } from "../../state/inbox.js"
 import { outbox } from "../../state/outbox.js"
 import { pageLength, pageOf } from "../../state/pages.js"
 import { me, people, peopleIn } from "../../state/people.js"
-import { isHeld, release, reopen } from "../../state/reading.js"
+import { isHeld, reopen } from "../../state/reading.js"
 import { connection } from "../../state/socket.js"
 import { phrases } from "../../phrases.js"
 import { ChannelReading, isFromOthers, isOnlyInThread } from "../channels/channel-reading.js"
@@ -228,7 +228,7 @@ export class MessageList {
 
   /** The user has written here, so "Mark as unread" holds no longer. */
   sent() {
-    release(this.channel.id)
+    this.reading.replied()
     this.#hasSeenLine = true
     this.toEnd()
   }
@@ -502,7 +502,7 @@ export class MessageList {
         if (rowBottom - lineHeight < top + dayBarHeight) view.above = row.message.seq
         else if (view.messages.push(row.message) === 1) {
           let rule = row.previousElementSibling
-          while (rule?.matches(".change, .rule:not([data-day])")) rule = rule.previousElementSibling
+          while (rule?.matches(".change, .note, .rule:not([data-day])")) rule = rule.previousElementSibling
           view.offset = rowTop - top
           view.isDayShown = Boolean(rule?.matches("[data-day]")) && rule.getBoundingClientRect().top >= top
         }

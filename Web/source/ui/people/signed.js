@@ -33,6 +33,10 @@ export function plainName(person) {
   return notes.length ? `${nameOf(person)} (${notes.join(", ")})` : nameOf(person)
 }
 
+/** For a list to choose from. Usernames such as alex.kim and alex.kim2 do not say who is who, but job titles do. */
+export const usernameNote = (person) =>
+  [`@${person.username}`, people.hasNamesake(person) && person.title].filter(Boolean).join(" · ")
+
 /** A channel's name without its number sign, or the marked names of a conversation's people. */
 export function channelLabel({ isDirect, others, title }) {
   if (!isDirect || !others.length) return [named(title)]

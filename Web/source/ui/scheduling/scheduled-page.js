@@ -11,6 +11,7 @@ import { confirm } from "../widgets/confirm.js"
 import { element, iconButton, named } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
 import { icon } from "../widgets/icons.js"
+import { keepFocus } from "../widgets/keep-focus.js"
 import { say } from "../widgets/notice.js"
 import { plainLine, plainText } from "../text/rich-text.js"
 import { channelLabel } from "../people/signed.js"
@@ -23,9 +24,9 @@ export function scheduledPage() {
   const messages = waitingList("/v1/scheduled", phrases.noScheduled, messageParts)
   const reminders = waitingList("/v1/reminders", phrases.noReminders, reminderParts)
   const add = () => newReminder(null, reminders.reload)
-  return element(
+  const page = element(
     "main.plain",
-    { "aria-label": phrases.draftsAndScheduled },
+    { "aria-label": phrases.draftsAndScheduled, tabindex: -1 },
     element(
       "header.head",
       {},
@@ -49,6 +50,8 @@ export function scheduledPage() {
       }),
     ),
   )
+  keepFocus(page, () => page.focus({ preventScroll: true }))
+  return page
 }
 
 function draftList() {

@@ -4,6 +4,7 @@
 import { watch } from "../../state/changes.js"
 import { phrases } from "../../all-phrases.js"
 import { element } from "../widgets/element.js"
+import { keepFocus } from "../widgets/keep-focus.js"
 import { keyOf } from "../widgets/keys.js"
 import { backButton } from "./back-button.js"
 import { Detail, detailCovers, isPlainClick } from "./detail.js"
@@ -39,8 +40,6 @@ export function listDetail({ title, tools = [], top = [], content, hints = [] })
   let currentKey
   /** Where the current row is, or was before it left the list. */
   let index = -1
-  /** @type {EventTarget | null} */
-  let focused = null
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let repeatTimer
 
@@ -66,8 +65,6 @@ export function listDetail({ title, tools = [], top = [], content, hints = [] })
         control.setAttribute("tabindex", link === stop ? "0" : "-1")
       }
     }
-    const hasLostFocus = focused instanceof Node && !focused.isConnected && document.activeElement === document.body
-    if (hasLostFocus) (here ?? scroller).focus({ preventScroll: true })
   }
 
   /** @param {HTMLAnchorElement} link */
@@ -147,13 +144,13 @@ export function listDetail({ title, tools = [], top = [], content, hints = [] })
     link.focus({ preventScroll: true }) // Safari does not focus a link that is clicked.
     open(link)
   })
-  page.addEventListener("focusin", ({ target }) => {
-    focused = target instanceof Node && scroller.contains(target) ? target : null
-    if (route.open || !(target instanceof HTMLAnchorElement) || !focused || !target.matches(rowSelector)) return
+  scroller.addEventListener("focusin", ({ target }) => {
+    if (route.open || !(target instanceof HTMLAnchorElement) || !target.matches(rowSelector)) return
     currentKey = keyOfRow(target)
     mark()
   })
   new MutationObserver(mark).observe(scroller, { childList: true, subtree: true })
+  keepFocus(pane, () => (current() ?? scroller).focus({ preventScroll: true }))
   watch(route, page, mark)
   return page
 }

@@ -112,6 +112,7 @@ export function go(path) {
 
 /** Goes there without a step for the back button. */
 export function replaceWith(path, state = {}) {
-  history.replaceState(state, "", `#/${path}`)
+  const { layer, pair } = history.state ?? {} // See back-closes.js.
+  history.replaceState(layer === "dialog" ? { ...state, layer, pair } : state, "", `#/${path}`)
   follow()
 }

@@ -6,8 +6,9 @@
 import { channels } from "../../state/channel.js"
 import { inbox } from "../../state/inbox.js"
 import { readTo, release } from "../../state/reading.js"
-import { put } from "../../state/rest.js"
+import { lasting } from "../../state/rest.js"
 import { threads } from "../../state/threads.js"
+import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
 import { markAsRead } from "../messages/mark-read.js"
 
@@ -47,34 +48,50 @@ export function readRow(entries) {
   return readEntries(entries)
 }
 
+/**
+ * The thread or channel whose message an entry asks the user to read. A reminder asks for none.
+ * @param {Notification} entry
+ */
+export const placeOf = ({ type, message }) =>
+  message && !["reminder", "scheduled_failed"].includes(type) ? message.thread_id ?? message.channel_id : null
+
 export async function readInbox() {
   /** @type {[Notification[], { id: string, read_seq: number, unread: number }[]] | undefined} */
   const found = await attempt(Promise.all([inbox.listUnread(), threads.listUnread()]))
   if (!found) return
   const [entries, unreadThreads] = found
-  /** @param {Notification} entry */
-  const placeOf = ({ type, message }) =>
-    message && !["reminder", "scheduled_failed"].includes(type) ? message.thread_id ?? message.channel_id : null
   const places = new Set(entries.map(placeOf))
   const threadList = unreadThreads.filter(({ id }) => places.has(id))
   // An imported mention has no entry, so only the channel's marker can clear its badge.
   const marked = [...channels.values()].filter(({ id, isDirect, calls }) =>
     calls > (isDirect ? 0 : entries.filter(({ channel_id, type }) => channel_id === id && isCall(type)).length)
   )
-  markAsRead(marked, { threadList })
   // The markers settle their own entries, which an undo then brings back.
   const settled = new Set([...marked, ...threadList].map(({ id }) => id))
-  await readEntries(entries.filter((entry) => !settled.has(placeOf(entry))))
+  const rest = entries.filter((entry) => !settled.has(placeOf(entry)))
+  markAsRead(marked, { threadList, delayed: rest.length ? delayReading(rest) : undefined })
 }
 
 /** @param {string} type */
 const isCall = (type) => type === "mention" || type === "keyword"
 
-/** @param {Notification[]} entries */
+/**
+ * No route marks entries as unread, so for an undo they must not have been sent.
+ * @param {Notification[]} entries
+ */
+function delayReading(entries) {
+  const stop = inbox.showAsRead(entries.map(({ id }) => id))
+  return { text: phrases.inboxMarkedRead, send: () => readEntries(entries).finally(stop), cancel: stop }
+}
+
+/**
+ * The requests start together, because a page that is closing does not get to a second one.
+ * @param {Notification[]} entries
+ */
 async function readEntries(entries) {
-  for (let start = 0; start < entries.length; start += idsMax) {
-    const ids = entries.slice(start, start + idsMax).map(({ id }) => id)
-    if (!(await attempt(put("/v1/notifications/read", { ids })))) break
-  }
+  const ids = entries.map(({ id }) => id)
+  const requests = []
+  while (ids.length) requests.push(lasting("PUT", "/v1/notifications/read", { ids: ids.splice(0, idsMax) }))
+  await attempt(Promise.all(requests))
   inbox.recount(0)
 }

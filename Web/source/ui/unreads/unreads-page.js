@@ -15,6 +15,7 @@ import { route } from "../shell/route.js"
 import { arrange, element } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
 import { icon } from "../widgets/icons.js"
+import { keepFocus } from "../widgets/keep-focus.js"
 import { keyOf } from "../widgets/keys.js"
 import { UnreadGroup } from "./unread-group.js"
 
@@ -72,6 +73,7 @@ class Unreads {
     this.#detail = new Detail(this.element, { toList: () => this.#returnFocus() })
     this.element.append(this.#detail.element)
     pane.addEventListener("keydown", (event) => this.#press(event))
+    keepFocus(pane, () => this.#focusCurrent())
     this.#scroller.addEventListener("focusin", ({ target }) => {
       this.#focused = target
       this.#choose(this.#all.find(({ section }) => target instanceof Node && section.contains(target)) ?? this.#current)
@@ -156,21 +158,23 @@ class Unreads {
     group?.section.classList.add("current")
   }
 
-  /**
-   * Without a group, the focus goes to what the empty page suggests.
-   * @param {UnreadGroup | undefined} group
-   */
+  /** @param {UnreadGroup | undefined} group */
   #goTo(group) {
     this.#choose(group)
     group?.section.scrollIntoView({ block: "start" })
-    const target = group?.link ?? this.#end.querySelector("a") ?? this.#scroller
+    this.#focusCurrent()
+  }
+
+  /** Without a group, the focus goes to what the empty page suggests. */
+  #focusCurrent() {
+    const target = this.#current?.link ?? this.#end.querySelector("a") ?? this.#scroller
     target.focus({ preventScroll: true })
   }
 
   #returnFocus() {
     const row = this.#focused
     if (row instanceof HTMLElement && row.isConnected && row.matches(".message")) reach(row)
-    else (this.#current?.link ?? this.#scroller).focus({ preventScroll: true })
+    else this.#focusCurrent()
   }
 
   /** Esc must never mark a conversation that has been scrolled out of sight. */

@@ -10,7 +10,7 @@ const dialogs = new Set()
 let last = position()
 
 function position() {
-  return { url: location.href, layer: history.state?.layer }
+  return { url: location.href, layer: history.state?.layer, pair: history.state?.pair }
 }
 
 export function closeOnBack(dialog) {
@@ -25,7 +25,7 @@ const close = (dialog) => (dialog.popover ? dialog.hidePopover() : dialog.close(
 
 function addEntry() {
   if (history.state?.layer !== "dialog") {
-    history.replaceState({ ...history.state, layer: "page" }, "")
+    history.replaceState({ ...history.state, layer: "page", pair: Date.now() }, "")
     history.pushState({ ...history.state, layer: "dialog" }, "")
   }
   last = position()
@@ -33,6 +33,9 @@ function addEntry() {
 
 addEventListener("popstate", () => {
   const from = last
+  // `replaceWith` reaches only the dialog's entry. The page's entry below it gets the new URL now.
+  const isBelow = from.layer === "dialog" && from.pair && from.pair === history.state?.pair
+  if (isBelow) history.replaceState(history.state, "", from.url)
   last = position()
   const open = [...dialogs].filter(isOpen)
   if (from.url !== last.url) return open.forEach(close)

@@ -84,10 +84,11 @@ export function liveList({ kind, step, isReturn, read, row, keep, empty }) {
 
   async function showMore() {
     const shown = rows.size
+    const hadFocus = [more, document.body].includes(document.activeElement)
     length += step
     await refresh()
-    const hasFocus = [more, document.body].includes(document.activeElement)
-    if (hasFocus) list.children[shown]?.querySelector("a")?.focus({ preventScroll: true })
+    const isTyping = document.activeElement?.matches("input, textarea")
+    if (hadFocus && !isTyping) list.children[shown]?.querySelector("a")?.focus({ preventScroll: true })
   }
 
   /** Call it when the filter has changed. */

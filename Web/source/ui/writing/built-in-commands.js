@@ -88,6 +88,7 @@ async function dm(words) {
 /** @param {string} username */
 async function recipient(username) {
   const person = await personNamed(username)
-  if (!person || person.deactivated_at) throw new Error(texts.nobodyNamed(`@${username}`))
+  if (!person) throw new Error(texts.nobodyNamed(`@${username}`))
+  if (person.deactivated_at) throw new Error(texts.isDeactivated(`@${username}`))
   return person.id
 }

@@ -10,6 +10,7 @@ import { get } from "../../state/rest.js"
 import { standardEmoji } from "../../state/standard-emoji.js"
 import { phrases } from "../../all-phrases.js"
 import { avatar } from "../people/avatar.js"
+import { usernameNote } from "../people/signed.js"
 import { element } from "../widgets/element.js"
 import { emojiText, findEmoji } from "../emoji/emoji.js"
 import { emojiSign } from "../emoji/emoji-sign.js"
@@ -66,16 +67,17 @@ function fitFullName(part, name = "") {
 
 function mentions(part, channel) {
   const inChannel = membersOf(channel)
-  const option = (handle, name, { isMe = false, isMember = true, role }, picture) => {
+  const option = (handle, name, { isMe = false, isMember = true, note = `@${handle}` }, picture) => {
     const match = part.includes(" ") ? fitFullName(part, name) : fit(part, handle, name)
     const rank = [Math.min(match, 2), isMe, !isMember, match]
-    const note = role === "guest" ? `@${handle} · ${phrases.guest}` : `@${handle}`
     return { fit: match, rank, name: name || handle, note, insert: `@${handle}`, picture }
   }
   const named = best([
-    ...people.accounts.filter((person) => !person.deactivated_at).map(({ id, username, display_name, role }) =>
-      option(username, display_name, { isMe: id === me.id, isMember: inChannel.has(id), role }, () => avatar(id))
-    ),
+    ...people.accounts.filter((person) => !person.deactivated_at).map((person) => {
+      const { id, username, display_name, role } = person
+      const note = role === "guest" ? `${usernameNote(person)} · ${phrases.guest}` : usernameNote(person)
+      return option(username, display_name, { isMe: id === me.id, isMember: inChannel.has(id), note }, () => avatar(id))
+    }),
     ...groups.all.map(({ handle, name }) => option(handle, name, {}, () => icon("people"))),
   ])
   const everyone = [["channel", phrases.notifiesChannel], ["here", phrases.notifiesHere], [

@@ -1,0 +1,97 @@
+"""The client says truly who reads and who is meant, and keeps the user's place: the day, the focus and the history."""
+
+import pytest
+from roostkit.channel_panel import open_panel
+from roostkit.desk import PHONE, reload
+from roostkit.rest import register, unique
+
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
+
+COUNT_CHANNEL_REQUESTS = """
+const original = fetch
+globalThis.asked = { open: 0, most: 0 }
+globalThis.fetch = async (url, options) => {
+  if (!/channels.chn_\\w+$/.test(url)) return original(url, options)
+  asked.most = Math.max(asked.most, asked.open += 1)
+  return original(url, options).finally(() => (asked.open -= 1))
+}
+"""
+
+
+@pytest.fixture
+def admin_scene(scene):
+    """Ben, the first account, is the administrator."""
+    page, ada, ben, _ = scene
+    assert ben.put(f"/v1/admin/users/{ada.id}/role", {"role": "admin"}).is_success
+    reload(page)
+    yield scene
+    assert ben.put(f"/v1/admin/users/{ada.id}/role", {"role": "member"}).is_success
+
+
+def test_a_public_channel_says_that_added_guests_read_it(scene):
+    page, ada, _, _ = scene
+    page.enter(ada.channel()["id"])
+    open_panel(page, "settings")
+    assert page.find("dialog [name=type] :checked").text == "Everybody (guests only if added)"
+
+
+def test_a_refused_command_stands_under_today_and_says_who_is_deactivated(admin_scene):
+    page, ada, ben, room = admin_scene
+    gone = register(ada.node, unique("gone"))
+    assert ben.post(f"/v1/admin/users/{gone.id}/deactivate", {"policy": "keep"}).is_success
+    page.enter(room)
+    page.write(f"/invite @{gone.name}")
+    page.sees("The account is deactivated.", ".note .refusal")
+    page.write("afterwards")
+    page.sees("afterwards", ".message .text")
+    assert [each.tag_name for each in page.all(".log :is(.rule, .message)")] == ["h2", "article", "article"]
+    page.write(f"/dm @{gone.name} hello")
+    page.sees(f"@{gone.name} is deactivated", ".notice")
+
+
+def test_namesakes_are_told_apart_in_suggestions_and_the_audit_log(admin_scene):
+    page, ada, _, room = admin_scene
+    twins = {title: register(ada.node, unique("alex")) for title in ("Cook", "Pilot")}
+    for title, twin in twins.items():
+        twin.patch("/v1/users/me", {"display_name": "Alex Kim", "title": title})
+    assert ada.post("/v1/groups", {"handle": "crew", "name": "Crew", "user_ids": [twins["Cook"].id]}).is_success
+    page.enter(room)
+    page.find(".composer textarea").send_keys("hi @Alex Kim")
+    for title, twin in twins.items():
+        page.sees(f"@{twin.name} · {title}", ".completion li")
+    page.go("#/admin/audit")
+    page.sees(f"Alex Kim (@{twins['Cook'].name})", ".data-table p.quiet")
+
+
+def test_the_audit_log_asks_for_a_few_channels_at_a_time(admin_scene):
+    page, _, ben, _ = admin_scene
+    made = [ben.channel() for _ in range(9)]
+    for channel in made:
+        assert ben.post(f"/v1/channels/{channel['id']}/archive").is_success
+    page.execute_script(COUNT_CHANNEL_REQUESTS)
+    page.go("#/admin/audit")
+    for channel in made:
+        page.sees(channel["name"], ".data-table")
+    assert page.execute_script("return asked.most") == 4
+
+
+def test_the_focus_stays_in_a_table_whose_row_leaves(admin_scene):
+    page, ada, _, _ = admin_scene
+    leaver = register(ada.node, unique("leaver"))
+    page.go("#/admin/people")
+    page.find(f"[data-key={leaver.id}]").click()
+    page.find(".menu button", "Deactivate").click()
+    page.click("Deactivate", "dialog button")
+    page.until(lambda: not page.all(f"[data-key={leaver.id}]"))
+    page.find(".data-table [data-key]:focus")
+
+
+def test_a_choice_in_a_sheet_adds_no_step_for_back(scene):
+    page, _, _, _ = scene
+    page.resize(*PHONE)
+    page.go("#/search?q=budget")
+    page.click("Sort results")
+    page.click("Most relevant first", ".menu button")
+    page.until(lambda: "sort=relevance" in page.driver.current_url)
+    page.execute_script("history.back()")
+    page.until(lambda: page.driver.current_url.endswith("#/browse"))
