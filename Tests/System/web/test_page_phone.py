@@ -25,21 +25,21 @@ def test_nothing_is_too_wide_or_covered(cluster):
         for language in ("de", "ja", "en"):
             page.find("[name=language]")
             page.driver.execute_script("localStorage['roost.language'] = arguments[0]; location.reload()", language)
-            page.until(lambda: page.driver.execute_script("return document.documentElement.lang") == language)
+            page.until(lambda chosen=language: page.execute_script("return document.documentElement.lang") == chosen)
             page.find("[name=language]")
             assert page.driver.execute_script(TOO_WIDE) == []
 
         page.go(f"#/c/{channel}")
         page.find(".channel textarea")
         ben.say(channel, f"@{ada.name}, look")
-        question = page.find(".notice.offer").rect
-        head = page.find(".channel .head").rect
-        assert head["y"] == 0 and question["y"] >= head["height"]  # It floats, and leaves the way back free.
-        assert 0 <= question["x"] and question["x"] + question["width"] <= 360
+        assert not page.find(".notice.offer").is_displayed()  # It waits in the sidebar, and covers no conversation.
 
         page.click("Back", ".channel .head a, .channel .head button")
         page.until(page.find(".jump-to").is_displayed)
         assert page.execute_script(IS_ON_TOP, page.find(".jump-to"))
+        question = page.find(".notice.offer")
+        assert page.execute_script(IS_ON_TOP, question)
+        assert 0 <= question.rect["x"] and question.rect["x"] + question.rect["width"] <= 360
 
 
 @pytest.mark.usefixtures("chromium")
