@@ -82,7 +82,8 @@ def _fix_query(case, names_things):
         query["user_ids"] = ",".join(THINGS["users"])
     if case.operation.path.startswith("/v1/search/") and case.operation.path != "/v1/search/users":
         # Operators have a grammar of their own.
-        query["q"] = _chance.choice(["rain", "\"in the\" rain", "ra*", "-rain sun", "has:pin", "rain before:2100-01-01"])
+        mark = "has:image" if case.operation.path == "/v1/search/files" else "has:pin"
+        query["q"] = _chance.choice(["rain", "\"in the\" rain", "ra*", "-rain sun", mark, "rain before:2100-01-01"])
     for parameter in case.operation.query:
         if isinstance(query.get(parameter.name), str):
             query[parameter.name] = _fit(parameter.definition.get("schema", {}), query[parameter.name])
@@ -110,6 +111,9 @@ def _fix_body(case, names_things):
         body["text"] = body.get("text") or "text"
     # One has to be uploaded before.
     body.pop("avatar_file_id", None)
+    body.pop("icon_file_id", None)
+    if "/bookmarks/" in case.operation.path:
+        body["url"] = "https://wiki.example/runbook"
     if case.operation.path == "/v1/emoji":
         # A name is for a picture or for an emoji.
         body.pop("file_id", None)

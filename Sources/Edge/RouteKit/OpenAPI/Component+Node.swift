@@ -40,7 +40,7 @@ extension Component {
             .described(
                 .choice { (unit: Violation.Unit) in unit.rawValue },
                 "What `min` and `max` count. Absent if they limit the value itself.")),
-        .sometimes("filter", .described(.text, "In a search: the filter that is wrong, as it stands in the query.")),
+        .sometimes("filter", .described(.text, "In a search: the filter that is wrong, as it was written.")),
     ])
 
     private static let limitSchema = Schema.integer(Int64.min...Int64.max)
