@@ -81,6 +81,10 @@ def test_a_report_arrives_and_is_resolved(team, page):
     page.sees("1", ".admin-nav .badge")
     assert page.find(".report a", "Show in conversation").get_attribute("href").endswith(f"/{message['seq']}")
     assert violations(page) == []
+    second = team.ben.say(team.channel_ids["general"], "more of the same")
+    ok(login(team.ada.node, "priya").post(f"/v1/messages/{second['id']}/flag", {"reason": "Rude"}))
+    page.click("Keep")
+    page.until(lambda: [each.text for each in page.all(".reported")] == ["more of the same"])
     page.click("Keep")
     page.sees("No open reports")
     page.until(lambda: not page.find(".admin-nav .badge").is_displayed())

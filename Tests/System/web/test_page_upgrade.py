@@ -26,7 +26,7 @@ def client_with_other_paths(folder):
     pytest.param("release", marks=pytest.mark.skipif(
         not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release")),
 ])
-def test_an_old_tab_reloads_into_the_thread_and_keeps_its_draft(tmp_path, old):
+def test_an_old_tab_reloads_into_the_same_place_and_keeps_its_draft(tmp_path, old):
     with Cluster(1) as cluster:
         node = cluster.nodes[0]
         options = node.options
@@ -42,11 +42,16 @@ def test_an_old_tab_reloads_into_the_thread_and_keeps_its_draft(tmp_path, old):
         with Browser(f"{node.http.replace('127.0.0.1', OTHER_NAME)}/#/c/{room}") as page:
             page.sign_in("ada")
             page.find(".channel .composer textarea").send_keys("unfinished")
+            if old == "folder":
+                page.wait_for_outage_modules()
             page.execute_script("window.isOld = true")
             node.terminate()
             node.program, node.options = None, options
             cluster.start()
 
+            if old == "folder":  # It has the thread panel already.
+                page.go("#/settings")
+                page.find("main[aria-label=Settings]")
             page.go(f"#/c/{room}/t/{root['seq']}")
             page.sees("before the upgrade", ".thread")
             assert page.execute_script("return window.isOld") is None

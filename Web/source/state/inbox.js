@@ -3,10 +3,10 @@
 
 import { changed } from "./changes.js"
 import { channels, counts, keywordHits, seenMentions } from "./channel.js"
-import { seqOf } from "./events.js"
+import { mentionsMe, seqOf } from "./events.js"
 import { notifySettings } from "./notify-settings.js"
 import { me, presence } from "./people.js"
-import { get } from "./rest.js"
+import { get, put } from "./rest.js"
 
 const pause = 300
 const quietPause = 3_000
@@ -110,6 +110,10 @@ export const inbox = {
         return this.recount()
       case "message.deleted":
         return follow(mayHave(({ message_id, message }) => [message_id, message?.thread_id].includes(frame.message.id)))
+      case "message.edited": {
+        const { thread_id, channel_id, seq } = frame.message
+        return this.callsIn(thread_id ?? channel_id).includes(seq) && this.recount()
+      }
       case "channel.left":
         return follow(mayHave(({ channel_id }) => channel_id === frame.channel_id))
       case "read.updated":
@@ -125,8 +129,28 @@ export const inbox = {
   },
 }
 
+/** A group or `@here` may have meant the user when the message was sent. */
+const isEditedAway = ({ type, message }) =>
+  type === "mention" && message?.edited_at && message.parsed && !mentionsMe(message) &&
+  !/@here\b/i.test(message.text) && !message.parsed.entities.some((entity) => entity.type === "group")
+
+/** The server keeps the entry of a mention that was edited away. A reply or a direct message still deserves one. */
+function withoutLostMentions(page, query) {
+  if (!page.items.some(isEditedAway)) return page
+  const ids = []
+  const items = page.items.flatMap((item) => {
+    if (!isEditedAway(item)) return [item]
+    const type = channels.get(item.channel_id)?.isDirect ? "direct" : item.message.thread_id && "thread"
+    if (!type && !item.read) ids.push(item.id)
+    return type && !query.type ? [{ ...item, type }] : []
+  })
+  if (ids.length) put("/v1/notifications/read", { ids }).catch(() => {}) // The next count repeats it.
+  return { ...page, items, unread: Math.max(page.unread - ids.length, 0) }
+}
+
 /** The page as it will be when the server has heard of `readEarly`. */
-function asShown(page, query) {
+function asShown(given, query) {
+  const page = withoutLostMentions(given, query)
   if (!readEarly.size) return page
   const all = page.items.map((item) => (readEarly.has(item.id) ? { ...item, read: true } : item))
   const items = query.unread ? all.filter(({ id }) => !readEarly.has(id)) : all

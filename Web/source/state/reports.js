@@ -11,7 +11,7 @@ import { connection } from "./socket.js"
 
 const period = 60_000
 
-/** `count` is 0 for those who may not see reports. */
+/** `count` is 0 for those who may not see reports. It changes with each count: the same number may mean other reports. */
 export const openReports = { count: 0 }
 
 let turn = 0
@@ -19,7 +19,7 @@ let turn = 0
 export async function countReports() {
   const asked = (turn += 1)
   const count = isModerator() ? await get("/v1/admin/flags/count").then(({ open }) => open, ifRouteIsUnknown(guess)) : 0
-  if (asked !== turn || count === openReports.count) return
+  if (asked !== turn) return
   openReports.count = count
   changed(openReports)
 }

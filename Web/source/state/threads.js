@@ -63,6 +63,13 @@ export const threads = {
     }
   },
 
+  /** The user is no longer in this channel. */
+  leave(channelId) {
+    const isIn = (id) => id.startsWith(`${channelId}.`)
+    for (const id of [...this.unread].filter(isIn)) this.count(id, 0)
+    for (const id of [...following.keys()].filter(isIn)) this.noteFollowing(id, false)
+  },
+
   called({ message_id, type }) {
     if (threadOf.has(message_id)) add(threadOf.get(message_id), message_id, type)
     else if (message_id) remember(notified, message_id, type)

@@ -8,15 +8,13 @@ import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
 import { arrange, element } from "../widgets/element.js"
 import { keepPosition, keptPosition, restorePosition } from "../widgets/list-position.js"
+import { afterReconnect } from "../widgets/outage.js"
 
-/** Stands in a list that could not be read. */
-export const notLoaded = (again) =>
-  element(
-    "li.empty",
-    {},
-    element("p", {}, phrases.notLoaded),
-    element("button.secondary", { type: "button", onclick: () => again() }, phrases.tryAgain),
-  )
+/** Stands in a list that could not be read. It tries again after a reconnect. */
+export function notLoaded(again, text = phrases.notLoaded) {
+  const button = element("button.secondary", { type: "button", onclick: () => again() }, phrases.tryAgain)
+  return afterReconnect(element("li.empty", {}, element("p", {}, text), button), again)
+}
 
 const pageSize = 50
 const refreshPause = 1_000
@@ -27,14 +25,14 @@ const pagesMax = 40
 /**
  * `row` makes an element of an item and its page, or null to leave it out. `peopleOf` names the people whom it shows. `kind` is the tag and
  * the classes of the list. `empty` is a text, or a function that gives content. `before` gives items that precede the
- * server's, and `offline` those to show when the server cannot be reached.
+ * server's, and `offline` those to show when the server cannot be reached. `onread` gets all items that have been read.
  *
  * The element has a `reload`. With another query it starts again; without one it keeps as many rows as were shown.
  * Its `refresh` does so soon and silently, and keeps the rows that are unchanged. `follows` are things whose changes cause one.
  */
 export function pagedList(
   path,
-  { query = {}, row, peopleOf = () => [], empty, kind = "ul.rows", before, offline, follows = [] },
+  { query = {}, row, peopleOf = () => [], empty, kind = "ul.rows", before, offline, onread, follows = [] },
 ) {
   const list = element(kind)
   const more = element(
@@ -45,6 +43,7 @@ export function pagedList(
   const gaps = element("p.outage", { hidden: true }, phrases.listIncomplete)
   const made = element("div.paged", {}, gaps, list, more)
   const rowsOf = (items, page) => items.map((item) => row(item, page)).filter(Boolean)
+  let items = []
   let cursor = null
   let turn = 0
   let reading = 0
@@ -54,6 +53,7 @@ export function pagedList(
   async function read(from = null, wanted = 1, isSilent = false) {
     const asked = (turn += 1)
     const rows = []
+    const found = from ? [...items] : []
     let next = from
     let pages = 0
     let hasGaps = Boolean(from) && !gaps.hidden
@@ -68,11 +68,14 @@ export function pagedList(
       if (asked !== turn) return // Another query has followed.
       if (!page) return from || isSilent || showFailure()
       rows.push(...rowsOf(page.items, page))
+      found.push(...page.items)
       hasGaps ||= page.unavailable_channel_ids?.length > 0
       next = page.next_cursor
     }
     pagesShown = from ? pagesShown + pages : pages
     cursor = next
+    items = found
+    onread?.(items)
     more.hidden = !cursor
     gaps.hidden = !hasGaps
     rows.unshift(...(from ? list.children : rowsOf(before?.() ?? [])))
@@ -114,7 +117,8 @@ export function pagedList(
 
   function showFailure() {
     more.hidden = true
-    list.replaceChildren(...rowsOf(offline?.() ?? []), notLoaded(read))
+    const rows = rowsOf(offline?.() ?? [])
+    list.replaceChildren(...rows, notLoaded(read, rows.length ? phrases.listOutdated : phrases.notLoaded))
   }
 
   made.reload = (changedQuery = query) => {

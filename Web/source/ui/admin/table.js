@@ -5,6 +5,7 @@ import { phrases } from "../../all-phrases.js"
 import { numeral } from "../../phrases.js"
 import { element, iconButton } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
+import { afterReconnect } from "../widgets/outage.js"
 import { icon } from "../widgets/icons.js"
 import { keepFocus } from "../widgets/keep-focus.js"
 import { onContextMenu } from "../widgets/long-press.js"
@@ -137,7 +138,7 @@ export function dataTable({ label, columns, filters, keep, read, onpage, menu, e
     more.hidden = true
     shown.textContent = ""
     const action = { text: phrases.tryAgain, act: again }
-    state.replaceChildren(emptyState({ title: phrases.notLoaded, text: message, action }))
+    state.replaceChildren(afterReconnect(emptyState({ title: phrases.notLoaded, text: message, action }), action.act))
   }
 
   /** @param {Filters} changes */

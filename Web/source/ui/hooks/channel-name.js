@@ -17,7 +17,7 @@ export function knowChannel(id) {
   if (!(asked.get(id)?.until > Date.now())) {
     const entry = { name: asked.get(id)?.name, until: Infinity }
     entry.request = lanes.shift().then(async () => {
-      entry.name = await patiently(() => get(`/v1/channels/${id}`)).then(({ name }) => `#${name}`, () => null)
+      entry.name = await patiently(() => get(`/v1/channels/${id}`)).then(({ name }) => name, () => null)
       entry.until = Date.now() + lifetime
     })
     lanes.push(entry.request)
@@ -25,6 +25,9 @@ export function knowChannel(id) {
   }
   return asked.get(id).request
 }
+
+/** What `knowChannel` has found. */
+export const knownName = (id) => asked.get(id)?.name
 
 /** An administrator may meet channels that they are not in: their names follow. */
 export function channelName(id) {
@@ -34,7 +37,7 @@ export function channelName(id) {
     return named(phrases.adminPages.conversationWith(names.join(", ")))
   }
   if (channel) return named(`#${channel.title}`)
-  const text = () => asked.get(id)?.name ?? phrases.anotherChannel
+  const text = () => (knownName(id) ? `#${knownName(id)}` : phrases.anotherChannel)
   const made = named(text())
   knowChannel(id).then(() => made.replaceChildren(text()))
   return made

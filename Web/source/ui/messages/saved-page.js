@@ -1,6 +1,7 @@
 // The messages that the user has saved for later, the last saved first.
 
 import { watch } from "../../state/changes.js"
+import { channels } from "../../state/channel.js"
 import { messageEdits } from "../../state/events.js"
 import { peopleIn } from "../../state/people.js"
 import { saved } from "../../state/saved.js"
@@ -11,6 +12,7 @@ import { listDetail } from "../shell/list-detail.js"
 import { element, iconButton } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
 import { say } from "../widgets/notice.js"
+import { lastItems } from "../widgets/outage.js"
 import { plainLine } from "../text/rich-text.js"
 import { messageLink } from "../people/signed.js"
 
@@ -19,7 +21,9 @@ export function savedPage() {
     kind: "ol.results.saved",
     row,
     peopleOf: ({ message }) => peopleIn(message),
-    follows: messageEdits,
+    follows: [messageEdits, channels],
+    onread: (items) => lastItems.keep("saved", items),
+    offline: () => lastItems.of("saved").filter(({ message }) => message && saved.ids.has(message.id)),
     empty: () =>
       emptyState({
         title: phrases.nothingSaved,

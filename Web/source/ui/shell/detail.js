@@ -12,6 +12,8 @@ import { ThreadPanel } from "../threads/thread-panel.js"
 import { element, iconButton } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
 import { icon } from "../widgets/icons.js"
+import { afterReconnect } from "../widgets/outage.js"
+import { keptDrafts } from "../writing/closed-composer.js"
 import { typeAhead } from "../widgets/type-ahead.js"
 import { isTouch } from "../writing/writing.js"
 import { beside, catchUp, go, isFromList, replaceWith, route } from "./route.js"
@@ -174,10 +176,12 @@ export class Detail {
       this.#key = null
       this.#follow()
     }
+    const action = { text: phrases.tryAgain, act: again }
+    const drafts = route.open && keptDrafts(route.open.channelId)
     const state = passes
-      ? emptyState({ title: phrases.notLoaded, text: message, action: { text: phrases.tryAgain, act: again } })
+      ? afterReconnect(emptyState({ title: phrases.notLoaded, text: message, action }), again)
       : emptyState({ title: phrases.thereIsNothing, text: phrases.savedUnavailable })
-    return { element: element("div.channel", {}, this.#head(element("p.topic")), state) }
+    return { element: element("div.channel", {}, this.#head(element("p.topic")), state, drafts) }
   }
 
   /** @param {{ element: any } | null} view */

@@ -4,6 +4,7 @@
 import { unwatch, watch } from "../../state/changes.js"
 import { awaited, channels, unavailable } from "../../state/channel.js"
 import { reloadPage } from "../../state/nodes.js"
+import { connection } from "../../state/socket.js"
 import { phrases } from "../../phrases.js"
 import { backButton } from "./back-button.js"
 import { channelPage } from "../channels/channel-page.js"
@@ -13,11 +14,13 @@ import { emptyState } from "../widgets/empty-state.js"
 import { landing, rememberPlace } from "./landing.js"
 import { openProfile } from "./later.js"
 import { outageBar, say } from "../widgets/notice.js"
+import { afterReconnect } from "../widgets/outage.js"
 import { resizer } from "./resizer.js"
 import { replaceWith, route } from "./route.js"
 import { sidebar } from "../sidebar/sidebar.js"
 import { setTitle } from "./title.js"
 import { typeAhead } from "../widgets/type-ahead.js"
+import { keptDrafts } from "../writing/closed-composer.js"
 import { isTouch } from "../writing/writing.js"
 
 // The modules of most pages are asked for when one goes there: the first view waits for nothing that it does not show.
@@ -102,7 +105,7 @@ export function openFrame() {
     const channel = channels.get(channelId)
     await channel?.met
     if (!channel) frame.ariaBusy = "true"
-    const make = channel ? () => channelPage(channel) : await (channelId ? visit(channelId) : makerOf(page))
+    const make = channel ? () => channelPage(channel) : await (channelId ? visit(channelId, reopen) : makerOf(page))
     frame.ariaBusy = null
     if (place !== shown.place) return // One has gone on meanwhile.
     replace("page", make() ?? missingPage())
@@ -112,6 +115,11 @@ export function openFrame() {
     if (!shown.awaitsThread) shown.page?.list?.open(route.seq)
     shown.page?.list?.reading.noticeUseOf(shown.page)
     focusIn(shown.page)
+  }
+
+  function reopen() {
+    shown.place = null
+    show()
   }
 
   function showThread() {
@@ -148,15 +156,27 @@ async function makerOf(page) {
   if (!page) return () => false
   if (!Object.hasOwn(pages, page)) return missingPage
   // Nodes with a newer page may have no files of this one.
-  return await pages[page]().catch(() => unloadedPage)
+  return await pages[page]().catch(() => pageWithoutModule)
 }
 
-const emptyPage = (parts) =>
+let hasLostModule = false
+
+/** A browser may remember a failed import, so only a reload helps. After an outage it needs no click. */
+function pageWithoutModule() {
+  // A dialog may hold input that is stored nowhere.
+  const reload = () => document.querySelector("dialog[open] form") || reloadPage()
+  if (connection.state !== "live") hasLostModule = true
+  else if (hasLostModule) reload()
+  return unloadedPage(reload)
+}
+
+const emptyPage = (parts, foot) =>
   element(
     "main.plain.nothing",
     { "aria-label": parts.title },
     element("header.head", {}, backButton()),
     emptyState({ ...parts, level: 1 }),
+    foot,
   )
 
 const missingPage = () =>
@@ -164,9 +184,10 @@ const missingPage = () =>
     title: phrases.thereIsNothing,
     text: phrases.wrongAddress,
     action: { text: phrases.allChannels, href: "#/browse" },
-  })
+  }, route.channelId && keptDrafts(route.channelId))
 
-const unloadedPage = () => emptyPage({ title: phrases.notLoaded, action: { text: phrases.tryAgain, act: reloadPage } })
+const unloadedPage = (again) =>
+  afterReconnect(emptyPage({ title: phrases.notLoaded, action: { text: phrases.tryAgain, act: again } }), again)
 
 /** Where one writes or searches. On a phone that brings up the keyboard, so only a field that asks for it gets the focus. */
 function focusIn(part) {
@@ -181,10 +202,10 @@ function focusIn(part) {
 const isWide = () => matchMedia("(min-width: 48rem)").matches
 
 /** What makes the page of a channel that the user has not joined. A public one can be read. */
-const visit = (channelId) =>
+const visit = (channelId, again) =>
   unavailable.has(channelId)
     ? () => emptyPage({ title: phrases.notAvailable, text: phrases.opensWhenBack })
     : visitedChannel(channelId).then(
       (channel) => () => channelPage(channel),
-      (problem) => (problem.passes ? unloadedPage : missingPage),
+      (problem) => (problem.passes ? () => unloadedPage(again) : missingPage),
     )

@@ -16,16 +16,19 @@ navigator.serviceWorker?.addEventListener("message", ({ data, ports }) => {
   if (data.type === "version") ports[0].postMessage(files.href)
 })
 
+/** Resolves with whether a worker keeps them. */
 export async function keepFiles() {
   const { serviceWorker } = navigator // Over HTTPS and on the own machine only.
-  if (!serviceWorker || serviceWorker.controller?.scriptURL === worker) return
+  if (!serviceWorker) return false
+  if (serviceWorker.controller?.scriptURL === worker) return true
   // A node allows it with a header, but not for files that somebody is working on.
   const answer = await fetch(worker, { method: "HEAD" })
-  if (!answer.headers.has("service-worker-allowed")) return
+  if (!answer.headers.has("service-worker-allowed")) return false
   policy ??= globalThis.trustedTypes?.createPolicy("worker", { createScriptURL: () => worker })
   const scope = new URL("../../", files).pathname
   const { installing, waiting, active } = await serviceWorker.register(policy?.createScriptURL("") ?? worker, { scope })
   if (active && (installing ?? waiting)) activateSoon(installing ?? waiting)
+  return true
 }
 
 let activating = null
@@ -75,10 +78,13 @@ export async function cacheModules() {
   })
 }
 
-async function fetchWhenIdle(urls) {
-  await new Promise((resolve) =>
+export const idle = () =>
+  new Promise((resolve) =>
     globalThis.requestIdleCallback ? requestIdleCallback(resolve, { timeout: 1_000 }) : setTimeout(resolve, 500)
   )
+
+async function fetchWhenIdle(urls) {
+  await idle()
   // Two at a time leave the browser's other connections to what the user does.
   const drain = async () => {
     while (urls.length) await (await fetch(urls.pop(), { priority: "low" })).arrayBuffer()

@@ -1,6 +1,7 @@
 // The threads that the user follows, each with its newest replies.
 
 import { watch } from "../../state/changes.js"
+import { channels } from "../../state/channel.js"
 import { inbox, inboxCalls } from "../../state/inbox.js"
 import { me, people, peopleIn } from "../../state/people.js"
 import { get } from "../../state/rest.js"
@@ -74,6 +75,7 @@ export function threadsPage() {
 
   const list = liveList({
     kind: "ol.results.threads",
+    filter: filter.value,
     step,
     isReturn: Boolean(route.open),
     read,
@@ -98,9 +100,10 @@ export function threadsPage() {
   })
 
   // Replies in threads that are neither listed nor unread cause no request.
-  const state = () => [connection.state, ...threads.unread, ...[...previews.keys()].map(threadActivity.of)].join()
+  const stateOf = (id) => [threadActivity.of(id), channels.has(id.split(".")[0])]
+  const state = () => [connection.state, ...threads.unread, ...[...previews.keys()].map(stateOf)].join()
   let known = state()
-  watch([threads, threadActivity, connection], list.element, () => {
+  watch([threads, threadActivity, channels, connection], list.element, () => {
     readAll.hidden = threads.unread.size === 0
     filter.showCounts({ unread: threads.unread.size })
     if (known === state() || connection.state !== "live") return void (known = state())

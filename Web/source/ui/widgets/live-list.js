@@ -4,6 +4,7 @@
 import { phrases } from "../../all-phrases.js"
 import { arrange, element } from "./element.js"
 import { emptyState } from "./empty-state.js"
+import { afterReconnect, lastItems } from "./outage.js"
 
 /** How long each list was when it was last shown, so that Back finds the open row again. */
 const lengths = new Map()
@@ -13,6 +14,7 @@ const lengths = new Map()
  * @template {{ key: string }} Item
  * @param {{
  *   kind: string,
+ *   filter: () => string,
  *   step: number,
  *   isReturn: boolean,
  *   read: (length: number) => Promise<{ items: Item[], hasMore: boolean, hasGaps?: boolean }>,
@@ -21,10 +23,10 @@ const lengths = new Map()
  *   empty: () => HTMLElement,
  * }} parts
  */
-export function liveList({ kind, step, isReturn, read, row, keep, empty }) {
+export function liveList({ kind, filter, step, isReturn, read, row, keep, empty }) {
   const list = element(kind)
   const note = element("div.list-note")
-  const gaps = element("p.outage", { hidden: true }, phrases.listIncomplete)
+  const gaps = element("p.outage", { hidden: true })
   const more = element("button.secondary", { type: "button", hidden: true, onclick: showMore }, phrases.showMore)
   /** @type {Map<string, { item: Item, made: HTMLElement }>} */
   let rows = new Map()
@@ -34,6 +36,7 @@ export function liveList({ kind, step, isReturn, read, row, keep, empty }) {
   let isStale = false
   let turn = 0
   let drawnTurn = 0
+  const name = () => `${kind} ${filter()}`
 
   /** One read at a time, and one more after it if anything has changed meanwhile. */
   function refresh() {
@@ -63,22 +66,26 @@ export function liveList({ kind, step, isReturn, read, row, keep, empty }) {
     drawnTurn = turn
     arrange(list, [...rows.values()].map(({ made }) => made))
     note.replaceChildren(...(rows.size || hasGaps ? [] : [empty()]))
+    gaps.textContent = phrases.listIncomplete
     gaps.hidden = !hasGaps
     more.hidden = !hasMore
     lengths.set(kind, length)
+    lastItems.keep(name(), items)
   }
 
   /**
-   * Rows stay, unless they belong to another filter.
+   * The rows that this filter showed last stay.
    * @param {Error} problem
    */
   function showFailure({ message }) {
-    if (drawnTurn !== turn) {
-      rows.clear()
-      list.replaceChildren()
-    }
+    if (drawnTurn !== turn || !rows.size) draw({ items: lastItems.of(name()), hasMore: false })
     const action = { text: phrases.tryAgain, act: refresh }
-    note.replaceChildren(emptyState({ title: phrases.notLoaded, text: message, action }))
+    const failure = rows.size
+      ? element("button.secondary", { type: "button", onclick: refresh }, action.text)
+      : emptyState({ title: phrases.notLoaded, text: message, action })
+    note.replaceChildren(afterReconnect(failure, refresh))
+    gaps.textContent = phrases.listOutdated
+    gaps.hidden = !rows.size
     more.hidden = true
   }
 

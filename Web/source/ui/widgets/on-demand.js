@@ -2,10 +2,12 @@
 
 import { phrases } from "../../phrases.js"
 import { say } from "./notice.js"
-import { typeAhead } from "./type-ahead.js"
+import { dropTyping, typeAhead } from "./type-ahead.js"
 
-export const onDemand = (load, name) => async (...values) => {
+/** `hasField`: the user goes on to type into what the function opens. */
+export const onDemand = (load, name, { hasField = false } = {}) => async (...values) => {
   // Nodes with a newer page may have no files of this one.
   const module = await typeAhead(load().catch(() => say(phrases.notLoaded, { isRefusal: true })))
+  if (!module && hasField) dropTyping()
   return module?.[name](...values)
 }

@@ -6,6 +6,8 @@ import { catchUp } from "../shell/route.js"
 const waitMax = 3_000
 const waits = new Set()
 const keys = []
+const typingPause = 1_500
+let dropsUntil = 0
 
 /** Returns the promise, which should settle when the new view has the focus. */
 export function typeAhead(promise) {
@@ -19,17 +21,25 @@ export function typeAhead(promise) {
   return promise
 }
 
+/** The field did not open. What is typed for it, up to Enter or a pause, must not become a message. */
+export function dropTyping() {
+  keys.length = 0
+  dropsUntil = performance.now() + typingPause
+}
+
 // A key can overtake `hashchange`. As a listener of its own, this lets a view that needs no loading finish first.
 addEventListener("keydown", catchUp, { capture: true })
 
 addEventListener("keydown", (event) => {
   const { key, shiftKey, isTrusted } = event
-  if (!isTrusted || !(waits.size || keys.length) || isComposing(event)) return
+  const isDropped = performance.now() < dropsUntil
+  if (!isTrusted || !(waits.size || keys.length || isDropped) || isComposing(event)) return
   if ((event.ctrlKey || event.metaKey || event.altKey) && !event.getModifierState("AltGraph")) return
   if (key?.length !== 1 && key !== "Enter" && key !== "Backspace") return
   event.preventDefault()
   event.stopImmediatePropagation()
-  keys.push({ key, shiftKey })
+  if (isDropped) dropsUntil = key === "Enter" ? 0 : performance.now() + typingPause
+  else keys.push({ key, shiftKey })
 }, { capture: true })
 
 function replay() {

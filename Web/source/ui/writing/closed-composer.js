@@ -19,3 +19,7 @@ export function closedComposer(channelId, threadId, ...explanation) {
   })
   return made
 }
+
+/** The drafts in a channel that the user can no longer open. */
+export const keptDrafts = (channelId) =>
+  drafts.threadsIn(channelId).map((threadId) => closedComposer(channelId, threadId))

@@ -110,7 +110,8 @@ function slashCommands(part, channel) {
     const match = fit(part, name)
     return { fit: match, rank: [match, isBuiltIn], picture, name: `/${name}`, note, insert: `/${name}` }
   }
-  const isOfUse = (name) => !commands.offers(`/${name}`) && !(channel?.isDirect && name === "invite")
+  const useless = me.role === "guest" ? ["dm", "invite", "topic"] : channel?.isDirect ? ["invite"] : []
+  const isOfUse = (name) => !commands.offers(`/${name}`) && !useless.includes(name)
   return best([
     ...commands.offered.map(({ name, hint, about, bot_id }) =>
       option(name, [hint, about].filter(Boolean).join(" · "), () => avatar(bot_id), false)
