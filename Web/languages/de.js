@@ -920,6 +920,7 @@ export default {
   resultCount: (number) => count(number, { one: "# Ergebnis", other: "# Ergebnisse" }),
   firstResults: (number) => count(number, { other: "Die ersten # Ergebnisse" }),
   searchIncomplete: "Einige Kanäle sind nicht verfügbar und wurden nicht durchsucht.",
+  listOutdated: "Diese Liste konnte nicht aktualisiert werden und ist möglicherweise veraltet.",
   listIncomplete: "Einige Kanäle sind nicht verfügbar. Diese Liste ist deshalb unvollständig.",
 
   // Keys

@@ -542,6 +542,7 @@ export default {
     "This browser cannot show notifications. On an iPhone or iPad, add Roost to the Home Screen first.",
   searchMessages: "Search messages",
   searchIncomplete: "Some channels are unavailable and were not searched.",
+  listOutdated: "This list could not be updated and may be out of date.",
   listIncomplete: "Some channels are unavailable, so this list is incomplete.",
   resultCount: (number) => count(number, { one: "# result", other: "# results" }),
   firstResults: (number) => count(number, { other: "Showing the first # results" }),

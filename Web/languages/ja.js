@@ -887,6 +887,7 @@ export default {
   resultCount: (number) => count(number, { other: "#件の結果" }),
   firstResults: (number) => count(number, { other: "最初の#件を表示しています" }),
   searchIncomplete: "利用できないチャンネルは検索されませんでした。",
+  listOutdated: "この一覧を更新できませんでした。内容が古い可能性があります。",
   listIncomplete: "利用できないチャンネルがあるため、この一覧は不完全です。",
 
   // Keys

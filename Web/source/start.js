@@ -18,7 +18,7 @@ import { watchInbox } from "./ui/notifications/alerts.js"
 import "./ui/widgets/back-closes.js" // After a reload, Back must still skip the history entry of a dialog.
 import { element } from "./ui/widgets/element.js"
 import { openFrame } from "./ui/shell/frame.js"
-import { cacheModules, keepFiles } from "./ui/shell/install.js"
+import { cacheModules, idle, keepFiles } from "./ui/shell/install.js"
 import { listenToKeys } from "./ui/shell/keyboard.js"
 import { say } from "./ui/widgets/notice.js"
 import { isOpenPage, showOpenPage } from "./ui/shell/open-pages.js"
@@ -28,6 +28,8 @@ import { route } from "./ui/shell/route.js"
 import "./ui/shell/theme.js"
 import { setTitle } from "./ui/shell/title.js"
 import { phrases } from "./phrases.js"
+
+const firstViewPause = 1_000 // A browser is also idle while it waits for the first messages.
 
 if (isOpenPage()) await showOpenPage()
 
@@ -72,8 +74,29 @@ watchInbox()
 entered.then(() => {
   people.meet()
   customEmoji.read().catch(() => {}) // A name that is missing then has it read again.
-  keepFiles().catch(() => {}).then(startPush) // It is tried again at the next visit.
+  // After a failure, the next visit tries again.
+  keepFiles().catch(() => false).then((hasWorker) => {
+    if (!hasWorker) loadForOutage()
+    return startPush()
+  })
 })
+
+/** These work without a node, so they must be here before it fails. One that cannot be loaded says so when it is used. */
+async function loadForOutage() {
+  const loaders = [
+    () => import("./ui/shell/switcher.js"),
+    () => import("./ui/search/search-page.js"),
+    () => import("./ui/unreads/unreads-page.js"),
+    () => import("./ui/messages/message-menu.js"),
+  ]
+  await new Promise((resolve) => setTimeout(resolve, firstViewPause))
+  for (const load of loaders) {
+    await idle()
+    // A browser may remember a failed import, and a node that returns upgraded would reload the tab.
+    if (connection.state !== "live") return
+    await load().catch(() => {})
+  }
+}
 
 watch(connection, document.body, () => {
   if (connection.state !== "live") return

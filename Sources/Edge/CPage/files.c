@@ -1021,177 +1021,180 @@ static const unsigned char file_338[] = {
 #embed "../../../Web/source/ui/widgets/option-list.js"
 };
 static const unsigned char file_339[] = {
-#embed "../../../Web/source/ui/widgets/popover.js"
+#embed "../../../Web/source/ui/widgets/outage.js"
 };
 static const unsigned char file_340[] = {
-#embed "../../../Web/source/ui/widgets/swipe-down.js"
+#embed "../../../Web/source/ui/widgets/popover.js"
 };
 static const unsigned char file_341[] = {
-#embed "../../../Web/source/ui/widgets/times.js"
+#embed "../../../Web/source/ui/widgets/swipe-down.js"
 };
 static const unsigned char file_342[] = {
-#embed "../../../Web/source/ui/widgets/type-ahead.js"
+#embed "../../../Web/source/ui/widgets/times.js"
 };
 static const unsigned char file_343[] = {
-#embed "../../../Web/source/ui/writing/broadcast.js"
+#embed "../../../Web/source/ui/widgets/type-ahead.js"
 };
 static const unsigned char file_344[] = {
-#embed "../../../Web/source/ui/writing/built-in-commands.js"
+#embed "../../../Web/source/ui/writing/broadcast.js"
 };
 static const unsigned char file_345[] = {
-#embed "../../../Web/source/ui/writing/clipboard-markdown.js"
+#embed "../../../Web/source/ui/writing/built-in-commands.js"
 };
 static const unsigned char file_346[] = {
-#embed "../../../Web/source/ui/writing/closed-composer.js"
+#embed "../../../Web/source/ui/writing/clipboard-markdown.js"
 };
 static const unsigned char file_347[] = {
-#embed "../../../Web/source/ui/writing/completion.js"
+#embed "../../../Web/source/ui/writing/closed-composer.js"
 };
 static const unsigned char file_348[] = {
-#embed "../../../Web/source/ui/writing/composer.js"
+#embed "../../../Web/source/ui/writing/completion.js"
 };
 static const unsigned char file_349[] = {
-#embed "../../../Web/source/ui/writing/composing.js"
+#embed "../../../Web/source/ui/writing/composer.js"
 };
 static const unsigned char file_350[] = {
-#embed "../../../Web/source/ui/writing/editor.js"
+#embed "../../../Web/source/ui/writing/composing.js"
 };
 static const unsigned char file_351[] = {
-#embed "../../../Web/source/ui/writing/emphasis-hint.js"
+#embed "../../../Web/source/ui/writing/editor.js"
 };
 static const unsigned char file_352[] = {
-#embed "../../../Web/source/ui/writing/formats.js"
+#embed "../../../Web/source/ui/writing/emphasis-hint.js"
 };
 static const unsigned char file_353[] = {
-#embed "../../../Web/source/ui/writing/full-names.js"
+#embed "../../../Web/source/ui/writing/formats.js"
 };
 static const unsigned char file_354[] = {
-#embed "../../../Web/source/ui/writing/lists.js"
+#embed "../../../Web/source/ui/writing/full-names.js"
 };
 static const unsigned char file_355[] = {
-#embed "../../../Web/source/ui/writing/outsiders.js"
+#embed "../../../Web/source/ui/writing/lists.js"
 };
 static const unsigned char file_356[] = {
-#embed "../../../Web/source/ui/writing/pasting.js"
+#embed "../../../Web/source/ui/writing/outsiders.js"
 };
 static const unsigned char file_357[] = {
-#embed "../../../Web/source/ui/writing/preview.js"
+#embed "../../../Web/source/ui/writing/pasting.js"
 };
 static const unsigned char file_358[] = {
-#embed "../../../Web/source/ui/writing/suggestions.js"
+#embed "../../../Web/source/ui/writing/preview.js"
 };
 static const unsigned char file_359[] = {
-#embed "../../../Web/source/ui/writing/text.js"
+#embed "../../../Web/source/ui/writing/suggestions.js"
 };
 static const unsigned char file_360[] = {
-#embed "../../../Web/source/ui/writing/toolbar.js"
+#embed "../../../Web/source/ui/writing/text.js"
 };
 static const unsigned char file_361[] = {
-#embed "../../../Web/source/ui/writing/writing.js"
+#embed "../../../Web/source/ui/writing/toolbar.js"
 };
 static const unsigned char file_362[] = {
-#embed "../../../Web/source/warm-up.js"
+#embed "../../../Web/source/ui/writing/writing.js"
 };
 static const unsigned char file_363[] = {
-#embed "../../../Web/style/admin-pages.css"
+#embed "../../../Web/source/warm-up.js"
 };
 static const unsigned char file_364[] = {
-#embed "../../../Web/style/admin.css"
+#embed "../../../Web/style/admin-pages.css"
 };
 static const unsigned char file_365[] = {
-#embed "../../../Web/style/app-settings.css"
+#embed "../../../Web/style/admin.css"
 };
 static const unsigned char file_366[] = {
-#embed "../../../Web/style/backup.css"
+#embed "../../../Web/style/app-settings.css"
 };
 static const unsigned char file_367[] = {
-#embed "../../../Web/style/base.css"
+#embed "../../../Web/style/backup.css"
 };
 static const unsigned char file_368[] = {
-#embed "../../../Web/style/blocks.css"
+#embed "../../../Web/style/base.css"
 };
 static const unsigned char file_369[] = {
-#embed "../../../Web/style/cards.css"
+#embed "../../../Web/style/blocks.css"
 };
 static const unsigned char file_370[] = {
-#embed "../../../Web/style/channel.css"
+#embed "../../../Web/style/cards.css"
 };
 static const unsigned char file_371[] = {
-#embed "../../../Web/style/cluster.css"
+#embed "../../../Web/style/channel.css"
 };
 static const unsigned char file_372[] = {
-#embed "../../../Web/style/code.css"
+#embed "../../../Web/style/cluster.css"
 };
 static const unsigned char file_373[] = {
-#embed "../../../Web/style/emoji.css"
+#embed "../../../Web/style/code.css"
 };
 static const unsigned char file_374[] = {
-#embed "../../../Web/style/factors.css"
+#embed "../../../Web/style/emoji.css"
 };
 static const unsigned char file_375[] = {
-#embed "../../../Web/style/files.css"
+#embed "../../../Web/style/factors.css"
 };
 static const unsigned char file_376[] = {
-#embed "../../../Web/style/forms.css"
+#embed "../../../Web/style/files.css"
 };
 static const unsigned char file_377[] = {
-#embed "../../../Web/style/frame.css"
+#embed "../../../Web/style/forms.css"
 };
 static const unsigned char file_378[] = {
-#embed "../../../Web/style/hooks.css"
+#embed "../../../Web/style/frame.css"
 };
 static const unsigned char file_379[] = {
-#embed "../../../Web/style/links.css"
+#embed "../../../Web/style/hooks.css"
 };
 static const unsigned char file_380[] = {
-#embed "../../../Web/style/list-detail.css"
+#embed "../../../Web/style/links.css"
 };
 static const unsigned char file_381[] = {
-#embed "../../../Web/style/mail.css"
+#embed "../../../Web/style/list-detail.css"
 };
 static const unsigned char file_382[] = {
-#embed "../../../Web/style/messages.css"
+#embed "../../../Web/style/mail.css"
 };
 static const unsigned char file_383[] = {
-#embed "../../../Web/style/notifications.css"
+#embed "../../../Web/style/messages.css"
 };
 static const unsigned char file_384[] = {
-#embed "../../../Web/style/overlays.css"
+#embed "../../../Web/style/notifications.css"
 };
 static const unsigned char file_385[] = {
-#embed "../../../Web/style/pages.css"
+#embed "../../../Web/style/overlays.css"
 };
 static const unsigned char file_386[] = {
-#embed "../../../Web/style/people.css"
+#embed "../../../Web/style/pages.css"
 };
 static const unsigned char file_387[] = {
-#embed "../../../Web/style/search.css"
+#embed "../../../Web/style/people.css"
 };
 static const unsigned char file_388[] = {
-#embed "../../../Web/style/settings.css"
+#embed "../../../Web/style/search.css"
 };
 static const unsigned char file_389[] = {
-#embed "../../../Web/style/setup.css"
+#embed "../../../Web/style/settings.css"
 };
 static const unsigned char file_390[] = {
-#embed "../../../Web/style/sidebar.css"
+#embed "../../../Web/style/setup.css"
 };
 static const unsigned char file_391[] = {
-#embed "../../../Web/style/sign-on.css"
+#embed "../../../Web/style/sidebar.css"
 };
 static const unsigned char file_392[] = {
-#embed "../../../Web/style/text.css"
+#embed "../../../Web/style/sign-on.css"
 };
 static const unsigned char file_393[] = {
-#embed "../../../Web/style/tokens.css"
+#embed "../../../Web/style/text.css"
 };
 static const unsigned char file_394[] = {
-#embed "../../../Web/style/viewer.css"
+#embed "../../../Web/style/tokens.css"
 };
 static const unsigned char file_395[] = {
-#embed "../../../Web/style/writing.css"
+#embed "../../../Web/style/viewer.css"
 };
 static const unsigned char file_396[] = {
+#embed "../../../Web/style/writing.css"
+};
+static const unsigned char file_397[] = {
 #embed "../../../Web/worker.js"
 };
 static const unsigned char manual_backup[] = {
@@ -1597,64 +1600,65 @@ const struct page_file page_files[] = {
     {"source/ui/widgets/on-demand.js", file_336, sizeof file_336},
     {"source/ui/widgets/once.js", file_337, sizeof file_337},
     {"source/ui/widgets/option-list.js", file_338, sizeof file_338},
-    {"source/ui/widgets/popover.js", file_339, sizeof file_339},
-    {"source/ui/widgets/swipe-down.js", file_340, sizeof file_340},
-    {"source/ui/widgets/times.js", file_341, sizeof file_341},
-    {"source/ui/widgets/type-ahead.js", file_342, sizeof file_342},
-    {"source/ui/writing/broadcast.js", file_343, sizeof file_343},
-    {"source/ui/writing/built-in-commands.js", file_344, sizeof file_344},
-    {"source/ui/writing/clipboard-markdown.js", file_345, sizeof file_345},
-    {"source/ui/writing/closed-composer.js", file_346, sizeof file_346},
-    {"source/ui/writing/completion.js", file_347, sizeof file_347},
-    {"source/ui/writing/composer.js", file_348, sizeof file_348},
-    {"source/ui/writing/composing.js", file_349, sizeof file_349},
-    {"source/ui/writing/editor.js", file_350, sizeof file_350},
-    {"source/ui/writing/emphasis-hint.js", file_351, sizeof file_351},
-    {"source/ui/writing/formats.js", file_352, sizeof file_352},
-    {"source/ui/writing/full-names.js", file_353, sizeof file_353},
-    {"source/ui/writing/lists.js", file_354, sizeof file_354},
-    {"source/ui/writing/outsiders.js", file_355, sizeof file_355},
-    {"source/ui/writing/pasting.js", file_356, sizeof file_356},
-    {"source/ui/writing/preview.js", file_357, sizeof file_357},
-    {"source/ui/writing/suggestions.js", file_358, sizeof file_358},
-    {"source/ui/writing/text.js", file_359, sizeof file_359},
-    {"source/ui/writing/toolbar.js", file_360, sizeof file_360},
-    {"source/ui/writing/writing.js", file_361, sizeof file_361},
-    {"source/warm-up.js", file_362, sizeof file_362},
-    {"style/admin-pages.css", file_363, sizeof file_363},
-    {"style/admin.css", file_364, sizeof file_364},
-    {"style/app-settings.css", file_365, sizeof file_365},
-    {"style/backup.css", file_366, sizeof file_366},
-    {"style/base.css", file_367, sizeof file_367},
-    {"style/blocks.css", file_368, sizeof file_368},
-    {"style/cards.css", file_369, sizeof file_369},
-    {"style/channel.css", file_370, sizeof file_370},
-    {"style/cluster.css", file_371, sizeof file_371},
-    {"style/code.css", file_372, sizeof file_372},
-    {"style/emoji.css", file_373, sizeof file_373},
-    {"style/factors.css", file_374, sizeof file_374},
-    {"style/files.css", file_375, sizeof file_375},
-    {"style/forms.css", file_376, sizeof file_376},
-    {"style/frame.css", file_377, sizeof file_377},
-    {"style/hooks.css", file_378, sizeof file_378},
-    {"style/links.css", file_379, sizeof file_379},
-    {"style/list-detail.css", file_380, sizeof file_380},
-    {"style/mail.css", file_381, sizeof file_381},
-    {"style/messages.css", file_382, sizeof file_382},
-    {"style/notifications.css", file_383, sizeof file_383},
-    {"style/overlays.css", file_384, sizeof file_384},
-    {"style/pages.css", file_385, sizeof file_385},
-    {"style/people.css", file_386, sizeof file_386},
-    {"style/search.css", file_387, sizeof file_387},
-    {"style/settings.css", file_388, sizeof file_388},
-    {"style/setup.css", file_389, sizeof file_389},
-    {"style/sidebar.css", file_390, sizeof file_390},
-    {"style/sign-on.css", file_391, sizeof file_391},
-    {"style/text.css", file_392, sizeof file_392},
-    {"style/tokens.css", file_393, sizeof file_393},
-    {"style/viewer.css", file_394, sizeof file_394},
-    {"style/writing.css", file_395, sizeof file_395},
-    {"worker.js", file_396, sizeof file_396},
+    {"source/ui/widgets/outage.js", file_339, sizeof file_339},
+    {"source/ui/widgets/popover.js", file_340, sizeof file_340},
+    {"source/ui/widgets/swipe-down.js", file_341, sizeof file_341},
+    {"source/ui/widgets/times.js", file_342, sizeof file_342},
+    {"source/ui/widgets/type-ahead.js", file_343, sizeof file_343},
+    {"source/ui/writing/broadcast.js", file_344, sizeof file_344},
+    {"source/ui/writing/built-in-commands.js", file_345, sizeof file_345},
+    {"source/ui/writing/clipboard-markdown.js", file_346, sizeof file_346},
+    {"source/ui/writing/closed-composer.js", file_347, sizeof file_347},
+    {"source/ui/writing/completion.js", file_348, sizeof file_348},
+    {"source/ui/writing/composer.js", file_349, sizeof file_349},
+    {"source/ui/writing/composing.js", file_350, sizeof file_350},
+    {"source/ui/writing/editor.js", file_351, sizeof file_351},
+    {"source/ui/writing/emphasis-hint.js", file_352, sizeof file_352},
+    {"source/ui/writing/formats.js", file_353, sizeof file_353},
+    {"source/ui/writing/full-names.js", file_354, sizeof file_354},
+    {"source/ui/writing/lists.js", file_355, sizeof file_355},
+    {"source/ui/writing/outsiders.js", file_356, sizeof file_356},
+    {"source/ui/writing/pasting.js", file_357, sizeof file_357},
+    {"source/ui/writing/preview.js", file_358, sizeof file_358},
+    {"source/ui/writing/suggestions.js", file_359, sizeof file_359},
+    {"source/ui/writing/text.js", file_360, sizeof file_360},
+    {"source/ui/writing/toolbar.js", file_361, sizeof file_361},
+    {"source/ui/writing/writing.js", file_362, sizeof file_362},
+    {"source/warm-up.js", file_363, sizeof file_363},
+    {"style/admin-pages.css", file_364, sizeof file_364},
+    {"style/admin.css", file_365, sizeof file_365},
+    {"style/app-settings.css", file_366, sizeof file_366},
+    {"style/backup.css", file_367, sizeof file_367},
+    {"style/base.css", file_368, sizeof file_368},
+    {"style/blocks.css", file_369, sizeof file_369},
+    {"style/cards.css", file_370, sizeof file_370},
+    {"style/channel.css", file_371, sizeof file_371},
+    {"style/cluster.css", file_372, sizeof file_372},
+    {"style/code.css", file_373, sizeof file_373},
+    {"style/emoji.css", file_374, sizeof file_374},
+    {"style/factors.css", file_375, sizeof file_375},
+    {"style/files.css", file_376, sizeof file_376},
+    {"style/forms.css", file_377, sizeof file_377},
+    {"style/frame.css", file_378, sizeof file_378},
+    {"style/hooks.css", file_379, sizeof file_379},
+    {"style/links.css", file_380, sizeof file_380},
+    {"style/list-detail.css", file_381, sizeof file_381},
+    {"style/mail.css", file_382, sizeof file_382},
+    {"style/messages.css", file_383, sizeof file_383},
+    {"style/notifications.css", file_384, sizeof file_384},
+    {"style/overlays.css", file_385, sizeof file_385},
+    {"style/pages.css", file_386, sizeof file_386},
+    {"style/people.css", file_387, sizeof file_387},
+    {"style/search.css", file_388, sizeof file_388},
+    {"style/settings.css", file_389, sizeof file_389},
+    {"style/setup.css", file_390, sizeof file_390},
+    {"style/sidebar.css", file_391, sizeof file_391},
+    {"style/sign-on.css", file_392, sizeof file_392},
+    {"style/text.css", file_393, sizeof file_393},
+    {"style/tokens.css", file_394, sizeof file_394},
+    {"style/viewer.css", file_395, sizeof file_395},
+    {"style/writing.css", file_396, sizeof file_396},
+    {"worker.js", file_397, sizeof file_397},
     {"manual/backup.md", manual_backup, sizeof manual_backup},
     {"manual/import.md", manual_import, sizeof manual_import},
     {"manual/mail.md", manual_mail, sizeof manual_mail},

@@ -108,6 +108,11 @@ class Browser:
     def go(self, fragment):
         self.execute_script("location.hash = arguments[0]", fragment)
 
+    def wait_for_outage_modules(self):
+        """A client without a service worker imports them when it is idle. The message menu is the last."""
+        loaded = "return performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/message-menu.js'))"
+        self.until(lambda: self.execute_script(loaded), "the browser has been idle")
+
     def sign_up(self, username, display_name=""):
         self.fill("username", username)
         self.fill("display_name", display_name)

@@ -3,12 +3,12 @@
 
 import { onDemand } from "../widgets/on-demand.js"
 
-export const newChannel = onDemand(() => import("../channels/directory.js"), "newChannel")
+export const newChannel = onDemand(() => import("../channels/directory.js"), "newChannel", { hasField: true })
 export const openChannelMenu = onDemand(() => import("../channels/channel-actions.js"), "openChannelMenu")
 export const openChannelPanel = onDemand(() => import("../channels/channel-panel.js"), "openChannelPanel")
 export const openKeyMap = onDemand(() => import("./key-map.js"), "openKeyMap")
 export const openMembers = onDemand(() => import("../channels/channel-panel.js"), "openMembers")
-export const openNewMessage = onDemand(() => import("../channels/new-message.js"), "openNewMessage")
+export const openNewMessage = onDemand(() => import("../channels/new-message.js"), "openNewMessage", { hasField: true })
 export const openProfile = onDemand(() => import("../people/profile.js"), "openProfile")
 export const newReminder = onDemand(() => import("../scheduling/scheduling.js"), "newReminder")
 export const openEditHistory = onDemand(() => import("../messages/edit-history.js"), "openEditHistory")
@@ -19,6 +19,6 @@ export const openRowMenu = onDemand(() => import("../sidebar/row-menu.js"), "ope
 export const openUserMenu = onDemand(() => import("../people/user-menu.js"), "openUserMenu")
 export const openWorkspaceMenu = onDemand(() => import("../sidebar/workspace-menu.js"), "openWorkspaceMenu")
 export const openSectionMenu = onDemand(() => import("../sidebar/section-menus.js"), "openSectionMenu")
-export const openSwitcher = onDemand(() => import("./switcher.js"), "openSwitcher")
-export const pickEmoji = onDemand(() => import("../emoji/emoji-picker.js"), "pickEmoji")
+export const openSwitcher = onDemand(() => import("./switcher.js"), "openSwitcher", { hasField: true })
+export const pickEmoji = onDemand(() => import("../emoji/emoji-picker.js"), "pickEmoji", { hasField: true })
 export const scheduleMessage = onDemand(() => import("../scheduling/scheduling.js"), "scheduleMessage")
