@@ -107,7 +107,7 @@ def test_a_guest_is_offered_only_commands_that_work():
         node = cluster.start().nodes[0]
         admin, guest = register(node), register(node)
         room = joined(admin, guest)
-        assert admin.patch(f"/v1/admin/users/{guest.id}", {"role": "guest"}).status_code == 200
+        assert admin.put(f"/v1/admin/users/{guest.id}/role", {"role": "guest"}).is_success
         with Browser(f"{node.http}/#/c/{room}") as page:
             page.sign_in(guest.name)
             page.find(".channel .composer textarea").send_keys("/")
