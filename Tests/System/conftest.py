@@ -1,6 +1,7 @@
 """Clusters for the checks. One three-node cluster serves all checks that break nothing (one for each worker, where several
 run side by side); the others start their own. Marks of checks: pytest.ini."""
 import json
+import signal
 import subprocess
 import time
 
@@ -17,6 +18,12 @@ from roostkit.outgoing_hooks import Receiver
 from roostkit.rest import Person, login, register, unique
 
 pytest_plugins = ["roostkit.skips"]
+
+
+def pytest_configure():
+    # A shell's background job ignores SIGINT, and so would the programs that tests interrupt. They inherit no handler.
+    if signal.getsignal(signal.SIGINT) == signal.SIG_IGN:
+        signal.signal(signal.SIGINT, lambda *_: None)
 
 
 @pytest.hookimpl(tryfirst=True)

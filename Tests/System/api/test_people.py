@@ -23,7 +23,7 @@ def test_a_profile_changed_on_one_node_is_so_on_the_others(cluster, ada, ben):
     assert answer.status_code == 200, answer.text
     for node in cluster.nodes:
         mine = ada.on(node).get("/v1/users/me").json()
-        assert mine == answer.json()
+        assert mine == answer.json() | {"has_namesake": False}
         theirs = ben.on(node).get(f"/v1/users/{ada.id}").json()
         assert theirs["display_name"] == "Ada L." and theirs["status_text"] == "out"
         assert theirs["status_until"] == until and "email" not in theirs
@@ -73,7 +73,8 @@ def test_who_watches_a_person_hears_of_a_new_name_on_every_node(cluster, ada, be
     for socket in sockets:
         with socket:
             told = frame(socket, "user.updated")["user"]
-            assert told == ada.get(f"/v1/users/{ben.id}").json() and told["display_name"] == "Benjamin"
+            assert told | {"has_namesake": False} == ada.get(f"/v1/users/{ben.id}").json()
+            assert told["display_name"] == "Benjamin"
 
 
 def test_a_direct_channel_says_who_is_in_it_and_when_somebody_wrote(cluster, ada, ben):
@@ -104,11 +105,13 @@ def test_settings_put_on_one_node_are_so_on_the_others(cluster, ada, room):
     assert ada.get("/v1/users/me/settings").json() == {
         "notifications": {"level": "mentions", "channels": {}, "quiet_hours": None, "keywords": [], "push": True,
                           "mail": True},
+        "preferences": {"clock": "auto", "enter": "send", "density": "comfortable", "seen": False},
         "theme": "", "language": ""}
     wanted = {"notifications": {"level": "all", "channels": {room: {"level": None, "muted": True}},
                                 "quiet_hours": {"from": "22:00", "to": "07:30", "utc_offset_minutes": 60,
                                                 "days": [1, 2, 7]},
                                 "keywords": ["night shift"], "push": True, "mail": False},
+              "preferences": {"clock": "auto", "enter": "send", "density": "compact", "seen": True},
               "theme": "dark", "language": "de"}
     answer = ada.put("/v1/users/me/settings", wanted)
     assert answer.status_code == 200 and answer.json() == wanted, answer.text

@@ -139,7 +139,7 @@ def test_the_page_lists_threads_and_marks_them_as_read(ada, ben, rooms):
     badge = "[href='#/threads'] .badge"
     with Browser(ada.node.http + "/#/threads") as page:
         page.sign_in(ada.name)
-        page.sees("No threads yet", ".threads")
+        page.sees("No threads yet", ".list-note")
         reply(ben, root, "I have it")
         page.sees("1", badge)
         page.go("#/inbox")

@@ -19,7 +19,7 @@ from roostkit.nodes import ROOT, Cluster
 from roostkit.push import Phone, PushService
 from roostkit.rest import PASSWORD, Person, login, register, unique
 from roostkit.rights import ok
-from roostkit.views import MENU, Tour
+from roostkit.views import TITLE, Tour
 from websockets.sync.client import connect
 
 OLD = os.environ.get("ROOST_OLD_BIN")
@@ -213,23 +213,26 @@ def use_web_client(workspace, node):
         page.enter("ada")
         page.go(f"#/c/{workspace.room}")
         page.write("from the browser")
-        page.find(MENU).click()
-        page.click("Channel settings")
-        page.find("dialog [name=retention_days]")
+        page.press(TITLE)
+        page.click("Edit topic")
         page.fill("topic", "roots\n")
+        page.sees("roots", "dialog .full-topic")
+        page.press("[data-part=settings]")
+        page.find("dialog [name=retention_days]")
+        page.click("Close")
         page.sees("roots", ".channel .head")
         page.go(f"#/c/{workspace.room}/t/{workspace.root['seq']}")
         page.sees("and swedes", ".thread")
         page.write("into the thread", ".thread")
         views = {"directory": "carl", "threads": "turnips", "search?q=turnips": "old release", "admin/people": "carl"}
-        others = ["saved", "groups", "inbox", "admin/mail", "admin/invites", "admin/audit", "admin/cluster", "settings"]
+        others = ["saved", "groups", "inbox", "unreads", "admin/overview", "admin/channels", "admin/mail", "admin/invites"]
+        others += ["admin/audit", "admin/cluster", "settings/profile", "settings/appearance", "settings/notifications"]
         for view in [*views, *others]:
             page.go(f"#/{view}")
             page.settle()
             page.sees(views.get(view, ""), "main")
             assert page.execute_script("return window.refusals") == [], view
         page.press("[name=isQuiet]")
-        page.fill("keywords", "\n")
         until(lambda: ok(workspace.ada.get("/v1/users/me/settings"))["notifications"]["quiet_hours"])
         page.go("#/admin/settings")
         page.find("[name=allowed_origins]")

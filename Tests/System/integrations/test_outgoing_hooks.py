@@ -288,11 +288,13 @@ def test_ctl_lists_webhooks_and_follows_their_deliveries(hooked, receiver, owner
         owner.say(channel["id"], "after")
         wait_for(lambda: all(len(file.read_text().splitlines()) >= 3 for file in files))
         time.sleep(2.5)     # two more looks, which must print nothing again
-    finally:
         for tail in tails:
             tail.send_signal(signal.SIGINT)
-        ended = [tail.wait(10) for tail in tails]
-    assert ended == [-signal.SIGINT] * 2
+        assert [tail.wait(10) for tail in tails] == [-signal.SIGINT] * 2
+    finally:
+        for tail in tails:
+            tail.kill()
+            tail.wait()
     end = ["message.created", f"#{channel['name']}"]
     assert [line.split()[1:] for line in files[0].read_text().splitlines()] == [
         ["waiting", "503", *end], ["delivered", "200", *end], ["delivered", "200", *end]]

@@ -45,6 +45,9 @@ ROUTES = {
     "PATCH /v1/channels/{id}": ("{room}", {"mention_right": "owners"}, 204),
     "PUT /v1/channels/{id}/read": ("{room}", {"seq": 1}, 204),
     "PUT /v1/channels/{id}/unread": ("{room}", {"seq": 1}, 204),
+    "PUT /v1/channels/{id}/seen": ("{direct}", {}, 204),
+    "PUT /v1/channels/{id}/bookmarks/{bookmark_id}": ("{room} plan", {"title": "a", "url": "https://example.org"}, 200),
+    "DELETE /v1/channels/{id}/bookmarks/{bookmark_id}": ("{room} plan", None, 204),
     "PUT /v1/channels/{id}/members/{user_id}": ("{room} {ben}", {}, 204),
     "POST /v1/channels/{id}/archive": ("{room}", {}, 204),
     "POST /v1/channels/{id}/unarchive": ("{room}", {}, 204),
@@ -162,6 +165,7 @@ def scene(team, bot):
     direct = ok(ben.post("/v1/dms", {"user_ids": [bot.id]}))["id"]
     for person, channel in ((ada, room), (ada, public), (ben, direct)):
         ok(person.patch(f"/v1/channels/{channel}", {"topic": SECRET}))
+    ok(ben.put(f"/v1/channels/{room}/bookmarks/plan", {"title": SECRET, "url": f"https://example.org/{SECRET}"}))
     (message, file), own = post_file(ben, room), bot.say(room, SECRET)
     for each in (message, own):
         ok(ben.put(f"/v1/messages/{each['id']}/reactions/👍"))
@@ -169,7 +173,7 @@ def scene(team, bot):
     scheduled = ok(bot.post("/v1/scheduled", {"channel_id": room, "text": SECRET, "send_at": LATER}))
     return {
         "room": room, "public": public, "message": message["id"], "own": own["id"], "file": file["id"], "ben": ben.id,
-        "bot": bot.id, "scheduled": scheduled["id"], "name": unique("n"),
+        "bot": bot.id, "direct": direct, "scheduled": scheduled["id"], "name": unique("n"),
         "tomorrow": str(int(datetime.now(UTC).timestamp()) + 86_400),
     }
 

@@ -87,6 +87,11 @@ def is_signed_in(person):
     return person.get("/v1/users/me").status_code != 401
 
 
+def wait_for_sign_out(person):
+    """Nodes check tokens against the directory, which learns of a session's end just after the response."""
+    until(lambda: not is_signed_in(person), 10, "the end of the session")
+
+
 def log(boss):
     return (boss.node.folder / "log").read_text()
 
@@ -319,7 +324,7 @@ def test_ldap_cannot_be_unlinked_and_its_refusal_ends_the_sessions(tmp_path):
             assert refusal(guest.delete("/auth/identities/corp")) == (409, "conflict")
             slapd.modify(dn, "replace", "sn", "former")
             assert refusal(attempt(boss.node, username="gwen", password=PASSWORD)) == (403, "sign_on_refused")
-            assert not is_signed_in(guest)
+            wait_for_sign_out(guest)
 
 
 def test_a_refusal_ends_the_sessions_of_that_provider(boss):
@@ -331,11 +336,13 @@ def test_a_refusal_ends_the_sessions_of_that_provider(boss):
         boss.node, "company", lambda url: boss.saml.respond(url, sub, attributes={"site": "here"})
     )
     assert refusal(come_back(boss, "strict", sub=sub, hd="gone.example")) == (403, "sign_on_refused")
-    assert [is_signed_in(each) for each in (through_oidc, through_saml, local)] == [False, True, True]
+    wait_for_sign_out(through_oidc)
+    assert is_signed_in(through_saml) and is_signed_in(local)
     url = Visitor().get(boss.node, "/auth/saml/company/start").headers["location"]
     form = boss.saml.respond(url, sub, attributes={"site": "gone"})
     assert cleartext.post(boss.node.http + "/auth/saml/company/acs", data=form, timeout=40).status_code == 403
-    assert [is_signed_in(each) for each in (through_saml, local)] == [False, True]
+    wait_for_sign_out(through_saml)
+    assert is_signed_in(local)
 
 
 def test_an_address_in_capitals_stays_verified(boss):
