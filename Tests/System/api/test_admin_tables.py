@@ -95,12 +95,12 @@ def test_a_report_notifies_moderators_without_naming_anything(team):
     [entry] = notified(team.carl)
     assert (entry["message_id"], entry["actor_id"]) == (None, None)
     assert notified(team.ada) == notified(team.ben) == []
+    assert table(team.carl, "/v1/admin/flags/count") == {"open": 1}
+    assert table(team.carl, "/v1/admin/flags")["items"][0]["parsed"]["entities"]
     for flag in table(team.carl, "/v1/admin/flags")["items"]:
         assert len(table(team.carl, "/v1/notifications", type="report", unread="true")["items"]) == 1
         ok(team.ada.post(f"/v1/admin/flags/{flag['id']}/resolve", {"action": "dismissed"}))
     assert table(team.carl, "/v1/notifications", type="report", unread="true")["items"] == []
-    assert table(team.carl, "/v1/admin/flags/count") == {"open": 1}
-    assert table(team.carl, "/v1/admin/flags")["items"][0]["parsed"]["entities"]
 
 
 def test_the_icon_is_public_until_it_is_removed(team):

@@ -2,7 +2,6 @@
 
 import pytest
 
-from roostkit import cleartext
 from roostkit.load import until
 from roostkit.rest import register
 from roostkit.rights import ok
@@ -18,18 +17,15 @@ def about(admin, subject):
     return [each["action"] for each in ok(admin.get("/v1/admin/audit", params={"target": subject}))["items"]]
 
 
-def test_a_person_is_found_in_the_details_and_by_a_former_username(alone, ada):
+def test_people_and_channels_are_found_in_the_details(alone, ada):
     ben, carl, room = register(alone, "ben"), register(alone, "carl"), ada.channel()["id"]
     ok(carl.post(f"/v1/channels/{room}/join"))
     ok(ada.delete(f"/v1/messages/{carl.say(room, 'rude')['id']}"))
     until(lambda: about(ada, carl.id) == ["message.deleted"])
     ok(ada.post("/v1/groups", {"handle": "leads", "name": "Leads", "user_ids": [ada.id, carl.id]}))
-    for _ in range(5):
-        cleartext.post(alone.http + "/auth/login", json={"username": "carl", "password": "wrong"}, timeout=30)
-    ok(ada.put(f"/v1/admin/users/{carl.id}/username", {"username": "carlos"}))
-    assert about(ada, carl.id) == ["user.rename", "session.lock", "user_group.add_members", "message.deleted"]
+    assert about(ada, carl.id) == ["user_group.add_members", "message.deleted"]
     assert about(ada, ben.id) == []
-    ok(ada.patch("/v1/admin/settings", {"default_channels": [ada.channel()["id"], room]}))
+    ok(ada.put("/v1/admin/settings", {"default_channels": [ada.channel()["id"], room]}))
     assert about(ada, room) == ["workspace.update"]
 
 

@@ -135,7 +135,7 @@ def test_a_filter_may_be_typed_in_full_width(team):
 
 def test_an_unknown_author_may_be_a_webhook(team):
     [error] = check_problem(search(team.ada, "from:Alertmanager"), 422, "invalid")["errors"]
-    assert "webhook's messages, use 'in:'" in error["message"]
+    assert "webhook's messages, use 'in:'" in error["detail"]
 
 
 def test_prefixes_are_a_fallback_on_every_page(team):

@@ -49,6 +49,9 @@ def test_guessing_a_password_ends_at_the_sixth_try(limited):
     notes = admin.get("/v1/admin/audit", params={"action": "session.lock", "target": eve.name}).json()["items"]
     assert [(n["actor_id"], n["target"], n["details"]) for n in notes] == [
         (None, eve.name, {"address": "127.0.0.1"})]
+    # The entry has only the name, and is still found by the person after a rename.
+    admin.put(f"/v1/admin/users/{eve.id}/username", {"username": unique("eva")}).raise_for_status()
+    assert admin.get("/v1/admin/audit", params={"action": "session.lock", "target": eve.id}).json()["items"] == notes
 
 
 def test_wrong_current_passwords_count_as_wrong_sign_ins(limited):
