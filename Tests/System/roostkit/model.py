@@ -317,7 +317,10 @@ def fresh_channel(person, id, entry=None):
 
 def fresh(person):
     mine = {c["id"]: c for c in _all(person, "/v1/users/me/channels")}
-    return {"profile": person.get("/v1/users/me").json(), "inbox": fresh_inbox(person),
+    profile = person.get("/v1/users/me").json()
+    # It depends on other accounts, so no event of this one tells it.
+    profile.pop("has_namesake", None)
+    return {"profile": profile, "inbox": fresh_inbox(person),
             "channels": {id: fresh_channel(person, id, entry) for id, entry in mine.items()}}
 
 
