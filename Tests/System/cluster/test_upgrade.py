@@ -225,8 +225,9 @@ def use_web_client(workspace, node):
         page.sees("and swedes", ".thread")
         page.write("into the thread", ".thread")
         views = {"directory": "carl", "threads": "turnips", "search?q=turnips": "old release", "admin/people": "carl"}
-        others = ["saved", "groups", "inbox", "unreads", "admin/overview", "admin/channels", "admin/mail", "admin/invites"]
-        others += ["admin/audit", "admin/cluster", "settings/profile", "settings/appearance", "settings/notifications"]
+        others = ["saved", "groups", "inbox", "unreads", "admin/overview", "admin/channels", "admin/mail"]
+        others += ["admin/invites", "admin/audit", "admin/cluster"]
+        others += ["settings/profile", "settings/appearance", "settings/notifications"]
         for view in [*views, *others]:
             page.go(f"#/{view}")
             page.settle()

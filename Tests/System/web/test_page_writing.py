@@ -40,14 +40,14 @@ def sam(node, ada):
 def browser(ada, sam):
     ada.channel("home")
     with Browser(ada.node.http) as page:
-        # The offer of notifications would float over the top of a thread.
-        page.execute_script("localStorage['roost.alerts'] = 'asked'")
         page.sign_in(ada.name)
         yield page
 
 
 @pytest.fixture
 def page(browser):
+    # An earlier test's offer to add a mentioned person stays until it is answered, and covers the top of a thread.
+    browser.execute_script("document.querySelector('.offers button:last-child')?.click()")
     yield browser
     browser.execute_script("document.querySelector('dialog[open]')?.close()")
     assert [line for line in browser.complaints() if "Failed to load resource" not in line] == []
