@@ -147,7 +147,7 @@ package enum UserNotice: Hashable, Sendable {
     /// An aside, as `readUpdated`.
     case threadReadUpdated(MessageID, seq: UInt64, unread: UInt32)
     /// How far another member of a direct conversation has read. Since data version 5.
-    case seen(ChannelID, by: UserID, through: UInt64)
+    indirect case seen(ChannelID, by: UserID, through: UInt64)
     /// For a bot.
     indirect case commandInvoked(CommandInvocation)
     /// For who asked.

@@ -30,6 +30,7 @@ import Testing
             {"notifications":{"level":"all","channels":{"\(general)":{"level":"none","muted":true}},\
             "quiet_hours":{"from":"22:00","to":"08:00","utc_offset_minutes":0,"days":[1,2,3,4,5,6,7]},\
             "keywords":[],"push":true,"mail":true},\
+            "preferences":{"clock":"auto","enter":"send","density":"comfortable","seen":false},\
             "theme":"dark","language":""}
             """
         #expect(reply.status == 200 && reply.text == changed)
