@@ -201,7 +201,8 @@ def check_old_release_is_refused(workspace, node):
     node.terminate()
     node.program = OLD
     assert node.start().process.wait(60) != 0
-    assert "version" in node.tail(3), node.tail()
+    # 0.2.0 opens the shard files first, and misses its search index in one that has migrated.
+    assert any(cause in node.tail(3) for cause in ("version", "no such table: searchable")), node.tail()
     node.program = None
     node.start().wait_ready()
     workspace.check_messages(workspace.ada.on(node))
