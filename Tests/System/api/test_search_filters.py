@@ -97,6 +97,16 @@ def test_a_mention_is_found_by_the_name_that_readers_see(team):
     assert found(team, "from:me -chen{word}") == {"saved", "sent"}
 
 
+def test_a_full_name_after_an_at_sign_may_begin_with_a_username(team, person):
+    first, second = person(), person()
+    for each, surname in ((first, "Raman"), (second, "Nair")):
+        ok(each.patch("/v1/users/me", {"display_name": f"{first.name} {surname}"}))
+    own, other = (each.say(each.channel()["id"], "northwind")["id"] for each in (first, second))
+    for rest, expected in (("Raman northwind", own), ("Nair northwind", other), ("northwind", own)):
+        hits = ok(search(team.ada, f"from:@{first.name} {rest}"))["items"]
+        assert [hit["message"]["id"] for hit in hits] == [expected], rest
+
+
 def test_a_part_of_a_longer_name_names_its_bearer(team, person):
     noor = person()
     ok(noor.patch("/v1/users/me", {"display_name": f"Noor{team.word} Haddad (Design)"}))
@@ -155,6 +165,7 @@ def test_what_cannot_be_applied_is_named(team):
         f"with:@nobody-{team.word}": "invalid_reference",
         f"from:Ben Okafor{team.word}": "ambiguous",
         "form:@ben": "unknown_filter",
+        "hasmy::eyes:": "unknown_filter",
         "is:unread": "not_allowed_value",
         "after:noon": "invalid_format",
     }

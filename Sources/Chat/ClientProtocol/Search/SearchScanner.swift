@@ -63,8 +63,8 @@ struct SearchScanner {
         let name = String(String.UnicodeScalarView(letters)).lowercased()
         var value = Self.value(word[word.index(after: colon)...])
         guard SearchFilter.Name(rawValue: name) != nil else {
-            // Not `https://…`, `std::vector` or `Error:`.
-            if let first = value.first, first != "/", first != ":" { piece.name = name }
+            // Not `https://…`, `std::vector` or `Error:`, but Slack's `hasmy::eyes:`.
+            if let first = value.first, first != "/", first != ":" || name == "hasmy" { piece.name = name }
             return piece
         }
         if value.isEmpty {

@@ -34,14 +34,19 @@ struct SearchNames {
         if subject.name.lowercased() == "me" { return self.viewer.user }
         let owner = try await self.owner(ofUsername: subject.name)
         if filter.typed == nil { return owner }
-        if subject.sigil == "@", let owner { return owner }
+        let tagged: UserID? = subject.sigil == "@" ? owner : nil
         for count in (0...subject.following.count).reversed() {
             if count == 0, let owner { return owner }
             let name = subject.name(with: count)
             let (bearers, isComplete) = try await self.accounts(namedLike: name)
+            // Slack writes `@Ada Lindqvist`, whose first word is often that person's username too.
+            if let tagged, bearers.contains(where: { $0.id == tagged }) {
+                self.usedWords += subject.following.prefix(count)
+                return tagged
+            }
             let exact = bearers.filter { Self.contains(name, $0.displayName) }
             // "Ada Lindqvist" means "Ada Lindqvist (Sales)" unless it is someone's whole name.
-            let found = exact.isEmpty ? bearers : exact
+            let found = exact.isEmpty && tagged == nil ? bearers : exact
             guard let first = found.first else { continue }
             guard found.count == 1, isComplete else {
                 var filter = filter
