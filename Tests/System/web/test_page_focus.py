@@ -1,0 +1,66 @@
+"""Dialogs and offers leave the user where they were, and able to type."""
+import pytest
+from roostkit.browser import Browser
+from roostkit.nodes import Cluster
+from roostkit.rest import register
+from selenium.webdriver import ActionChains
+from selenium.webdriver.common.keys import Keys
+
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
+
+
+@pytest.fixture(scope="module")
+def node():
+    with Cluster(1) as cluster:
+        yield cluster.start().nodes[0]
+
+
+@pytest.fixture(scope="module")
+def ada(node):
+    return register(node, "ada")
+
+
+@pytest.fixture(scope="module")
+def page(node, ada):
+    with Browser(node.http) as browser:
+        browser.sign_in("ada")
+        yield browser
+
+
+@pytest.fixture
+def room(page, ada):
+    channel = ada.channel(kind="private")
+    page.sees(channel["name"], ".sidebar a")
+    page.go(f"#/c/{channel['id']}")
+    page.sees(channel["name"], ".channel h1")
+    return channel
+
+
+def test_the_composer_takes_text_at_its_caret_after_a_dialog(page, room):
+    def search():
+        ActionChains(page.driver).key_down(Keys.CONTROL).send_keys("k").key_up(Keys.CONTROL).perform()
+        page.find("dialog.switcher input:focus")
+        page.type(room["name"])
+        page.sees(room["name"], "dialog.switcher [aria-selected=true]")
+
+    def types(letter, expected):
+        page.until(lambda: not page.all("dialog"), "the dialog is gone")
+        page.type(letter)
+        page.until(lambda: letter in field.get_property("value"), "the composer takes text")
+        assert field.get_property("value") == expected
+
+    field = page.find(".composer textarea")
+    field.send_keys("()", Keys.ARROW_LEFT)
+    search()
+    # The caret is lost only if `close` comes before the next frame, so the test forces that order.
+    page.execute_script("const open = document.querySelector('dialog'); open.close(); open.dispatchEvent(new Event('close'))")
+    types("a", "(a)")
+    search()
+    page.type(Keys.ESCAPE)
+    types("b", "(ab)")
+    search()
+    page.type(Keys.ENTER)
+    types("c", "(abc)")
+    search()
+    page.type(Keys.ESCAPE, "def")
+    types("g", "(abcdefg)")
