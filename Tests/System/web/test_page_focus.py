@@ -53,7 +53,8 @@ def test_the_composer_takes_text_at_its_caret_after_a_dialog(page, room):
     field.send_keys("()", Keys.ARROW_LEFT)
     search()
     # The caret is lost only if `close` comes before the next frame, so the test forces that order.
-    page.execute_script("const open = document.querySelector('dialog'); open.close(); open.dispatchEvent(new Event('close'))")
+    page.execute_script("const open = document.querySelector('dialog'); open.close();"
+                        "open.dispatchEvent(new Event('close'))")
     types("a", "(a)")
     search()
     page.type(Keys.ESCAPE)
@@ -64,3 +65,23 @@ def test_the_composer_takes_text_at_its_caret_after_a_dialog(page, room):
     search()
     page.type(Keys.ESCAPE, "def")
     types("g", "(abcdefg)")
+
+
+def test_the_offer_to_add_somebody_goes_with_the_channel(page, node, room):
+    register(node, "ben")
+    page.write("@ben can you decide?")
+    page.sees("not notified: ben", ".offers")
+    page.go("#/threads")
+    page.until(lambda: not page.all(".offers .notice"), "the offer is gone")
+
+
+def test_a_click_on_an_offer_leaves_the_focus_where_it_was(page, node, ada, room):
+    cleo = register(node, "cleo")
+    conversation = cleo.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"]
+    page.execute_script("Object.defineProperty(Notification, 'permission', { value: 'default' })")
+    field = page.find(".composer textarea")
+    field.click()
+    cleo.say(conversation, "Are you there?")
+    page.click("No", ".sidebar-offers button")
+    assert not page.all(".sidebar-offers .notice")
+    assert page.driver.switch_to.active_element == field

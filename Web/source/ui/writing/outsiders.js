@@ -1,5 +1,6 @@
 // Tells the sender about mentioned people who are not in the channel, and offers to add them.
 
+import { watch } from "../../state/changes.js"
 import { newKey } from "../../state/http.js"
 import { outbox } from "../../state/outbox.js"
 import { me, people } from "../../state/people.js"
@@ -7,6 +8,7 @@ import { get, post, put } from "../../state/rest.js"
 import { locale, phrases } from "../../phrases.js"
 import { attempt } from "../messages/actions.js"
 import { plainName } from "../people/signed.js"
+import { route, shownPlace } from "../shell/route.js"
 import { offer, say } from "../widgets/notice.js"
 
 const pageSize = 200
@@ -32,8 +34,17 @@ export async function reportOutsiders(channel, mentioned) {
   const text = sentences.join(" · ")
   const active = ids.filter((id) => !people.get(id).deactivated_at)
   const mayAdd = !channel.isDirect && me.role !== "guest" && active.length > 0 && ids.length <= addedMax
-  if (mayAdd) offer(text, ids.every(isBot) ? texts.addOnly : texts.add, () => addAndNotify(channel, mentioned, ids))
+  const answer = ids.every(isBot) ? texts.addOnly : texts.add
+  if (mayAdd) offerIn(channel, text, answer, () => addAndNotify(channel, mentioned, ids))
   else say(text, { isLong: true })
+}
+
+/** The offer goes when the user leaves the channel. If they have left already, it shows for a moment. */
+function offerIn(channel, question, answer, act) {
+  const hasLeft = () => shownPlace().channelId !== channel.id
+  if (hasLeft()) return say(question, { action: { text: answer, act } })
+  const notice = offer(question, answer, act)
+  watch(route, notice, () => hasLeft() && notice.remove())
 }
 
 /** The groups' members who are not in the channel. Null if finding them takes too many requests. */
@@ -81,7 +92,7 @@ async function addAndNotify(channel, { message_id, thread_id }, ids) {
   const successes = []
   const bots = added.filter(isBot)
   const readers = added.filter((id) => !isBot(id))
-  if (bots.length) offer(texts.botsAdded(names(bots)), texts.sendAgain, () => attempt(sendAgain(message_id)))
+  if (bots.length) offerIn(channel, texts.botsAdded(names(bots)), texts.sendAgain, () => attempt(sendAgain(message_id)))
   if (readers.length) {
     const text = texts.message(readers.map((id) => `@${people.get(id).username}`).join(" "), `<#${message_id}>`)
     await post("/v1/messages", { client_id: newKey(), channel_id: channel.id, text, ...(thread_id && { thread_id }) })
