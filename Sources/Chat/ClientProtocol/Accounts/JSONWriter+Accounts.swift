@@ -50,6 +50,13 @@ extension JSONWriter {
         self.number("provider_session_max_age_seconds", settings.sessionLimits.providerMaxAgeSeconds)
         self.field("icon_file_id", settings.icon?.description)
         self.field("icon_url", settings.iconPath)
+        self.field("public_channel_right", settings.channelPolicy.publicChannelRight.name)
+        self.field("private_channel_right", settings.channelPolicy.privateChannelRight.name)
+        self.field("invite_right", settings.inviteRight.name)
+        self.field("integrations", settings.integrations.name)
+        self.number("retention_days_min", settings.channelPolicy.retentionDaysMin)
+        self.number("retention_days_max", settings.channelPolicy.retentionDaysMax)
+        self.number("delete_window_seconds", settings.channelPolicy.deleteWindowSeconds)
         self.endObject()
     }
 

@@ -89,13 +89,27 @@ package struct WorkspaceRequest: Sendable, Hashable {
             fields.choice("password_login") { PasswordLoginPolicy(name: $0) }.map { .passwordLogin($0) },
             fields.choice("default_role") { name in WorkspaceOption.defaultRoles.first { $0.name == name } }
                 .map { .defaultRole($0) },
-            fields.sessionAge("session_max_age_seconds") { .sessionMaxAge(seconds: $0) },
-            fields.sessionAge("provider_session_max_age_seconds") { .providerSessionMaxAge(seconds: $0) },
+            fields.option("session_max_age_seconds", in: SessionLimits.seconds) { .sessionMaxAge(seconds: $0) },
+            fields.option("provider_session_max_age_seconds", in: SessionLimits.seconds) {
+                .providerSessionMaxAge(seconds: $0)
+            },
             fields.icon("icon_file_id"),
+        ]
+        let days = 1...FormLimits.retentionDaysMax
+        let rights: [WorkspaceOption?] = [
+            fields.roleRight("public_channel_right") { .publicChannelRight($0) },
+            fields.roleRight("private_channel_right") { .privateChannelRight($0) },
+            fields.roleRight("invite_right") { .inviteRight($0) },
+            fields.choice("integrations") { IntegrationPolicy(name: $0) }.map { .integrations($0) },
+            fields.option("retention_days_min", in: days) { .retentionDaysMin($0) },
+            fields.option("retention_days_max", in: days) { .retentionDaysMax($0) },
+            fields.option("delete_window_seconds", in: 0...FormLimits.editWindowSecondsMax) {
+                .deleteWindowSeconds($0)
+            },
         ]
         if let problem = fields.problem { throw problem }
         self.patch = patch
-        self.options = options.compactMap { $0 }
+        self.options = (options + rights).compactMap { $0 }
     }
 }
 
@@ -183,12 +197,18 @@ extension FieldReader {
         return value
     }
 
-    fileprivate mutating func sessionAge(_ field: String, _ option: (UInt32?) -> WorkspaceOption) -> WorkspaceOption? {
-        let allowed = SessionLimits.seconds
+    fileprivate mutating func roleRight(_ field: String, _ option: (RoleRight) -> WorkspaceOption) -> WorkspaceOption? {
+        self.choice(field) { RoleRight(name: $0) }.map(option)
+    }
+
+    /// An option that is a number or null.
+    fileprivate mutating func option(
+        _ field: String, in allowed: ClosedRange<UInt32>, _ option: (UInt32?) -> WorkspaceOption
+    ) -> WorkspaceOption? {
         switch self.change(field, in: Int64(allowed.lowerBound)...Int64(allowed.upperBound)) {
         case .keep: return nil
         case .clear: return option(nil)
-        case .set(let seconds): return option(seconds)
+        case .set(let number): return option(number)
         }
     }
 

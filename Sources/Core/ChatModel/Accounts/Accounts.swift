@@ -133,6 +133,9 @@ package struct WorkspaceSettings: Hashable, Sendable {
     package var defaultRole = Role.member
     package var sessionLimits = SessionLimits.initial
     package var icon: FileID?
+    package var inviteRight = RoleRight.admins
+    package var integrations = IntegrationPolicy.open
+    package var channelPolicy = ChannelPolicy()
 
     package init(
         name: String, registration: Registration, allowedOrigins: [String], retentionDays: UInt32?,

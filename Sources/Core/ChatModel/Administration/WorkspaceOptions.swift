@@ -73,6 +73,13 @@ package enum WorkspaceOption: Hashable, Sendable {
     case sessionMaxAge(seconds: UInt32?)
     case providerSessionMaxAge(seconds: UInt32?)
     case icon(FileID?)
+    case publicChannelRight(RoleRight)
+    case privateChannelRight(RoleRight)
+    case inviteRight(RoleRight)
+    case integrations(IntegrationPolicy)
+    case retentionDaysMin(UInt32?)
+    case retentionDaysMax(UInt32?)
+    case deleteWindowSeconds(UInt32?)
 
     package static let defaultChannelsMax = 20
     /// Anybody may get the default role, so it is never one with power over others.
@@ -82,6 +89,8 @@ package enum WorkspaceOption: Hashable, Sendable {
     package var introducedIn: FeatureVersion {
         switch self {
         case .passwordLogin(.adminsAndGuests), .defaultRole, .sessionMaxAge, .providerSessionMaxAge, .icon: .fifth
+        case .publicChannelRight, .privateChannelRight, .inviteRight, .integrations: .fifth
+        case .retentionDaysMin, .retentionDaysMax, .deleteWindowSeconds: .fifth
         case .defaultChannels, .secondFactor, .pushText, .passwordLogin: .fourth
         }
     }
@@ -97,6 +106,13 @@ package enum WorkspaceOption: Hashable, Sendable {
         case .sessionMaxAge: "session_max_age_seconds"
         case .providerSessionMaxAge: "provider_session_max_age_seconds"
         case .icon: "icon_file_id"
+        case .publicChannelRight: "public_channel_right"
+        case .privateChannelRight: "private_channel_right"
+        case .inviteRight: "invite_right"
+        case .integrations: "integrations"
+        case .retentionDaysMin: "retention_days_min"
+        case .retentionDaysMax: "retention_days_max"
+        case .deleteWindowSeconds: "delete_window_seconds"
         }
     }
 
@@ -110,6 +126,10 @@ package enum WorkspaceOption: Hashable, Sendable {
         case .defaultRole(let role): role.name
         case .sessionMaxAge(let seconds), .providerSessionMaxAge(let seconds): seconds.map { "\($0)" } ?? "none"
         case .icon(let file): file?.description ?? "none"
+        case .publicChannelRight(let right), .privateChannelRight(let right), .inviteRight(let right): right.name
+        case .integrations(let policy): policy.name
+        case .retentionDaysMin(let number), .retentionDaysMax(let number), .deleteWindowSeconds(let number):
+            number.map { "\($0)" } ?? "none"
         }
     }
 
@@ -121,6 +141,10 @@ package enum WorkspaceOption: Hashable, Sendable {
         case .defaultRole(let role): Self.defaultRoles.contains(role)
         case .sessionMaxAge(let seconds), .providerSessionMaxAge(let seconds):
             seconds.map(SessionLimits.seconds.contains) ?? true
+        case .publicChannelRight, .privateChannelRight, .inviteRight, .integrations: true
+        case .retentionDaysMin(let days), .retentionDaysMax(let days):
+            days.map { (1...FormLimits.retentionDaysMax).contains($0) } ?? true
+        case .deleteWindowSeconds(let seconds): (seconds ?? 0) <= FormLimits.editWindowSecondsMax
         }
     }
 }
@@ -133,6 +157,13 @@ extension WorkspaceSettings {
             .passwordLogin(self.passwordLogin),
             .defaultRole(self.defaultRole), .sessionMaxAge(seconds: self.sessionLimits.maxAgeSeconds),
             .providerSessionMaxAge(seconds: self.sessionLimits.providerMaxAgeSeconds), .icon(self.icon),
+            .publicChannelRight(self.channelPolicy.publicChannelRight),
+            .privateChannelRight(self.channelPolicy.privateChannelRight),
+            .inviteRight(self.inviteRight),
+            .integrations(self.integrations),
+            .retentionDaysMin(self.channelPolicy.retentionDaysMin),
+            .retentionDaysMax(self.channelPolicy.retentionDaysMax),
+            .deleteWindowSeconds(self.channelPolicy.deleteWindowSeconds),
         ]
     }
 
@@ -153,6 +184,13 @@ extension WorkspaceSettings {
             case .sessionMaxAge(let seconds): settings.sessionLimits.maxAgeSeconds = seconds
             case .providerSessionMaxAge(let seconds): settings.sessionLimits.providerMaxAgeSeconds = seconds
             case .icon(let file): settings.icon = file
+            case .publicChannelRight(let right): settings.channelPolicy.publicChannelRight = right
+            case .privateChannelRight(let right): settings.channelPolicy.privateChannelRight = right
+            case .inviteRight(let right): settings.inviteRight = right
+            case .integrations(let policy): settings.integrations = policy
+            case .retentionDaysMin(let days): settings.channelPolicy.retentionDaysMin = days
+            case .retentionDaysMax(let days): settings.channelPolicy.retentionDaysMax = days
+            case .deleteWindowSeconds(let seconds): settings.channelPolicy.deleteWindowSeconds = seconds
             }
         }
         return settings
@@ -165,6 +203,13 @@ extension WorkspaceOption: Wire {
         case secondFactor = 2
         case pushText = 3
         case icon = 4
+        case publicChannelRight = 5
+        case privateChannelRight = 6
+        case inviteRight = 7
+        case integrations = 8
+        case retentionDaysMin = 9
+        case retentionDaysMax = 10
+        case deleteWindowSeconds = 11
         case passwordLogin = 240
         case defaultRole = 127
         case sessionMaxAge = 128
@@ -186,6 +231,27 @@ extension WorkspaceOption: Wire {
         case .icon(let file):
             writer.write(Kind.icon)
             writer.write(file)
+        case .publicChannelRight(let right):
+            writer.write(Kind.publicChannelRight)
+            writer.write(right)
+        case .privateChannelRight(let right):
+            writer.write(Kind.privateChannelRight)
+            writer.write(right)
+        case .inviteRight(let right):
+            writer.write(Kind.inviteRight)
+            writer.write(right)
+        case .integrations(let policy):
+            writer.write(Kind.integrations)
+            writer.write(policy)
+        case .retentionDaysMin(let days):
+            writer.write(Kind.retentionDaysMin)
+            writer.write(number: days)
+        case .retentionDaysMax(let days):
+            writer.write(Kind.retentionDaysMax)
+            writer.write(number: days)
+        case .deleteWindowSeconds(let seconds):
+            writer.write(Kind.deleteWindowSeconds)
+            writer.write(number: seconds)
         case .passwordLogin(let policy):
             writer.write(Kind.passwordLogin)
             writer.write(policy)
@@ -207,6 +273,13 @@ extension WorkspaceOption: Wire {
         case .secondFactor: self = .secondFactor(try reader.read())
         case .pushText: self = .pushText(try reader.read())
         case .icon: self = .icon(try reader.readOptional())
+        case .publicChannelRight: self = .publicChannelRight(try reader.read())
+        case .privateChannelRight: self = .privateChannelRight(try reader.read())
+        case .inviteRight: self = .inviteRight(try reader.read())
+        case .integrations: self = .integrations(try reader.read())
+        case .retentionDaysMin: self = .retentionDaysMin(try reader.readOptionalNumber32())
+        case .retentionDaysMax: self = .retentionDaysMax(try reader.readOptionalNumber32())
+        case .deleteWindowSeconds: self = .deleteWindowSeconds(try reader.readOptionalNumber32())
         case .passwordLogin: self = .passwordLogin(try reader.read())
         case .defaultRole: self = .defaultRole(try reader.read())
         case .sessionMaxAge: self = .sessionMaxAge(seconds: try reader.readAge())

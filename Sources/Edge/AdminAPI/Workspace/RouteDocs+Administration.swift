@@ -90,6 +90,13 @@ extension RouteDoc {
             .optional("default_role", .defaultRole),
             .optional("session_max_age_seconds", .nullable(.sessionAgeSeconds)),
             .optional("provider_session_max_age_seconds", .nullable(.sessionAgeSeconds)),
+            .optional("public_channel_right", .roleRight),
+            .optional("private_channel_right", .roleRight),
+            .optional("invite_right", .roleRight),
+            .optional("integrations", .integrationPolicy),
+            .optional("retention_days_min", .nullable(.retentionDays)),
+            .optional("retention_days_max", .nullable(.retentionDays)),
+            .optional("delete_window_seconds", .nullable(.editWindowSeconds)),
             .optional(
                 "icon_file_id", .described(.id(FileID.self), "An image that you uploaded with `purpose: \"emoji\"`.")),
         ]),

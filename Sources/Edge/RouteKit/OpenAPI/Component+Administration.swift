@@ -35,6 +35,13 @@ extension Component {
         .init("provider_session_max_age_seconds", .nullable(.sessionAgeSeconds)),
         .init("icon_file_id", .nullable(.id(FileID.self))),
         .init("icon_url", .nullable(.text(pattern: "^/media/"))),
+        .init("public_channel_right", .roleRight),
+        .init("private_channel_right", .roleRight),
+        .init("invite_right", .roleRight),
+        .init("integrations", .integrationPolicy),
+        .init("retention_days_min", .nullable(.retentionDays)),
+        .init("retention_days_max", .nullable(.retentionDays)),
+        .init("delete_window_seconds", .nullable(.editWindowSeconds)),
     ])
 
     static let auditEntrySchema = Schema.object([

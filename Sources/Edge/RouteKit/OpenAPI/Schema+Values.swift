@@ -28,6 +28,8 @@ extension Schema {
     package static let pushTextPolicy = Schema.choice { (policy: PushTextPolicy) in policy.name }
     package static let passwordLoginPolicy = Schema.choice { (policy: PasswordLoginPolicy) in policy.name }
     package static let defaultRole = Schema.choice(WorkspaceOption.defaultRoles.map(\.name))
+    package static let roleRight = Schema.choice { (right: RoleRight) in right.name }
+    package static let integrationPolicy = Schema.choice { (policy: IntegrationPolicy) in policy.name }
     package static let sessionAgeSeconds = Schema.integer(
         Int64(SessionLimits.seconds.lowerBound)...Int64(SessionLimits.seconds.upperBound))
     package static let defaultChannels = Schema.described(
@@ -39,7 +41,7 @@ extension Schema {
     package static let flagAction = Schema.choice { (action: FlagAction) in action.name }
 
     package static let seq = Schema.count
-    static let retentionDays = Schema.integer(1...Int64(FormLimits.retentionDaysMax))
+    package static let retentionDays = Schema.integer(1...Int64(FormLimits.retentionDaysMax))
     /// The same where it is set.
     package static let newRetentionDays = Schema.described(
         .retentionDays,
