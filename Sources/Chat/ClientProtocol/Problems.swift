@@ -60,6 +60,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     case notReady = "not_ready"
     case diskFull = "disk_full"
     case editWindowOver = "edit_window_over"
+    case deleteWindowOver = "delete_window_over"
     case searchBehind = "search_behind"
     case scanning
     case infected
@@ -79,6 +80,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .forbidden, .inviteRequired, .inviteInvalid, .registrationClosed, .userDeactivated, .quota,
             .editWindowOver, .infected:
             403
+        case .deleteWindowOver: 403
         case .notFound: 404
         case .methodNotAllowed: 405
         case .timeout: 408
@@ -157,6 +159,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .overloaded: "The server is overloaded. Try again."
         case .notReady: "The node is not ready."
         case .editWindowOver: "The time limit for editing this message has passed."
+        case .deleteWindowOver: "The time limit for deleting this message has passed."
         case .searchBehind: "The search index is catching up."
         case .diskFull: "The disk is full."
         case .scanning: "The file is still being scanned. Try again shortly."
@@ -212,6 +215,7 @@ extension ProblemCode {
             case .unsupportedVersion: .unsupportedVersion
             case .inviteInvalid: .inviteInvalid
             case .editWindowOver: .editWindowOver
+            case .deleteWindowOver: .deleteWindowOver
             case .tooFarBehind: .searchBehind
             case .congested: .overloaded
             }

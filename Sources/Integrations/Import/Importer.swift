@@ -107,7 +107,7 @@ package final class Importer: Sendable {
     ///
     /// - Returns: the workspace's retention in days.
     private func checkCluster() async throws -> Int64? {
-        struct Settings: Decodable { let retention_days: Int64? }
+        struct Settings: Decodable { let retention_days, retention_days_min, retention_days_max: UInt32? }
         let settings: Settings = try await self.server.get("/v1/admin/settings")
         let probe = JSONWriter.object { writer in
             writer.field("dry_run", true)
@@ -122,7 +122,9 @@ package final class Importer: Sendable {
             throw ImportFailure(
                 "this node's release cannot import; upgrade all nodes, then run 'roost ctl upgrade finalize'")
         }
-        return settings.retention_days
+        var policy = ChannelPolicy()
+        (policy.retentionDaysMin, policy.retentionDaysMax) = (settings.retention_days_min, settings.retention_days_max)
+        return policy.bounded(retentionDays: settings.retention_days).map { Int64($0) }
     }
 
     private func read(_ reader: any ExportReader, now: Int64) throws -> ExportContents {
@@ -142,7 +144,7 @@ package final class Importer: Sendable {
         let date = CalendarTime(Timestamp(milliseconds: first)).text.prefix(10)
         throw ImportFailure(
             "the workspace's retention of \(days) days would delete imported messages, the oldest of which is from "
-                + "\(date); raise or remove retention_days in the workspace settings")
+                + "\(date); raise or remove retention_days in the workspace settings, and retention_days_max if set")
     }
 
     private func confirm(unfetchedFiles: Int, namesakes: [ExportPerson], unverified: Int, besides others: [String])

@@ -58,6 +58,7 @@ package struct SlackRefusal: Error {
             case .channelArchived: "is_archived"
             case .userDeactivated: "user_disabled"
             case .editWindowOver: "edit_window_closed"
+            case .deleteWindowOver: "cant_delete_message"
             case .nameTaken: "name_taken"
             case .rateLimited: "ratelimited"
             case .malformed: "invalid_json"

@@ -90,8 +90,8 @@ import Testing
         #expect(try rig.restored() == rig.machine)
         rig.apply(UpdateChannel(general, ChannelPatch(retentionDays: .set(90)), by: actor(ada), nil))
         func ofGeneral() throws -> Timestamp {
-            let entry = try #require(rig.machine.channels[general])
-            return try #require(entry.retentionDue(rig.machine.workspaceCopy?.retentionDays))
+            let index = try #require(rig.machine.channels.index(forKey: general))
+            return try #require(rig.machine.retentionDue(in: index))
         }
         #expect(try ofGeneral() > due)
         rig.apply(UpdateChannel(general, ChannelPatch(retentionDays: .clear), by: actor(ada), nil))

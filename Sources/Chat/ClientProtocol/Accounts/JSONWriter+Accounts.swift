@@ -7,7 +7,9 @@ import Markdown
 
 extension JSONWriter {
     /// - Parameter url: where whoever was invited goes; nil in lists.
-    package mutating func invite(_ invite: InviteRecord, url: String, mail: InviteMail? = nil) {
+    package mutating func invite(
+        _ invite: InviteRecord, url: String, mail: InviteMail? = nil, terms: InviteTerms? = nil
+    ) {
         self.beginObject()
         self.field("invite", invite.id)
         self.field("url", url)
@@ -17,6 +19,11 @@ extension JSONWriter {
         self.field("expires_at", invite.expiresAt)
         self.field("created_by", invite.createdBy)
         self.field("created_at", invite.createdAt)
+        self.key("channel_ids")
+        self.beginArray()
+        for channel in terms?.channels ?? [] { self.value(channel) }
+        self.endArray()
+        self.number("account_days", terms?.accountDays)
         if let mail {
             self.field("email", mail.address)
             self.field("mail_state", mail.state.name)
@@ -57,6 +64,20 @@ extension JSONWriter {
         self.number("retention_days_min", settings.channelPolicy.retentionDaysMin)
         self.number("retention_days_max", settings.channelPolicy.retentionDaysMax)
         self.number("delete_window_seconds", settings.channelPolicy.deleteWindowSeconds)
+        self.endObject()
+    }
+
+    /// What the settings mean for one user, who may not be able to read them.
+    package mutating func permissions(of user: Principal, in settings: WorkspaceSettings) {
+        let policy = settings.channelPolicy
+        self.beginObject()
+        self.field("can_create_public", policy.allows(user.role, toCreate: .public))
+        self.field("can_create_private", policy.allows(user.role, toCreate: .private))
+        self.field("can_invite", !user.isBot && settings.allows(user.role, toInvite: .guest))
+        self.field("needs_approval", settings.integrations == .approval && user.role != .admin)
+        self.number("retention_days_min", policy.retentionDaysMin)
+        self.number("retention_days_max", policy.retentionDaysMax)
+        self.number("delete_window_seconds", policy.deleteWindowSeconds)
         self.endObject()
     }
 

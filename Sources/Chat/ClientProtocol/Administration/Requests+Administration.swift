@@ -38,17 +38,35 @@ package struct InviteRequest: Sendable, Hashable {
     package let role: Role?
     package let usesMax: UInt32
     package let expiresInSeconds: Int64
+    package let channels: [ChannelID]
+    package let accountDays: UInt32?
 
     package init(_ object: JSONObject) throws(Problem) {
         var fields = FieldReader(object)
         let role = fields.role("role", isRequired: false)
         let uses = fields.integer("max_uses", in: 1...Int64(FormLimits.inviteUsesMax), default: 1)
         let seconds = fields.integer("expires_in", in: 1...Self.secondsMax, default: Self.secondsDefault)
+        self.channels = fields.channelList("channel_ids", max: InviteTerms.channelsMax) ?? []
+        let days = fields.change("account_days", in: 1...Int64(AccountEnd.days.upperBound))
+        self.accountDays = if case .set(let days) = days { days } else { nil }
         if let problem = fields.problem { throw problem }
         guard let uses, let seconds else { throw Problem(.invalid) }
         self.role = role
         self.usesMax = UInt32(clamping: uses)
         self.expiresInSeconds = seconds
+    }
+}
+
+/// `PUT /v1/admin/users/{id}/expiry`
+package struct ExpiryRequest: Sendable, Hashable {
+    /// nil clears the end.
+    package let at: Timestamp?
+
+    package init(_ object: JSONObject) throws(Problem) {
+        var fields = FieldReader(object)
+        if object["at"] == nil { fields.refuse("at", .required) }
+        self.at = fields.optionalTime("at")
+        if let problem = fields.problem { throw problem }
     }
 }
 
@@ -83,7 +101,9 @@ package struct WorkspaceRequest: Sendable, Hashable {
             "edit_window_seconds", in: 0...Int64(FormLimits.editWindowSecondsMax))
         patch.publicURL = fields.webAddress("public_url")
         let options: [WorkspaceOption?] = [
-            fields.defaultChannels("default_channels").map { .defaultChannels($0) },
+            fields.channelList("default_channels", max: WorkspaceOption.defaultChannelsMax).map {
+                .defaultChannels($0)
+            },
             fields.choice("second_factor") { SecondFactorPolicy(name: $0) }.map { .secondFactor($0) },
             fields.choice("push_text") { PushTextPolicy(name: $0) }.map { .pushText($0) },
             fields.choice("password_login") { PasswordLoginPolicy(name: $0) }.map { .passwordLogin($0) },
@@ -235,11 +255,11 @@ extension FieldReader {
         }
     }
 
-    fileprivate mutating func defaultChannels(_ field: String) -> [ChannelID]? {
+    fileprivate mutating func channelList(_ field: String, max: Int) -> [ChannelID]? {
         guard let texts = self.optionalStrings(field) else { return nil }
         let channels = texts.compactMap { ChannelID($0) }
-        guard channels.count == texts.count, WorkspaceOption.defaultChannels(channels).isWellFormed else {
-            self.refuse(field, .invalidList(max: WorkspaceOption.defaultChannelsMax, "different channel ids"))
+        guard channels.count == texts.count, channels.count <= max, Set(channels).count == channels.count else {
+            self.refuse(field, .invalidList(max: max, "different channel ids"))
             return nil
         }
         return channels

@@ -49,7 +49,7 @@ extension ChatActions {
             id: id, username: new.username, displayName: new.displayName, email: new.email, role: role,
             passwordHash: new.passwordHash, createdAt: self.now())
         let user = try await self.open(record, name, logger)
-        await self.awaitDefaultChannels(of: user, logger)
+        await self.awaitDefaultChannels(of: user, invite: new.invite, logger)
         return user
     }
 

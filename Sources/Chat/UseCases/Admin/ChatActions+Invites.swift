@@ -21,28 +21,73 @@ package struct InviteRecipient: Sendable {
 extension ChatActions {
     package func createInvite(
         _ id: InviteID, _ request: InviteRequest, for recipient: InviteRecipient?, by actor: Principal
-    ) async throws -> (invite: InviteRecord, mail: InviteMail?) {
-        if let recipient, recipient.refusesTaken, try await self.user(withVerifiedAddress: recipient.address) != nil {
+    ) async throws -> (invite: InviteRecord, mail: InviteMail?, terms: InviteTerms) {
+        // Only administrators may learn which addresses have an account.
+        if let recipient, recipient.refusesTaken, actor.role == .admin,
+            try await self.user(withVerifiedAddress: recipient.address) != nil
+        {
             throw Problem(.emailTaken)
         }
-        let role = try await self.invitedRole(request.role)
+        let role = try await self.invitedRole(request.role, by: actor)
+        let terms = InviteTerms(of: id, channels: request.channels, accountDays: request.accountDays)
+        try await self.check(terms, for: role, by: actor)
         let now = self.now()
         let invite = InviteRecord(
             id: id, role: role, usesMax: request.usesMax, uses: 0,
             expiresAt: now.advanced(byMilliseconds: request.expiresInSeconds * 1_000), createdBy: actor.user,
             createdAt: now)
-        let created = try await self.performRepeatedly(
-            CreateInvite(invite, by: actor), onInvalid: .outsideOfTime("expires_in", daysMax: 366))
-        guard let recipient else { return (created, nil) }
+        let (create, tooLate) = (CreateInvite(invite, by: actor), FieldError.outsideOfTime("expires_in", daysMax: 366))
+        let created =
+            terms.isEmpty
+            ? try await self.performRepeatedly(create, onInvalid: tooLate)
+            : try await self.performRepeatedly(CreateInviteWithTerms(create, terms), onInvalid: tooLate)
+        guard let recipient else { return (created, nil, terms) }
         try await self.performRepeatedly(
             MailInvite(created.id, to: recipient.address, language: recipient.language, by: actor))
-        return (created, InviteMail(invite: created.id, address: recipient.address, language: recipient.language))
+        let mail = InviteMail(invite: created.id, address: recipient.address, language: recipient.language)
+        return (created, mail, terms)
+    }
+
+    /// The actor with the role that the directory has now, or the refusal for someone who may not invite.
+    package func inviter(_ actor: Principal) async throws -> Principal {
+        let account = try await self.account(actor.user)
+        let workspace = try await self.answer(GetWorkspace())
+        guard account.deactivatedAt == nil, workspace.allows(account.role, toInvite: .guest) else {
+            throw Problem(workspace.inviteRight, "manage invites")
+        }
+        return Principal(user: actor.user, role: account.role, session: actor.session)
+    }
+
+    private func check(_ terms: InviteTerms, for role: Role, by actor: Principal) async throws {
+        guard !terms.isEmpty else { return }
+        guard self.hasFifthVersion else { throw Problem(.unsupportedVersion) }
+        guard terms.accountDays == nil || role == .guest else {
+            throw Problem([FieldError(field: "account_days", .requiresField("needs the role 'guest'"))])
+        }
+        let views = try await self.channels(terms.channels, viewer: actor, .linearizable)
+        guard views.count(where: { $0.takesInvites(of: actor) }) == terms.channels.count else {
+            let violation = Violation.invalidReference("must contain only channels to which you can add people")
+            throw Problem([FieldError(field: "channel_ids", violation)])
+        }
+    }
+
+    package func terms(of invites: [InviteID], _ consistency: Consistency = .linearizable) async throws -> [InviteTerms]
+    {
+        guard !invites.isEmpty, self.hasFifthVersion else { return [] }
+        return try await self.answer(GetInviteTerms(invites), consistency)
+    }
+
+    /// Whoever made an invite knows its link. So only an administrator's, who may vouch anyway, verifies an address.
+    func verifiesAddress(_ invite: InviteID?) async throws -> Bool {
+        guard let invite, let record = try await self.answer(CheckInvite(invite)).first else { return false }
+        return try await self.account(record.createdBy).role == .admin
     }
 
     /// The role of a new invite. A sign-up needs a password, so an invite for a role without one could not work.
-    private func invitedRole(_ named: Role?) async throws -> Role {
+    private func invitedRole(_ named: Role?, by actor: Principal) async throws -> Role {
         let workspace = try await self.answer(GetWorkspace())
         let role = named ?? workspace.defaultRole
+        guard workspace.allows(actor.role, toInvite: role) else { throw Problem(.admins, "invite with this role") }
         guard workspace.passwordLogin.allows(role) else {
             throw Problem(
                 .passwordLoginDisabled,

@@ -7,6 +7,18 @@ import Logging
 
 extension ChatActions {
     package func changeWorkspace(_ request: WorkspaceRequest, by actor: Principal) async throws -> WorkspaceSettings {
+        do {
+            return try await self.configure(request, by: actor)
+        } catch let problem as Problem where problem.code == .invalid {
+            let workspace = try await self.answer(GetWorkspace())
+            guard let wrong = workspace.retentionOutOfRange(after: request.patch, request.options) else {
+                throw problem
+            }
+            throw Problem([FieldError(field: wrong.field, .outOfRange(wrong.range))])
+        }
+    }
+
+    private func configure(_ request: WorkspaceRequest, by actor: Principal) async throws -> WorkspaceSettings {
         // A client may send back all that it has read, so an option that is too new is accepted at its default.
         let version = self.chat.directory.registry.activeVersion
         let defaults = WorkspaceSettings.initial.options
@@ -42,16 +54,17 @@ extension ChatActions {
         }
     }
 
-    /// Waits briefly until the user's shard lists the default channels, so that a client's first request finds them.
+    /// Waits briefly until the user's shard lists the default channels and those of the invite, so that a client's first
+    /// request finds them.
     ///
     /// The joins are already in the directory's outbox. If a shard is slow they arrive later, as `channel.joined`.
-    package func awaitDefaultChannels(of user: UserRecord, _ logger: Logger) async {
-        let defaults = self.chat.directory.workspace.defaultChannels
-        guard !defaults.isEmpty, user.role > .guest else { return }
+    package func awaitDefaultChannels(of user: UserRecord, invite: InviteID? = nil, _ logger: Logger) async {
+        let defaults = user.role > .guest ? self.chat.directory.workspace.defaultChannels : []
+        guard !defaults.isEmpty || invite != nil else { return }
         await withTaskGroup(of: Void.self) { group in
             group.addTask {
                 do {
-                    try await self.pollMemberships(of: user, in: defaults)
+                    try await self.pollMemberships(of: user, in: defaults, invite)
                 } catch {
                     logger.debug("Stopped waiting for default channels", metadata: ["error": "\(error)"])
                 }
@@ -64,9 +77,13 @@ extension ChatActions {
 
     private static let defaultChannelsTimeout = Duration.seconds(1)
 
-    private func pollMemberships(of user: UserRecord, in defaults: [ChannelID]) async throws {
-        let expected = try await self.channels(defaults, viewer: Principal(user.id, as: user.role), .linearizable)
-            .filter { $0.channel.archivedAt == nil }.map(\.channel.id)
+    private func pollMemberships(of user: UserRecord, in defaults: [ChannelID], _ invite: InviteID?) async throws {
+        let invited = try await self.terms(of: invite.map { [$0] } ?? []).flatMap(\.channels)
+        let viewer = Principal(user.id, as: user.role)
+        // A channel may have refused the invite.
+        let expected = try await self.channels(Array(Set(defaults + invited)), viewer: viewer, .linearizable)
+            .filter { $0.channel.archivedAt == nil && ($0.member != nil || defaults.contains($0.channel.id)) }
+            .map(\.channel.id)
         while try await !Set(self.answer(ListMemberships(user.id))).isSuperset(of: expected) {
             try await Task.sleep(for: .milliseconds(10))
         }

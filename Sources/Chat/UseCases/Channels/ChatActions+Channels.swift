@@ -23,6 +23,7 @@ extension ChatActions {
         // One that was made under this key has its name, and by now perhaps another one.
         let isThere = key == nil ? false : try await self.isThere(id, for: actor)
         if !isThere {
+            try await self.checkRight(of: actor, toCreate: type)
             do {
                 try await self.perform(ClaimName(unique, id, listed: type == .public, epoch: 0))
             } catch let problem as Problem where problem.code == .nameTaken {

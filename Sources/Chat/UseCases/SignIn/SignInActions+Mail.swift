@@ -56,14 +56,17 @@ extension SignInActions {
         }
     }
 
-    /// Creates an account. With a mailed invite it gets the invite's address, verified unless another account has it.
+    /// Creates an account. With a mailed invite it gets the invite's address, verified if an administrator
+    /// invited and no other account has it.
     func createAccount(_ new: NewAccount, from client: SignInClient) async throws -> UserRecord {
         guard let address = try await self.actions.address(of: new.invite) else {
             return try await self.actions.createAccount(new, client.logger)
         }
         var new = new
         new.email = address
+        let isVerified = try await self.actions.verifiesAddress(new.invite)
         let user = try await self.actions.createAccount(new, client.logger)
+        guard isVerified else { return user }
         do {
             let account = try await self.actions.answer(GetMailAccount(user.id))
             // The account can be signed in to already, so its address may no longer be the invite's.

@@ -56,7 +56,8 @@ extension ShardMachine {
         _ name: UniqueName, for user: UserID, _ displayName: String, invite: InviteID?, as role: Role,
         _ effects: inout ApplyEffects
     ) {
-        let reservation = DirectoryState.Reservation(displayName: displayName, invite: invite)
+        let promise = invite.flatMap { self.promise(of: $0) }
+        let reservation = DirectoryState.Reservation(displayName: displayName, invite: invite, promise: promise)
         self.directory.reservations[user] = reservation
         self.record(.put(kind: .reservation, key: RecordKey.of(user), value: reservation.encoded), &effects)
         let record = NameRecord(
@@ -85,6 +86,7 @@ extension ShardMachine {
                 id: user, username: username, displayName: reservation?.displayName ?? username, avatar: nil,
                 role: role, deactivatedAt: nil, version: self.changeVersion), &effects)
         self.offerAccountEvent(.accountCreated, of: user, &effects)
+        if let promise = reservation?.promise { self.fulfil(promise, to: user, &effects) }
         if !self.managed(user).awaitsDefaultChannels { self.sendToDefaultChannels(user, as: role, &effects) }
         if role == .admin { self.applyDueRoles(besides: user, &effects) }
     }
@@ -175,6 +177,7 @@ extension ShardMachine {
         self.stopCreations(of: account.id, &effects)
         self.put(account, &effects)
         self.setPromisedRole(account, &effects)
+        if account.role > .guest { self.putAccountEnd(nil, of: account.id, &effects) }
         if known.deactivatedAt == nil, account.deactivatedAt != nil { self.endTokens(of: account.id, &effects) }
         if account.deactivatedAt == nil { self.forgetDeactivation(of: account.id, &effects) }
         self.auditStanding(from: known, to: account, policy, actor, &effects)

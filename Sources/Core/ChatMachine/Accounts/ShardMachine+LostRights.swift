@@ -21,7 +21,7 @@ extension ShardMachine {
             for bot in bots { self.endTokens(of: bot, &effects) }
         }
         if !account.isActiveAdministrator {
-            self.revokeInvites(of: user, &effects)
+            self.revokeUnbackedInvites(of: user, &effects)
             if self.directory.scim.token?.createdBy == user { self.revokeSCIMToken(by: nil, &effects) }
             self.endBotTokens(issuedBy: user, &effects)
             self.reviewApps(concerning: user, &effects)

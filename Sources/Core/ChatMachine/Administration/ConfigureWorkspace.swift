@@ -40,7 +40,7 @@ package struct ConfigureWorkspace: DirectoryCommand {
         for case .icon(let file?) in self.options where file != machine.workspace.icon {
             try machine.checkPicture(file, of: .workspace, by: self.actor)
         }
-        _ = try machine.updateWorkspace(self.patch, self.actor, &effects)
+        _ = try machine.updateWorkspace(self.patch, before: self.options, self.actor, &effects)
         machine.setWorkspaceOptions(self.options, by: self.actor, &effects)
         return machine.workspace
     }

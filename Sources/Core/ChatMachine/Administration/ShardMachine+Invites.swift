@@ -1,20 +1,25 @@
 import ChatModel
 import ClusterModel
+import HashTreeCollections
 
 // Who may sign up with which role.
 
 extension ShardMachine {
     static let invitesMax = 1_000
+    /// Those who are no administrators leave room for them, and for each other.
+    static let invitesOfOthersMax = 800
+    static let invitesOfOneMax = 50
     private static let inviteMillisecondsMax: Int64 = 366 * 24 * 3600 * 1000
 
     /// The same invite again is the same answer, also by a request that came a moment later: the id is its maker's.
-    mutating func createInvite(_ invite: InviteRecord, _ actor: Principal, _ effects: inout ApplyEffects)
-        throws(Refusal)
-        -> InviteRecord
-    {
-        if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
+    mutating func createInvite(
+        _ invite: InviteRecord, terms: InviteTerms? = nil, _ actor: Principal, _ effects: inout ApplyEffects
+    ) throws(Refusal) -> InviteRecord {
+        guard self.isBacked(invite) else { throw .forbidden }
         if let known = self.directory.invites[invite.id] {
-            guard known.isRepeated(by: invite) else { throw .alreadyExists }
+            guard known.isRepeated(by: invite), self.directory.inviteTerms[invite.id] == terms else {
+                throw .alreadyExists
+            }
             return known
         }
         guard invite.expiresAt > self.clock,
@@ -22,27 +27,36 @@ extension ShardMachine {
         else { throw .invalid }
         self.dropExpiredInvites(&effects)
         guard self.directory.invites.count < Self.invitesMax else { throw .quota }
+        guard self.account(actor.user)?.role == .admin || self.hasRoomForInvite(of: actor.user) else { throw .quota }
         self.put(invite, &effects)
-        let details = [
+        var details = [
             ("role", invite.role.name), ("max_uses", "\(invite.usesMax)"),
             ("expires_at_ms", "\(invite.expiresAt.milliseconds)"),
         ]
+        if let terms {
+            self.directory.inviteTerms[invite.id] = terms
+            self.record(.put(kind: .inviteTerms, key: RecordKey.of(invite.id), value: terms.encoded), &effects)
+            let channels = terms.channels.map(\.description).joined(separator: " ")
+            if !channels.isEmpty { details.append(("channel_ids", channels)) }
+            if let days = terms.accountDays { details.append(("account_days", "\(days)")) }
+        }
         self.audit("invite.create", invite.id.description, details, by: actor.user, &effects)
         return invite
     }
 
     /// One that is not there has been revoked, or has expired.
     mutating func revokeInvite(_ invite: InviteID, _ actor: Principal, _ effects: inout ApplyEffects) throws(Refusal) {
-        if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
-        guard self.directory.invites[invite] != nil else { return }
+        let isVisible = try self.inviteFilter(for: actor)
+        guard let record = self.directory.invites[invite] else { return }
+        guard isVisible(record) else { throw .notFound }
         self.dropInvite(invite, &effects)
         self.audit("invite.revoke", invite.description, by: actor.user, &effects)
     }
 
     /// Those that are still good for somebody, the newest first.
     func invitesAnswer(_ actor: Principal) throws(Refusal) -> QueryOutcome<[InviteRecord]> {
-        if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
-        let live = self.directory.invites.values.filter(self.isUsable)
+        let isVisible = try self.inviteFilter(for: actor)
+        let live = self.directory.invites.values.filter { isVisible($0) && self.isUsable($0) }
         return .answer(live.sorted { ($1.createdAt, $1.id) < ($0.createdAt, $0.id) })
     }
 
@@ -51,10 +65,32 @@ extension ShardMachine {
     }
 
     /// An invite is valid only while its creator could create it.
-    func isBacked(_ invite: InviteRecord) -> Bool { self.account(invite.createdBy)?.isActiveAdministrator == true }
+    func isBacked(_ invite: InviteRecord) -> Bool { self.mayInvite(invite.createdBy, invite.role) }
 
-    mutating func revokeInvites(of creator: UserID, _ effects: inout ApplyEffects) {
-        for invite in self.directory.invites.values.filter({ $0.createdBy == creator }).sorted(by: { $0.id < $1.id }) {
+    private func mayInvite(_ user: UserID, _ role: Role) -> Bool {
+        guard let account = self.account(user), account.deactivatedAt == nil else { return false }
+        return account.role == .admin
+            || self.directory.bots[user] == nil && self.workspace.allows(account.role, toInvite: role)
+    }
+
+    /// Administrators see all invites, and others who may invite see their own.
+    func inviteFilter(for actor: Principal) throws(Refusal) -> (InviteRecord) -> Bool {
+        guard self.mayInvite(actor.user, .guest) else { throw .forbidden }
+        let isAdministrator = self.account(actor.user)?.role == .admin
+        return { isAdministrator || $0.createdBy == actor.user }
+    }
+
+    private func hasRoomForInvite(of user: UserID) -> Bool {
+        let open = self.directory.invites.values.filter { $0.uses < $0.usesMax }
+        return open.count < Self.invitesOfOthersMax && open.count { $0.createdBy == user } < Self.invitesOfOneMax
+    }
+
+    /// - Parameter creator: nil for everybody's.
+    mutating func revokeUnbackedInvites(of creator: UserID?, _ effects: inout ApplyEffects) {
+        let unbacked = self.directory.invites.values.filter {
+            (creator == nil || $0.createdBy == creator) && !self.isBacked($0)
+        }
+        for invite in unbacked.sorted(by: { $0.id < $1.id }) {
             self.dropInvite(invite.id, &effects)
             guard invite.expiresAt > self.clock, invite.uses < invite.usesMax else { continue }
             self.audit("invite.revoke", invite.id.description, by: nil, &effects)
@@ -80,6 +116,9 @@ extension ShardMachine {
 
     private mutating func dropInvite(_ id: InviteID, _ effects: inout ApplyEffects) {
         self.dropMail(of: id, &effects)
+        if self.directory.inviteTerms.removeValue(forKey: id) != nil {
+            self.record(.delete(kind: .inviteTerms, key: RecordKey.of(id)), &effects)
+        }
         self.directory.invites[id] = nil
         self.record(.delete(kind: .invite, key: RecordKey.of(id)), &effects)
     }

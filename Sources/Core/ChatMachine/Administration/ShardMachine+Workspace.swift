@@ -12,11 +12,14 @@ extension ShardMachine {
         return settings.setting(self.directory.workspaceOptions)
     }
 
-    mutating func updateWorkspace(_ workspacePatch: WorkspacePatch, _ actor: Principal, _ effects: inout ApplyEffects)
-        throws(Refusal) -> WorkspaceSettings
-    {
+    /// - Parameter options: those that the same command goes on to set.
+    mutating func updateWorkspace(
+        _ workspacePatch: WorkspacePatch, before options: [WorkspaceOption] = [], _ actor: Principal,
+        _ effects: inout ApplyEffects
+    ) throws(Refusal) -> WorkspaceSettings {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
         let old = self.workspace
+        guard old.retentionOutOfRange(after: workspacePatch, options) == nil else { throw .invalid }
         let new = old.applying(workspacePatch)
         // By bytes: what counts as the same text may differ between builds.
         guard new.encoded != old.encoded else { return old }
@@ -40,6 +43,8 @@ extension ShardMachine {
         let details = zip(old.options, new.options).filter { $0 != $1 }
             .flatMap { [("\($0.name).from", $0.text), ("\($1.name).to", $1.text)] }
         guard !details.isEmpty else { return }
+        // Before the change too: an older version may have left a former administrator's invite, which must not return.
+        if new.inviteRight != old.inviteRight { self.revokeUnbackedInvites(of: nil, &effects) }
         self.directory.workspaceOptions = new.changedOptions
         self.showPicture(new.icon, insteadOf: old.icon, &effects)
         var writer = ByteWriter(reservingCapacity: 64)
@@ -48,9 +53,12 @@ extension ShardMachine {
         effects.directoryChanged = true
         effects.accountsChanged = true
         self.audit("workspace.update", "workspace", details, by: actor.user, &effects)
-        guard new.sessionLimits != old.sessionLimits else { return }
-        for shard in self.map.shards {
-            self.send(.sessionLimitsChanged(new.sessionLimits), to: .shard(shard), &effects)
+        if new.inviteRight != old.inviteRight { self.revokeUnbackedInvites(of: nil, &effects) }
+        var copies: [ShardEffect] = []
+        if new.sessionLimits != old.sessionLimits { copies.append(.sessionLimitsChanged(new.sessionLimits)) }
+        if new.channelPolicy != old.channelPolicy { copies.append(.channelPolicyChanged(new.channelPolicy)) }
+        for copy in copies {
+            for shard in self.map.shards { self.send(copy, to: .shard(shard), &effects) }
         }
     }
 

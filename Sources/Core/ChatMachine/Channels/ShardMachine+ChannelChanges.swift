@@ -14,6 +14,7 @@ extension ShardMachine {
         if key.earlier != nil { return self.view(of: index, for: actor) }
         let entry = self.channels.values[index]
         if let refusal = entry.refusal(of: patch, by: actor) { throw refusal }
+        try self.checkPolicy(of: patch, in: index, by: actor)
         var changed = entry
         changed.record.topic = patch.topic ?? entry.record.topic
         changed.record.type = patch.type ?? entry.record.type
@@ -34,6 +35,7 @@ extension ShardMachine {
         self.channels.values[index].record = changed.record
         self.channels.values[index].extra = changed.extra
         self.moveRetention(in: index, from: due)
+        self.auditRetention(in: index, from: entry.extra.retentionDays, by: actor.user, &effects)
         self.emitChange(in: index, by: actor.user, key: key.stored, &effects) { .channelUpdated($0, $1) }
         if !changed.record.topic.utf8.elementsEqual(entry.record.topic.utf8) {
             self.noteUpdate(.topic, in: index, &effects)

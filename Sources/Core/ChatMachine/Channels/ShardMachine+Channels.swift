@@ -132,6 +132,7 @@ extension ShardMachine {
             guard isSame else { throw .alreadyExists }
             return known
         }
+        guard self.channelPolicy.allows(actor.role, toCreate: type) else { throw .forbidden }
         guard !self.isCongested else { throw .congested }
         let record = ChannelRecord(
             id: id, name: name, type: type, topic: topic, createdBy: actor.user, createdAt: self.clock,
@@ -182,7 +183,7 @@ extension ShardMachine {
     /// What is kept of the event that has just got its number.
     mutating func note(_ mark: MessageIndex.Mark, in index: Dictionary<ChannelID, ChannelEntry>.Index) {
         guard let change = self.channels.values[index].note(mark) else { return }
-        let days = self.workspaceCopy?.retentionDays
+        let days = self.retentionDays(in: index)
         self.moveRetention(in: index, from: self.channels.values[index].retentionDue(days, oldest: change.before))
     }
 

@@ -39,6 +39,7 @@ extension ShardMachine {
         guard try self.file(file, for: actor).message == message, let found = self.find(message) else {
             throw .notFound
         }
+        try self.checkDeleteWindow(of: found, for: actor)
         var state = self.state(of: message.seq, in: found.index)
         guard snapshot.version == state.edits.last ?? 0 else { throw .conflict }
         try self.removeFile(file, actor, &effects)

@@ -29,7 +29,7 @@ extension ShardMachine {
 
     /// Counts why a message is not.
     private func isNew(_ position: ImportPosition, in index: ChannelPlace, _ counts: inout ImportCounts) -> Bool {
-        let days = self.channels.values[index].extra.retentionDays ?? self.workspaceCopy?.retentionDays
+        let days = self.retentionDays(in: index)
         if let last = self.channels.values[index].imported?.position, position <= last {
             counts.repeated += 1
         } else if position.at < self.end(of: index) {

@@ -19,7 +19,7 @@ struct AddressBook: Sendable, Equatable {
 package struct InviteMailWork: Sendable {
     package let invite: InviteRecord
     package let mail: InviteMail
-    /// False once the invite is used up, or its creator is no administrator any more.
+    /// False once the invite is used up, or its creator may no longer create it.
     package let isUsable: Bool
 }
 
@@ -60,8 +60,8 @@ extension ShardMachine {
     }
 
     mutating func mailInvite(_ request: MailInvite, _ effects: inout ApplyEffects) throws(Refusal) {
-        if let refusal = self.refusal(of: request.actor, below: .admin) { throw refusal }
-        guard let invite = self.directory.invites[request.invite] else { throw .notFound }
+        let isVisible = try self.inviteFilter(for: request.actor)
+        guard let invite = self.directory.invites[request.invite], isVisible(invite) else { throw .notFound }
         if let known = self.directory.addresses.invites[invite.id] {
             guard known.address.utf8.elementsEqual(request.address.utf8) else { throw .alreadyExists }
             return

@@ -12,20 +12,13 @@ extension ShardMachine {
     /// The workspace's settings as the directory has them now; the newer version wins.
     mutating func workspaceChanged(_ copy: WorkspaceCopy, _ effects: inout ApplyEffects) throws(Refusal) {
         guard copy.version > self.workspaceCopy?.version ?? 0 else { return }
-        let before = self.workspaceCopy
-        self.workspaceCopy = copy
+        self.changeRetention { $0.workspaceCopy = copy }
         self.record(.put(kind: .workspaceCopy, key: [], value: copy.encoded), &effects)
-        guard before?.retentionDays != copy.retentionDays else { return }
-        for channel in self.channels.keys.sorted() {
-            guard let index = self.channels.index(forKey: channel) else { continue }
-            let due = self.channels.values[index].retentionDue(before?.retentionDays)
-            self.moveRetention(in: index, from: due)
-        }
     }
 
     /// When the channel's oldest events go, by the settings of now.
     func retentionDue(in index: Dictionary<ChannelID, ChannelEntry>.Index) -> Timestamp? {
-        self.channels.values[index].retentionDue(self.workspaceCopy?.retentionDays)
+        self.channels.values[index].retentionDue(self.retentionDays(in: index))
     }
 
     /// Sets the timer anew, after something that it follows from has changed.
@@ -70,7 +63,7 @@ extension ShardMachine {
     /// - Returns: how many events have gone.
     mutating func retentionDue(_ key: [UInt8], _ effects: inout ApplyEffects) -> UInt64 {
         guard let channel: ChannelID = RecordKey.id(key), let index = self.channels.index(forKey: channel),
-            let days = self.channels.values[index].extra.retentionDays ?? self.workspaceCopy?.retentionDays
+            let days = self.retentionDays(in: index)
         else { return 0 }
         let marks = self.channels.values[index].index
         let horizon = self.retentionClock.advanced(byMilliseconds: -Int64(days) * Self.dayMilliseconds)
@@ -95,14 +88,12 @@ extension ShardMachine {
 
 extension ChannelEntry {
     /// The midnight (UTC) after the oldest time is over; nil when messages are kept for ever, or there is no event.
-    ///
-    /// - Parameter workspaceDays: where the channel does not say otherwise.
-    func retentionDue(_ workspaceDays: UInt32?) -> Timestamp? {
-        self.retentionDue(workspaceDays, oldest: self.index.oldestTime)
+    func retentionDue(_ days: UInt32?) -> Timestamp? {
+        self.retentionDue(days, oldest: self.index.oldestTime)
     }
 
-    func retentionDue(_ workspaceDays: UInt32?, oldest: Timestamp?) -> Timestamp? {
-        guard let days = self.extra.retentionDays ?? workspaceDays, let oldest else { return nil }
+    func retentionDue(_ days: UInt32?, oldest: Timestamp?) -> Timestamp? {
+        guard let days, let oldest else { return nil }
         let day = ShardMachine.dayMilliseconds
         let over = oldest.advanced(byMilliseconds: Int64(days) * day).milliseconds
         return Timestamp(milliseconds: over / day * day).advanced(byMilliseconds: day)

@@ -67,6 +67,9 @@ extension ShardMachine {
     private mutating func sendCopies(to lost: ShardID, _ effects: inout ApplyEffects) {
         var copies: [ShardEffect] = [.emojiNamesChanged(EmojiNames(custom: self.directory.emoji))]
         copies.append(.sessionLimitsChanged(self.workspace.sessionLimits))
+        if self.workspace.channelPolicy != ChannelPolicy() {
+            copies.append(.channelPolicyChanged(self.workspace.channelPolicy))
+        }
         if let state = self.directory.workspace {
             copies.append(.workspaceChanged(WorkspaceCopy(state.settings, version: state.version)))
         }

@@ -56,10 +56,39 @@ package struct ChannelPolicy: Sendable, Hashable {
         (type == .public ? self.publicChannelRight : self.privateChannelRight).allows(role)
     }
 
+    /// The periods that may be set.
+    package var retentionDays: ClosedRange<UInt32> {
+        let most = self.retentionDaysMax ?? FormLimits.retentionDaysMax
+        return min(self.retentionDaysMin ?? 1, most)...most
+    }
+
     /// The nearest retention period within the bounds. nil is for ever.
     package func bounded(retentionDays days: UInt32?) -> UInt32? {
         guard let days else { return self.retentionDaysMax }
-        return min(max(days, self.retentionDaysMin ?? 0), self.retentionDaysMax ?? .max)
+        return min(max(days, self.retentionDays.lowerBound), self.retentionDays.upperBound)
+    }
+}
+
+extension WorkspaceSettings {
+    /// Whether a person with `role` may create an invite for the role `invited`.
+    package func allows(_ role: Role, toInvite invited: Role) -> Bool {
+        self.inviteRight.allows(role) && (role == .admin || invited <= .member)
+    }
+
+    /// The setting of retention that this change would put out of its range, if any.
+    ///
+    /// The bounds may move past the present `retention_days`. They then limit it like a channel's earlier period.
+    package func retentionOutOfRange(
+        after patch: WorkspacePatch, _ options: [WorkspaceOption]
+    ) -> (field: String, range: ClosedRange<UInt32>)? {
+        let new = self.setting(options).channelPolicy
+        if let least = new.retentionDaysMin, let most = new.retentionDaysMax, least > most {
+            return most == self.channelPolicy.retentionDaysMax
+                ? ("retention_days_min", 1...most) : ("retention_days_max", least...FormLimits.retentionDaysMax)
+        }
+        guard case .set(let days) = patch.retentionDays, days != self.retentionDays, !new.retentionDays.contains(days)
+        else { return nil }
+        return ("retention_days", new.retentionDays)
     }
 }
 

@@ -6,6 +6,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import Identity
+import JSON
 import RouteKit
 import UseCases
 
@@ -27,7 +28,23 @@ struct AccountRoutes: Sendable {
             RestRoute(.post, "/v1/admin/users/:id/reactivate", .admin(.account), doc: .reactivateUser) { call in
                 try await self.setStanding(call, isDeactivated: false) { _ in .noContent }
             },
+            RestRoute(.put, "/v1/admin/users/:id/expiry", .admin(.account), doc: .setExpiry) {
+                try await self.setExpiry($0)
+            },
         ]
+    }
+
+    private func setExpiry(_ call: RestCall) async throws -> RestAnswer {
+        let end = try ExpiryRequest(try await call.object()).at
+        guard self.actions.hasFifthVersion else { throw Problem(.unsupportedVersion) }
+        do {
+            try await self.actions.performRepeatedly(
+                SetAccountEnd(of: try call.pathID(), at: end, by: try call.actor),
+                onInvalid: .outsideOfTime("at", daysMax: Int64(AccountEnd.days.upperBound)))
+        } catch let problem as Problem where problem.code == .conflict {
+            throw Problem(.conflict, detail: "Only a guest's account can have an end. Change the role first.")
+        }
+        return .json(.ok, JSONWriter.object { $0.field("at", end) })
     }
 
     private func setStanding(

@@ -11,22 +11,34 @@ import JSON
 import RouteKit
 import UseCases
 
-/// Invites to sign up. An invite's id is its secret: only administrators see it.
+/// Invites to sign up. An invite's id is its secret: only its creator and administrators see it.
 struct InviteRoutes: Sendable {
+    /// Invites by mail of one person who is no administrator. Revoking one does not take its mail back.
+    private static let mailPolicy = RatePolicy(name: "invite mails", capacity: 50, windowMilliseconds: 86_400_000)
+
     let actions: ChatActions
     let limits: RateLimits
     let mailAccess: MailAccess
+    private let mailBudget: RequestBudget<UserID>
+
+    init(actions: ChatActions, limits: RateLimits, mailAccess: MailAccess) {
+        self.actions = actions
+        self.limits = limits
+        self.mailAccess = mailAccess
+        self.mailBudget = limits.makeBudget(Self.mailPolicy)
+    }
 
     var routes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/admin/invites", .admin(.account), doc: .createInvite) {
+            RestRoute(.post, "/v1/admin/invites", .bearer(.account), doc: .createInvite) {
                 try await self.createInvite($0)
             },
-            RestRoute(.get, "/v1/admin/invites", .admin(.account), doc: .listInvites) {
+            RestRoute(.get, "/v1/admin/invites", .bearer(.account), doc: .listInvites) {
                 try await self.listInvites($0)
             },
-            RestRoute(.delete, "/v1/admin/invites/:id", .admin(.account), doc: .revokeInvite) { call in
-                try await self.actions.performRepeatedly(RevokeInvite(try call.pathID(), by: try call.actor))
+            RestRoute(.delete, "/v1/admin/invites/:id", .bearer(.account), doc: .revokeInvite) { call in
+                let actor = try await self.actions.inviter(try call.actor)
+                try await self.actions.performRepeatedly(RevokeInvite(try call.pathID(), by: actor))
                 return .noContent
             },
             // A POST, so that the secret stays out of the logs of proxies.
@@ -35,14 +47,15 @@ struct InviteRoutes: Sendable {
     }
 
     private func createInvite(_ call: RestCall) async throws -> RestAnswer {
-        let actor = try call.actor
+        let actor = try await self.actions.inviter(try call.actor)
         let body = try await RestBody.optionalObject(call.request)
         let request = try InviteRequest(body)
         let recipient = try await self.recipient(in: body, usesMax: request.usesMax, call)
-        let (created, mail) = try await self.actions.createInvite(
+        if recipient != nil, actor.role != .admin { try self.mailBudget.spend(actor.user, call.context) }
+        let (created, mail, terms) = try await self.actions.createInvite(
             try self.actions.newID(for: call), request, for: recipient, by: actor)
         let url = self.invitationURL(of: created.id, call)
-        return .json(.created) { $0.invite(created, url: url, mail: mail) }
+        return .json(.created) { $0.invite(created, url: url, mail: mail, terms: terms) }
     }
 
     private func checkInvite(_ call: RestCall) async throws -> RestAnswer {
@@ -59,7 +72,7 @@ struct InviteRoutes: Sendable {
 
     /// The newest first.
     private func listInvites(_ call: RestCall) async throws -> RestAnswer {
-        let actor = try call.actor
+        let actor = try await self.actions.inviter(try call.actor)
         let limit = Int(try call.limit())
         let page = ListPage(name: "invites", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let after: InvitePlace? = try page.position(call.query["cursor"]) { InvitePlace($0) }
@@ -68,9 +81,11 @@ struct InviteRoutes: Sendable {
         let items = Array(rest.prefix(limit))
         let next = rest.count > limit ? items.last.map { InvitePlace($0).description } : nil
         let mails = try await self.mails(of: items, call)
+        let listed = try await self.actions.terms(of: items.map(\.id), call.consistency)
+        let terms = Dictionary(listed.map { ($0.invite, $0) }) { first, _ in first }
         return .json { writer in
             page.write(items, next: next, to: &writer) {
-                $0.invite($1, url: self.invitationURL(of: $1.id, call), mail: mails[$1.id])
+                $0.invite($1, url: self.invitationURL(of: $1.id, call), mail: mails[$1.id], terms: terms[$1.id])
             }
         }
     }

@@ -7,15 +7,26 @@ import RouteKit
 
 extension RouteDoc {
     static let createInvite = RouteDoc(
-        "createInvite", .administration, "Create an invite.",
+        "createInvite", .administration,
+        "Create an invite, if `invite_right` allows it. Only administrators invite moderators and administrators.",
         body: .optional([
             .optional("role", .described(.role, "Default: the workspace's `default_role`.")),
             .optional("max_uses", .integer(1...Int64(FormLimits.inviteUsesMax))),
             .optional(
                 "email",
                 .described(
-                    TextRule.emailAddress.schema, "Mail the link to this address. The new account gets it, verified.")),
-            .optional("unless_taken", .described(.bool, "Refuse an `email` that an account has verified.")),
+                    TextRule.emailAddress.schema,
+                    "Mail the link to this address. The new account gets it, verified if an administrator invites.")),
+            .optional(
+                "unless_taken", .described(.bool, "For administrators: refuse an `email` that an account has verified.")
+            ),
+            .optional(
+                "channel_ids",
+                .described(
+                    .array(.id(ChannelID.self), count: 0...InviteTerms.channelsMax),
+                    "Channels that the new account joins. You must be able to add people to them, also at the sign-up.")
+            ),
+            .optional("account_days", .accountDays),
             .optional(
                 "expires_in",
                 .described(
@@ -24,9 +35,13 @@ extension RouteDoc {
         ]),
         answers: [.created(.ref(.invite))],
         refusals: [
-            .quota, .alreadyExists, .emailTaken, .mailNotConfigured, .unsupportedVersion, .passwordLoginDisabled,
+            .forbidden, .quota, .alreadyExists, .emailTaken, .mailNotConfigured, .unsupportedVersion,
+            .passwordLoginDisabled,
         ],
-        details: .init(quota: "A workspace can have at most \(CountLimits.invites) valid invites. Revoke one first."))
+        details: .init(
+            quota: "A workspace can have at most \(CountLimits.invites) valid invites. Non-administrators can have "
+                + "\(CountLimits.invitesOfOne) each, while there are fewer than \(CountLimits.invitesOfOthers). "
+                + "Revoke one first."))
 
     static let checkInvite = RouteDoc(
         "checkInvite", .sessions, "Check whether a sign-up with an invite would be accepted. No use is counted.",
@@ -35,12 +50,13 @@ extension RouteDoc {
         refusals: [.inviteInvalid, .registrationClosed, .unsupportedVersion, .rateLimited, .passwordLoginDisabled])
 
     static let listInvites = RouteDoc(
-        "listInvites", .administration, "List valid invites, newest first.", Parameter.page,
-        answers: [.ok(.list(.invite))])
+        "listInvites", .administration, "List valid invites, newest first. Only administrators see those of others.",
+        Parameter.page,
+        answers: [.ok(.list(.invite))], refusals: [.forbidden])
 
     static let revokeInvite = RouteDoc(
-        "revokeInvite", .administration, "Revoke an invite.",
-        [.path("id", .id(InviteID.self), "The invite.")], answers: [.noContent],
+        "revokeInvite", .administration, "Revoke an invite. Only administrators revoke those of others.",
+        [.path("id", .id(InviteID.self), "The invite.")], answers: [.noContent], refusals: [.forbidden],
         details: .init(subject: "invite"))
 
     static let setRole = RouteDoc(
@@ -56,6 +72,12 @@ extension RouteDoc {
                 .described(.contentPolicy, "What happens to the user's content. Default: the workspace setting."))
         ]),
         answers: [.noContent], refusals: [.conflict],
+        details: .init(subject: "user"))
+
+    static let setExpiry = RouteDoc(
+        "setExpiry", .administration, "Set or clear the time at which a guest is deactivated.", [.user],
+        body: .json([.init("at", .nullable(.time))]),
+        answers: [.ok(.object([.init("at", .nullable(.time))]))], refusals: [.conflict, .unsupportedVersion],
         details: .init(subject: "user"))
 
     static let reactivateUser = RouteDoc(

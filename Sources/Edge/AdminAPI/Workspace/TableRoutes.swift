@@ -37,13 +37,27 @@ struct TableRoutes: Sendable {
         let byRole = Role.allCases.map { (name: $0.name, count: table.page.count(filter.statuses, [$0])) }
         let accounts = self.actions.chat.directory.accounts
         let total = table.page.count(filter.statuses, filter.roles)
+        let ends = try await self.ends(of: table.page.rows.map(\.user), call.consistency)
         return await request.response(table, total: total, counts: byStatus + byRole) { writer, row in
             writer.beginObject()
             writer.key("user")
             writer.user(row.user, row.profile, hasSecondFactor: accounts.hasSecondFactor(row.user.id), view: .full)
             writer.field("last_active_at", row.lastActiveAt)
+            writer.field("expires_at", ends[row.user.id])
             writer.endObject()
         }
+    }
+
+    private func ends(of users: [UserRecord], _ consistency: Consistency) async throws -> [UserID: Timestamp] {
+        let query = GetAccountEnds(users.filter { $0.role == .guest }.map(\.id))
+        guard !query.users.isEmpty else { return [:] }
+        let ends: [AccountEnd]
+        do {
+            ends = try await self.actions.answer(query, consistency)
+        } catch ServiceError.unavailable {
+            ends = try await self.actions.answer(query, .local)
+        }
+        return Dictionary(ends.map { ($0.user, $0.at) }) { first, _ in first }
     }
 
     private func channels(_ call: RestCall) async throws -> RestAnswer {
@@ -123,6 +137,7 @@ extension RouteDoc {
                     .object([
                         .init("user", .ref(.user)),
                         .init("last_active_at", .nullable(.described(.time, "Null if no sign-in is on record."))),
+                        .init("expires_at", .nullable(.described(.time, "When a guest's account ends."))),
                     ]), counts: TableRoutes.personStatuses.names + Role.allCases.map(\.name),
                     about: "What `total` would be with each other `status` or `role`."))
         ], refusals: [.unsupportedVersion])

@@ -34,6 +34,7 @@ struct ChannelChangeRoutes: Sendable {
         let channel: ChannelID = try call.pathID()
         let actor = try call.actor
         let request = try ChangeChannelRequest(try await call.object())
+        try await self.actions.checkRetention(of: request.patch)
         if let name = request.name { try await self.actions.rename(channel, to: name, by: actor) }
         guard request.changesMore else {
             let view = try await self.actions.channel(channel, viewer: actor)

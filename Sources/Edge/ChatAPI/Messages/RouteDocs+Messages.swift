@@ -96,7 +96,7 @@ extension RouteDoc {
 
     static let deleteMessage = RouteDoc(
         "deleteMessage", .messages, "Delete a message, leaving a tombstone.", [.message], answers: [.noContent],
-        refusals: [.forbidden, .quota, .channelArchived],
+        refusals: [.forbidden, .deleteWindowOver, .quota, .channelArchived],
         details: .deleteMessage)
 
     static let deleteMessageAsModerator = RouteDoc(

@@ -55,7 +55,7 @@ extension RouteDoc {
 
     static let deleteFile = RouteDoc(
         "deleteFile", .files, "Delete a file permanently. Allowed for its uploader and for moderators.", [Self.file],
-        answers: [.noContent],
+        answers: [.noContent], refusals: [.deleteWindowOver],
         details: .init(subject: "file", forbidden: "Only the uploader and moderators can delete a file."))
 
     static let rescanFile = RouteDoc(

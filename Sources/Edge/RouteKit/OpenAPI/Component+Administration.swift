@@ -9,6 +9,8 @@ extension Component {
         .init("role", .role),
         .init("max_uses", .count),
         .init("uses", .count),
+        .init("channel_ids", .array(.id(ChannelID.self))),
+        .init("account_days", .nullable(.accountDays)),
         .sometimes("email", .described(.text, "The address that the invite is for.")),
         .sometimes("mail_state", .choice(InviteMail.State.allCases.map(\.name))),
         .sometimes("mail_failures", .described(.count, "How often the mail was put off after a failed attempt.")),

@@ -30,6 +30,8 @@ extension Schema {
     package static let defaultRole = Schema.choice(WorkspaceOption.defaultRoles.map(\.name))
     package static let roleRight = Schema.choice { (right: RoleRight) in right.name }
     package static let integrationPolicy = Schema.choice { (policy: IntegrationPolicy) in policy.name }
+    package static let accountDays = Schema.described(
+        .integer(1...Int64(AccountEnd.days.upperBound)), "For a guest: the account ends this long after the sign-up.")
     package static let sessionAgeSeconds = Schema.integer(
         Int64(SessionLimits.seconds.lowerBound)...Int64(SessionLimits.seconds.upperBound))
     package static let defaultChannels = Schema.described(

@@ -138,7 +138,7 @@ extension ClusterNode {
                 this version of roost does not support the cluster's active data version; run one that does (see \
                 'roost ctl upgrade status')
                 """)
-        case .wrongCode, .tooManyCodes, .secondFactorRequired, .challengeSpent,
+        case .wrongCode, .tooManyCodes, .secondFactorRequired, .challengeSpent, .deleteWindowOver,
             .notFound, .forbidden, .nameTaken, .inviteRequired, .registrationClosed, .channelArchived,
             .idempotencyKeyReused, .sessionEnded, .alreadyExists, .invalid, .quota, .userDeactivated, .aborted,
             .lastOwner, .conflict, .inviteInvalid, .editWindowOver, .tooFarBehind, .congested,

@@ -1,0 +1,42 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+
+extension Problem {
+    /// The refusal for someone below `right`.
+    init(_ right: RoleRight, _ action: String) {
+        let people =
+            switch right {
+            case .members: "members, moderators and administrators"
+            case .moderators: "moderators and administrators"
+            case .admins: "administrators"
+            }
+        self.init(.forbidden, detail: "Only \(people) can \(action).")
+    }
+}
+
+extension ChatActions {
+    /// The channel's shard decides this too. Checking first explains the refusal, and occupies no name.
+    func checkRight(of actor: Principal, toCreate type: ChannelType) async throws {
+        guard let policy = try await self.refusingPolicy({ $0.allows(actor.role, toCreate: type) }) else { return }
+        let right = type == .public ? policy.publicChannelRight : policy.privateChannelRight
+        throw Problem(right, "create \(type.name) channels")
+    }
+
+    /// The channel's shard decides this too. Checking first names the bounds.
+    package func checkRetention(of patch: ChannelPatch) async throws {
+        guard case .set(let days) = patch.retentionDays,
+            let policy = try await self.refusingPolicy({ $0.retentionDays.contains(days) })
+        else { return }
+        throw Problem([FieldError(field: "retention_days", .outOfRange(policy.retentionDays))])
+    }
+
+    /// This node's copy may be a moment old, so the directory confirms a refusal.
+    private func refusingPolicy(_ allows: (ChannelPolicy) -> Bool) async throws -> ChannelPolicy? {
+        guard !allows(self.chat.directory.workspace.channelPolicy) else { return nil }
+        let policy = try await self.answer(GetWorkspace()).channelPolicy
+        return allows(policy) ? nil : policy
+    }
+}

@@ -1,0 +1,58 @@
+import ChatModel
+import ClusterModel
+
+// What the workspace's `ChannelPolicy` means in a channel's shard. Its defaults restrict nothing, and only data version 5
+// can change them.
+
+extension ShardMachine {
+    mutating func setChannelPolicy(_ policy: ChannelPolicy, _ effects: inout ApplyEffects) {
+        self.changeRetention { $0.channelPolicy = policy }
+        self.record(.put(kind: .channelPolicy, key: [], value: policy.encoded), &effects)
+    }
+
+    /// Makes a change that concerns the retention of all channels, and moves their timers.
+    mutating func changeRetention(_ change: (inout ShardMachine) -> Void) {
+        let before = self.channels.indices.map { (self.channels.keys[$0], self.retentionDue(in: $0)) }
+        change(&self)
+        for (channel, due) in before {
+            if let index = self.channels.index(forKey: channel) { self.moveRetention(in: index, from: due) }
+        }
+    }
+
+    /// How long the channel really keeps messages; nil is for ever.
+    func retentionDays(in index: ChannelPlace) -> UInt32? {
+        let days = self.channels.values[index].extra.retentionDays ?? self.workspaceCopy?.retentionDays
+        return self.channelPolicy.bounded(retentionDays: days)
+    }
+
+    /// For someone who manages the channel.
+    func checkPolicy(of patch: ChannelPatch, in index: ChannelPlace, by actor: Principal) throws(Refusal) {
+        if let type = patch.type, type != self.channels.values[index].record.type {
+            guard self.channelPolicy.allows(actor.role, toCreate: type) else { throw .forbidden }
+        }
+        guard case .set(let days) = patch.retentionDays else { return }
+        guard self.channelPolicy.retentionDays.contains(days) else { throw .invalid }
+    }
+
+    /// - Parameter old: the channel's own period before the command.
+    mutating func auditRetention(
+        in index: ChannelPlace, from old: UInt32?, by actor: UserID, _ effects: inout ApplyEffects
+    ) {
+        let new = self.channels.values[index].extra.retentionDays
+        guard self.rules >= .fifth, new != old else { return }
+        func detail(_ name: String, _ days: UInt32?) -> AuditDetail {
+            AuditDetail(name: name, value: days.map { "\($0)" } ?? "none")
+        }
+        let note = AuditNote(
+            actor: actor, action: "channel.retention", target: self.channels.values[index].record.id.description,
+            details: [detail("from", old), detail("to", new)], at: self.clock)
+        self.send(.audit(note), to: .directory, &effects)
+    }
+
+    /// It binds every author, because anybody can own a channel. Only the moderators' route is exempt.
+    func checkDeleteWindow(of message: FoundMessage, for actor: Principal) throws(Refusal) {
+        guard message.author == actor.user, let seconds = self.channelPolicy.deleteWindowSeconds else { return }
+        let end = message.mark.at.advanced(byMilliseconds: Int64(seconds) * 1000)
+        guard self.clock < end else { throw .deleteWindowOver }
+    }
+}

@@ -1,0 +1,38 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import HTTPTypes
+import JSON
+import RouteKit
+import UseCases
+
+/// Lets a client hide what the user may not do. The shards still decide each change.
+struct PermissionRoutes: Sendable {
+    let actions: ChatActions
+
+    var routes: [RestRoute] {
+        [
+            RestRoute(.get, "/v1/users/me/permissions", .bearer(.read), doc: .getOwnPermissions) { call in
+                let actor = try call.actor
+                let settings = try await self.actions.answer(GetWorkspace(), call.consistency)
+                return .json { $0.permissions(of: actor, in: settings) }
+            }
+        ]
+    }
+}
+
+extension RouteDoc {
+    fileprivate static let getOwnPermissions = RouteDoc(
+        "getOwnPermissions", .people, "Get what the workspace settings allow you to do.", [.consistency],
+        answers: [
+            .ok(
+                .object([
+                    .init("can_create_public", .bool), .init("can_create_private", .bool), .init("can_invite", .bool),
+                    .init("needs_approval", .described(.bool, "Your new integrations wait for an administrator.")),
+                    .init("retention_days_min", .nullable(.retentionDays)),
+                    .init("retention_days_max", .nullable(.retentionDays)),
+                    .init("delete_window_seconds", .nullable(.editWindowSeconds)),
+                ]))
+        ])
+}
