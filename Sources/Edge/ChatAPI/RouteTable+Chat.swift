@@ -16,6 +16,7 @@ extension RouteTable {
                 UserRoutes(actions: actions).routes,
                 UserSearchRoutes(actions: actions).routes,
                 ProfileRoutes(actions: actions).routes,
+                PermissionRoutes(actions: actions).routes,
                 OwnSettingsRoutes(actions: actions).routes,
                 NotificationRoutes(actions: actions).routes,
                 DraftRoutes(actions: actions).routes,

@@ -111,6 +111,8 @@ extension ValueGenerator {
         case .removeIdentity: return AccountToolSamples.remove
         case .changeUsername: return AccountToolSamples.rename
         case .startLimitedSession: return AccountToolSamples.start
+        case .createInviteWithTerms: return RightsSamples.createInvite
+        case .setAccountEnd: return RightsSamples.setEnd
         case .setManagedStanding: return SignOnSamples.standing
         case .acceptFlow: return SignOnSamples.accept
         case .startProviderSession: return SignOnSamples.start

@@ -28,6 +28,7 @@ extension ValueGenerator {
         .followProvider, .createSCIMUser, .noteSCIMRequest,
         .reserveManagedAccount, .linkIdentity, .unlinkIdentity, .setManagedStanding, .acceptFlow, .startProviderSession,
         .assignIdentity, .removeIdentity, .changeUsername, .startLimitedSession,
+        .createInviteWithTerms, .setAccountEnd,
         .startVerifiedSession, .changeSecondFactors, .resetSecondFactors,
         .createFile, .putFilePiece, .completeFile, .settleFile, .removeFile, .rescanFile, .removePostedFile,
         .putFileText,
@@ -42,6 +43,7 @@ extension ValueGenerator {
         .saved, .earlierReplies, .surface, .channelLinks, .channelChanges,
         .devices,
         .mailAccount, .addressClaim, .inviteMails,
+        .inviteTerms, .accountEnds,
         .backupLease, .exportPart, .peopleTable, .channelTable, .hookTable,
         .botApp,
         .planAccountImport, .importProgress, .unclaimedAccounts,
@@ -293,6 +295,7 @@ extension ValueGenerator {
         samples += Self.certificateSamples
         samples += SignOnSamples.all
         samples += AccountToolSamples.all
+        samples += RightsSamples.all
         samples += ExportSamples.all
         samples += Self.secondFactorSamples
         samples += Self.botCommandSamples

@@ -30,6 +30,8 @@ extension ValueGenerator {
         case .invites: return ListInvites(by: self.actor())
         case .workspace: return GetWorkspace()
         case .checkInvite: return CheckInvite(self.id())
+        case .inviteTerms: return RightsSamples.terms
+        case .accountEnds: return RightsSamples.ends
         case .emoji: return ListEmoji(after: self.text(), limit: UInt32(self.number(200)))
         case .flags:
             return ListFlags(

@@ -35,6 +35,8 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case setStanding = 17
     case createInvite = 19
     case revokeInvite = 20
+    case createInviteWithTerms = 116
+    case setAccountEnd = 117
     case updateWorkspace = 21
     case configureWorkspace = 130
     case putEmoji = 22
@@ -207,6 +209,8 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .setStanding: SetStanding.self
         case .createInvite: CreateInvite.self
         case .revokeInvite: RevokeInvite.self
+        case .createInviteWithTerms: CreateInviteWithTerms.self
+        case .setAccountEnd: SetAccountEnd.self
         case .updateWorkspace: UpdateWorkspace.self
         case .configureWorkspace: ConfigureWorkspace.self
         case .putEmoji: PutEmoji.self

@@ -1,6 +1,8 @@
 /// The limits behind `Refusal.quota`, so that error messages can state them.
 package enum CountLimits {
     package static let invites = ShardMachine.invitesMax
+    package static let invitesOfOne = ShardMachine.invitesOfOneMax
+    package static let invitesOfOthers = ShardMachine.invitesOfOthersMax
     package static let customEmoji = ShardMachine.emojiNamesMax
     package static let botsPerUser = ShardMachine.botsMax
     package static let draftsPerUser = UserExtras.draftsMax

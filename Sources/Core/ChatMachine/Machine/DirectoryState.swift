@@ -34,6 +34,10 @@ struct DirectoryState: Sendable, Equatable {
     var importedPeople: [UserID: ImportedPerson] = [:]
     var reservations: [UserID: Reservation] = [:]
     var invites: [InviteID: InviteRecord] = [:]
+    /// Only of invites that have some.
+    var inviteTerms: [InviteID: InviteTerms] = [:]
+    /// Only of guests whose account ends.
+    var accountEnds: [UserID: Timestamp] = [:]
     var addresses = AddressBook()
     /// By the hash of the push address.
     var pushClaims: [Digest: PushClaim] = [:]
@@ -59,6 +63,8 @@ struct DirectoryState: Sendable, Equatable {
         let displayName: String
         /// Whose use is counted already.
         let invite: InviteID?
+        /// A copy, because the invite may end before the sign-up does. Since data version 5.
+        var promise: InvitePromise?
     }
 
     struct WorkspaceState: Sendable, Equatable {
@@ -117,9 +123,11 @@ extension DirectoryState.Reservation: Wire {
     func encode(into writer: inout ByteWriter) {
         writer.write(self.displayName)
         writer.write(self.invite)
+        self.promise?.encode(into: &writer)
     }
     init(from reader: inout ByteReader) throws(WireError) {
         self.init(displayName: try reader.read(), invite: try reader.readOptional())
+        if !reader.isAtEnd { self.promise = try InvitePromise(from: &reader) }
     }
 }
 

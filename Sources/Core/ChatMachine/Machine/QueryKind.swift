@@ -14,6 +14,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case importProgress = 123
     case unclaimedAccounts = 124
     case checkInvite = 130
+    case inviteTerms = 20
+    case accountEnds = 21
     case workspace = 6
     case emoji = 7
     case userGroups = 148
@@ -105,6 +107,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .importProgress: GetImportProgress.self
         case .unclaimedAccounts: FindUnclaimedAccounts.self
         case .checkInvite: CheckInvite.self
+        case .inviteTerms: GetInviteTerms.self
+        case .accountEnds: GetAccountEnds.self
         case .workspace: GetWorkspace.self
         case .emoji: ListEmoji.self
         case .userGroups: ListUserGroups.self

@@ -29,6 +29,8 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case invite = 19
     case addressClaim = 183
     case inviteMail = 184
+    case inviteTerms = 62
+    case accountEnd = 63
     /// An imported account that no provider has been linked to.
     case unclaimedAccount = 122
     case importedPerson = 124
@@ -87,6 +89,7 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case floor = 42
     case redaction = 44
     case workspaceCopy = 45
+    case channelPolicy = 61
     case workspaceOptions = 130
     case secondRules = 46
     case scrub = 56

@@ -85,6 +85,7 @@ extension ShardMachine {
         case .setStanding(let user, let standing): try self.setStandingCopy(user, standing, &effects)
         case .setUsername(let user, let username): try self.setUsernameCopy(username, of: user, &effects)
         case .sessionLimitsChanged(let limits): self.setSessionLimits(limits, &effects)
+        case .channelPolicyChanged(let policy): self.setChannelPolicy(policy, &effects)
         case .createImportedUser(let user, let profile): try self.createImportedUser(user, profile, &effects)
         case .confirmName(let name, let owner): try self.confirm(name, owner, &effects)
         case .releaseName(let name, let owner): try self.release(name, owner, &effects)
@@ -112,6 +113,8 @@ extension ShardMachine {
         case .dropDevice(let user, let device): self.removeDevices(of: user, &effects) { $0.id == device }
         case .workspaceChanged(let copy): try self.workspaceChanged(copy, &effects)
         case .joinDefaultChannel(let channel, let user): try self.joinDefaultChannel(channel, user, &effects)
+        case .joinInvitedChannel(let channel, let user, let inviter):
+            try self.joinInvitedChannel(channel, user, by: inviter, &effects)
         case .emojiNamesChanged(let names): self.setEmojiNames(names, &effects)
         case .userGroupChanged(let group, let members): self.copyMembers(members, of: group, &effects)
         case .hookChanged(let hook): try self.hookChanged(hook, &effects)

@@ -149,10 +149,15 @@ extension ShardMachine {
         case .workspaceCopy:
             guard key.isEmpty else { return false }
             self.workspaceCopy = try WorkspaceCopy(encoded: value)
+        case .channelPolicy: self.channelPolicy = try ChannelPolicy(encoded: value)
         case .account: return try self.restoreDirectory(.account, key, value)
         case .invite: return try self.restoreDirectory(.invite, key, value)
         case .addressClaim: self.directory.addresses.claims[AddressKey(bytes: key)] = try AddressClaim(encoded: value)
         case .inviteMail: return try self.restoreInviteMail(key, value)
+        case .inviteTerms:
+            let terms = try InviteTerms(encoded: value)
+            self.directory.inviteTerms[terms.invite] = terms
+        case .accountEnd: return try self.restoreAccountEnd(key, value)
         case .unclaimedAccount:
             guard let user: UserID = RecordKey.id(key) else { return false }
             self.directory.unclaimed.insert(user)

@@ -61,6 +61,7 @@ extension ShardMachine {
         case .retention: return self.retentionDue(timer.key, &effects)
         case .redaction: self.redactionDue(timer.key, &effects)
         case .inviteMailEnd: self.inviteMailExpired(timer.key, &effects)
+        case .accountEnd: self.accountEndDue(timer.key, &effects)
         case .file: self.fileDue(timer.key, &effects)
         case .surfaceEnd: self.surfaceExpired(timer.key, &effects)
         }

@@ -73,6 +73,8 @@ package struct ShardMachine: Sendable, Equatable {
     var retentionTimers = TimerTable()
     /// What the directory has told of the workspace's settings; nil before the first time.
     var workspaceCopy: WorkspaceCopy?
+    /// The same of the settings from data version 5.
+    var channelPolicy = ChannelPolicy()
     /// Sent by the directory when an existing cluster reaches data version 4. Until then, and in clusters that began
     /// with that version, stored reactions are merged by `EmojiSpelling` alone.
     var emojiNames: EmojiNames?

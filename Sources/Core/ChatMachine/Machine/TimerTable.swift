@@ -9,6 +9,7 @@ enum TimerKind: UInt16, Sendable, Hashable {
     case retention = 5
     case redaction = 6
     case file = 7
+    case accountEnd = 8
     case sessionEnd = 127
     case surfaceEnd = 162
     case inviteMailEnd = 182

@@ -26,6 +26,7 @@ extension ShardEffect: Wire {
         case setStanding = 4
         case setUsername = 127
         case sessionLimitsChanged = 128
+        case channelPolicyChanged = 21
         case createImportedUser = 122
         case confirmName = 6
         case releaseName = 7
@@ -48,6 +49,7 @@ extension ShardEffect: Wire {
         case dropDevice = 175
         case workspaceChanged = 15
         case joinDefaultChannel = 130
+        case joinInvitedChannel = 22
         case keepName = 16
         case leaveName = 17
         case hookChanged = 18
@@ -74,6 +76,9 @@ extension ShardEffect: Wire {
             writer.write(Kind.setUsername)
             writer.write(user)
             writer.write(username)
+        case .channelPolicyChanged(let policy):
+            writer.write(Kind.channelPolicyChanged)
+            writer.write(policy)
         case .sessionLimitsChanged(let limits):
             writer.write(Kind.sessionLimitsChanged)
             writer.write(limits)
@@ -179,6 +184,11 @@ extension ShardEffect: Wire {
         case .workspaceChanged(let workspaceCopy):
             writer.write(Kind.workspaceChanged)
             writer.write(workspaceCopy)
+        case .joinInvitedChannel(let channel, let user, let inviter):
+            writer.write(Kind.joinInvitedChannel)
+            writer.write(channel)
+            writer.write(user)
+            writer.write(inviter)
         case .joinDefaultChannel(let channel, let user):
             writer.write(Kind.joinDefaultChannel)
             writer.write(channel)
@@ -219,6 +229,7 @@ extension ShardEffect: Wire {
         case .revokeSession: self = .revokeSession(try reader.read(), try reader.read(), until: try reader.read())
         case .setUsername: self = .setUsername(try reader.read(), try reader.read(String.self, max: WireLimits.name))
         case .sessionLimitsChanged: self = .sessionLimitsChanged(try reader.read())
+        case .channelPolicyChanged: self = .channelPolicyChanged(try reader.read())
         case .reportFiled: self = .reportFiled(try reader.read())
         case .provisioningStopped: self = .provisioningStopped(try reader.read())
         case .setProviderSessions: self = .setProviderSessions(try reader.read(), try reader.readArray(bytesEach: 17))
@@ -256,6 +267,8 @@ extension ShardEffect: Wire {
         case .dropDevice: self = .dropDevice(try reader.read(), try reader.read())
         case .workspaceChanged: self = .workspaceChanged(try reader.read())
         case .joinDefaultChannel: self = .joinDefaultChannel(try reader.read(), try reader.read())
+        case .joinInvitedChannel:
+            self = .joinInvitedChannel(try reader.read(), try reader.read(), by: try reader.read())
         case .keepName: self = .keepName(try reader.read(), try reader.read(), isListed: try reader.read())
         case .leaveName: self = .leaveName(try reader.read(), try reader.read(), epoch: try reader.readVariable())
         case .userGroupChanged:

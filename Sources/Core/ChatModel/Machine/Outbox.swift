@@ -35,6 +35,8 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case setUsername(UserID, String)
     /// For every shard. Since data version 5.
     indirect case sessionLimitsChanged(SessionLimits)
+    /// For every shard. Since data version 5.
+    indirect case channelPolicyChanged(ChannelPolicy)
     /// The directory has opened the account of an import. Since data version 4.
     indirect case createImportedUser(UserRecord, ProfileExtra)
     /// No longer sent; `keepName` and `leaveName` took their place.
@@ -77,6 +79,8 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case userGroupChanged(UserGroupID, members: [UserID])
     /// A new member joins this channel, if it is still public and not archived.
     case joinDefaultChannel(ChannelID, UserID)
+    /// A new account joins a channel of its invite, if the invite's creator may still add people. Since data version 5.
+    indirect case joinInvitedChannel(ChannelID, UserID, by: Principal)
     /// One that the shard has no channel of is over there.
     indirect case hookChanged(OutgoingHook)
     /// Files of this uploader, all of one channel, that a scheduled message needs until then; nil when it does no longer.

@@ -39,6 +39,8 @@ package enum Refusal: UInt16, Error, Sendable, Hashable, CaseIterable {
     case inviteInvalid = 18
     /// The workspace lets messages be edited for some time only.
     case editWindowOver = 19
+    /// The same for an author's deletion. Since data version 5.
+    case deleteWindowOver = 24
     /// The search index is too far behind the log.
     case tooFarBehind = 20
     /// Too many effects wait for other shards.
