@@ -11,6 +11,7 @@ package struct AccountTable: Sendable {
     private let byName: TreeDictionary<[UInt8], UserID>
     private let bots: TreeDictionary<UserID, BotRecord>
     private let appsByBot: TreeDictionary<UserID, BotApp>
+    private let approvals: TreeDictionary<IntegrationID, Approval>
     private let verifiedSessions: TreeDictionary<UserID, [SessionID]>
     private let identityTable: IdentityTable
     private let traits: AccountTraits
@@ -28,6 +29,7 @@ package struct AccountTable: Sendable {
     package init(
         _ accounts: TreeDictionary<UserID, AccountRecord>, usernames: TreeDictionary<[UInt8], UserID>,
         bots: TreeDictionary<UserID, BotRecord> = [:], apps: TreeDictionary<UserID, BotApp> = [:],
+        approvals: TreeDictionary<IntegrationID, Approval> = [:],
         verifiedSessions: TreeDictionary<UserID, [SessionID]> = [:],
         identities: IdentityTable = IdentityTable(), hasSCIMToken: Bool = false,
         scimActivity: SCIMActivity = SCIMActivity(), traits: AccountTraits = AccountTraits(), version: UInt64
@@ -36,6 +38,7 @@ package struct AccountTable: Sendable {
         self.byName = usernames
         self.bots = bots
         self.appsByBot = apps
+        self.approvals = approvals
         self.verifiedSessions = verifiedSessions
         self.identityTable = identities
         self.traits = traits
@@ -145,13 +148,23 @@ package struct AccountTable: Sendable {
     package func creator(_ user: UserID) -> Creator? {
         guard let account = self.byID[user] else { return nil }
         let bot = self.bot(user)
-        return Creator(account, bot: bot, owner: bot.flatMap { self.byID[$0.owner] })
+        return Creator(account, bot: bot, owner: bot.flatMap { self.byID[$0.owner] }, isApproved: self.isApproved(user))
+    }
+
+    /// False only for a bot that waits for approval or is blocked.
+    package func isApproved(_ user: UserID) -> Bool {
+        self.approvals.isEmpty || self.approvals[.bot(user)]?.state ?? .active == .active
+    }
+
+    /// Whether what a token has opened must stop: its sockets, file URLs and `response_url`s.
+    package func haveEnded(_ user: UserID, _ session: SessionID) -> Bool {
+        self.isRevoked(user, session) || !self.isApproved(user)
     }
 
     /// Whether the account is deactivated or, for a bot, the token is replaced or the owner may not have bots. An account
     /// or token that is newer than this table is valid: the log has accepted it. A provider's access token also ends when
     /// that provider is unlinked.
-    package func haveEnded(_ user: UserID, _ session: SessionID) -> Bool {
+    package func isRevoked(_ user: UserID, _ session: SessionID) -> Bool {
         if self.byID[user]?.deactivatedAt != nil { return true }
         if session.isOfProviderToken, self.byID[user] != nil, self.bot(user) == nil {
             return !self.identities(of: user).contains { session.isOfToken(from: $0.key.provider) }

@@ -13,6 +13,8 @@ package enum AuthFailure: Error, Sendable, Hashable, CaseIterable {
     case expired
     /// The session has ended.
     case revoked
+    /// The bot waits for approval or is blocked: 403.
+    case approvalRequired
     /// This node has no keys yet: 503.
     case notReady
     /// The keys of the token's sign-on provider cannot be fetched: 503.
@@ -24,6 +26,7 @@ package enum AuthFailure: Error, Sendable, Hashable, CaseIterable {
         case .invalid: Problem(.invalidToken)
         case .expired: Problem(.invalidToken, detail: "The access token has expired.")
         case .revoked: Problem(.sessionEnded)
+        case .approvalRequired: Problem(.approvalRequired)
         case .notReady: Problem(.notReady)
         case .providerUnavailable: Problem(.providerUnavailable, retryAfterSeconds: 10)
         }
@@ -71,6 +74,10 @@ package final class Authenticator: Sendable {
         if BotTokens.mayBeOne(token) {
             guard let claim = BotTokens(secrets).claim(of: token, after: directory.restoration) else {
                 return .failure(.invalid)
+            }
+            // A bot that is newer than this node's copy of the directory may be waiting.
+            guard directory.workspace.integrations == .open || directory.accounts.bot(claim.bot) != nil else {
+                return .failure(.notReady)
             }
             return self.current(claim.authenticated, in: directory)
         }
@@ -159,7 +166,8 @@ package final class Authenticator: Sendable {
         if let failure = AccessTokens.check(authenticated, at: self.now()) { return .failure(failure) }
         let actor = authenticated.actor
         if directory.revokedSessions.contains(actor.session) { return .failure(.revoked) }
-        if directory.accounts.haveEnded(actor.user, actor.session) { return .failure(.revoked) }
+        if directory.accounts.isRevoked(actor.user, actor.session) { return .failure(.revoked) }
+        guard directory.accounts.isApproved(actor.user) else { return .failure(.approvalRequired) }
         guard let account = directory.accounts[actor.user] else { return .success(authenticated) }
         guard account.role != actor.role else { return .success(authenticated) }
         return .success(

@@ -124,6 +124,7 @@ extension ShardRouter: ReplicationObserver {
             accounts: self.areAccountsStale
                 ? AccountTable(
                     machine.accounts, usernames: machine.usernames, bots: machine.bots, apps: machine.apps,
+                    approvals: machine.approvals,
                     verifiedSessions: machine.verifiedSessions, identities: machine.identities,
                     hasSCIMToken: machine.scimToken != nil, scimActivity: machine.scimActivity,
                     traits: machine.accountTraits,

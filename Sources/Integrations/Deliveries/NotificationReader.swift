@@ -24,6 +24,7 @@ package struct ResolvedNotification: Sendable, Hashable {
     /// Where the web client shows it, to be appended to the workspace's URL: `/#/c/CHANNEL/SEQ`.
     package var path: String {
         if self.record.kind == .report { return "/#/admin/reports" }
+        if self.record.kind == .approval { return "/#/admin/integrations" }
         guard let message = self.record.message, self.channel != nil else { return "/#/inbox" }
         if let thread = self.thread { return "/#/c/\(message.channel)/t/\(thread.seq)/\(message.seq)" }
         return message.seq > 0 ? "/#/c/\(message.channel)/\(message.seq)" : "/#/c/\(message.channel)"
@@ -131,7 +132,8 @@ package struct NotificationReader: Sendable {
     private func viewer(_ user: UserID) throws(ServiceError) -> Principal? {
         // This node's copy of the directory may lag behind a new account.
         guard let account = self.chat.directory.accounts[user] else { throw .unavailable(retryAfterSeconds: 1) }
-        guard account.deactivatedAt == nil, self.chat.directory.accounts.bot(user)?.scopes.contains(.read) != false
+        guard account.deactivatedAt == nil, self.chat.directory.accounts.bot(user)?.scopes.contains(.read) != false,
+            self.chat.directory.accounts.isApproved(user)
         else { return nil }
         return Principal(user: user, role: account.role, session: SessionID(high: 0, low: 0))
     }

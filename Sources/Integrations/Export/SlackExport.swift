@@ -52,6 +52,14 @@ package final class SlackExport {
 
     // MARK: Channels
 
+    /// nil for the defaults.
+    private static func rights(of channel: JSONObject) -> JSONValue? {
+        let restricted = ["post_right", "reply_right", "add_right"].filter { channel.text($0) == "owners" }
+        let posters = (channel["poster_ids"]?.asArray ?? []).compactMap(\.asString).map { SlackID.form(of: $0) }
+        guard !restricted.isEmpty || !posters.isEmpty else { return nil }
+        return .fields(["owners_only": .strings(restricted), "posters": .strings(posters)])
+    }
+
     private func write(_ channel: JSONObject, from source: any ExportSource, for person: String?, progress: () -> Void)
         async throws
     {
@@ -83,6 +91,7 @@ package final class SlackExport {
             entry.append([
                 "name": .string(folder), "creator": .string(creator),
                 "roost_name": isDirect ? nil : channel["name"],
+                "roost_rights": person == nil ? Self.rights(of: channel) : nil,
                 "is_archived": .bool(channel.time("archived_at") != nil), "is_general": .bool(false),
                 "topic": .fields(["value": .string(MrkdwnWriting.escaped(channel.text("topic")))]),
                 "purpose": .fields(["value": .string("")]),

@@ -95,6 +95,9 @@ struct MailPhrases {
             "SCIM トークンが失効したため、退職者が無効化されません。新しいトークンを作成してください。")
     }
     var report: String { self.say("A message was reported", "Eine Nachricht wurde gemeldet", "メッセージが報告されました") }
+    var approval: String {
+        self.say("An integration is waiting for approval", "Eine Integration wartet auf Freigabe", "連携が承認を待っています")
+    }
     var guest: String { self.say("Guest", "Gast", "ゲスト") }
     var deletedUser: String { self.say("Deleted user", "Gelöschtes Konto", "削除されたユーザー") }
     var digestButton: String { self.say("Open your inbox", "Posteingang öffnen", "受信トレイを開く") }

@@ -119,6 +119,7 @@ struct MailWriter: Sendable {
         let record = found.record
         if record.kind == .provisioningStopped { return (phrases.provisioningStopped, "") }
         if record.kind == .report { return (phrases.report, "") }
+        if record.kind == .approval { return (phrases.approval, "") }
         if record.kind == .scheduledFailed { return (phrases.scheduledFailed, "") }
         guard self.showsText else { return (record.kind == .reminder ? phrases.reminder : phrases.newMessage, "") }
         if record.kind == .reminder {

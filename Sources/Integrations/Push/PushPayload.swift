@@ -91,7 +91,7 @@ extension PushPayload {
         }
         let titles: [NotificationKind: String] = [
             .reminder: phrases.reminder, .scheduledFailed: phrases.scheduledFailed,
-            .provisioningStopped: phrases.provisioningStopped, .report: phrases.report,
+            .provisioningStopped: phrases.provisioningStopped, .report: phrases.report, .approval: phrases.approval,
         ]
         if let title = titles[record.kind] {
             fallback = title

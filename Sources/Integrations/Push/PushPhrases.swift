@@ -6,6 +6,7 @@ struct PushPhrases: Sendable {
     let scheduledFailed: String
     let provisioningStopped: String
     let report: String
+    let approval: String
     let test: String
     let testBody: String
 
@@ -17,18 +18,21 @@ struct PushPhrases: Sendable {
                 newMessage: "Neue Nachricht", guest: "Gast", reminder: "Erinnerung",
                 scheduledFailed: "Geplante Nachricht nicht gesendet",
                 provisioningStopped: "SCIM-Bereitstellung angehalten", report: "Eine Nachricht wurde gemeldet",
+                approval: "Eine Integration wartet auf Freigabe",
                 test: "Testbenachrichtigung",
                 testBody: "Push-Benachrichtigungen funktionieren auf diesem Gerät.")
         case "ja":
             PushPhrases(
                 newMessage: "新しいメッセージ", guest: "ゲスト", reminder: "リマインダー", scheduledFailed: "予約メッセージを送信できませんでした",
-                provisioningStopped: "SCIM プロビジョニングが停止しました", report: "メッセージが報告されました", test: "テスト通知",
+                provisioningStopped: "SCIM プロビジョニングが停止しました", report: "メッセージが報告されました",
+                approval: "連携が承認を待っています", test: "テスト通知",
                 testBody: "このデバイスでプッシュ通知を受信できます。")
         default:
             PushPhrases(
                 newMessage: "New message", guest: "Guest", reminder: "Reminder",
                 scheduledFailed: "Scheduled message not sent",
                 provisioningStopped: "SCIM provisioning has stopped", report: "A message was reported",
+                approval: "An integration is waiting for approval",
                 test: "Test notification",
                 testBody: "Push notifications work on this device.")
         }

@@ -5,9 +5,11 @@ import JSON
 // The JSON forms of channels and members.
 
 extension JSONWriter {
-    /// A channel that has just been made: it has no rules of its own yet.
-    package mutating func channel(_ channel: ChannelRecord) {
-        self.channel(channel, ChannelExtra(folded: "", nameEpoch: 0, broadcastRight: nil, retentionDays: nil))
+    /// A channel that has just been made: it has no other settings yet.
+    package mutating func channel(_ channel: ChannelRecord, rights: ChannelRights = ChannelRights()) {
+        var extra = ChannelExtra(folded: "", nameEpoch: 0, broadcastRight: nil, retentionDays: nil)
+        extra.rights = rights
+        self.channel(channel, extra)
     }
 
     package mutating func channel(_ view: ChannelView) { self.channel(view.channel, view.extra) }
@@ -66,6 +68,7 @@ extension JSONWriter {
         self.field("mention_right", extra.broadcastRight?.name)
         self.key("retention_days")
         if let days = extra.retentionDays { self.value(days) } else { self.null() }
+        self.rightsFields(extra.rights)
     }
 
     package mutating func member(_ member: MemberRecord) {

@@ -8,6 +8,7 @@ package struct CreateChannelRequest: Sendable, Hashable {
     package let name: String
     package let type: ChannelType
     package let topic: String
+    package let rights: ChannelRightsPatch
 
     package init(_ object: JSONObject) throws(Problem) {
         var fields = FieldReader(object)
@@ -18,6 +19,7 @@ package struct CreateChannelRequest: Sendable, Hashable {
         if typeName != nil, type != .public, type != .private {
             fields.refuse("type", .notAllowedValue("must be 'public' or 'private'"))
         }
+        self.rights = fields.channelRights()
         if let problem = fields.problem { throw problem }
         guard let name, let type else { throw Problem(.invalid) }
         self.name = name
@@ -30,6 +32,11 @@ package struct CreateChannelRequest: Sendable, Hashable {
         fingerprint.combine(self.name)
         fingerprint.combine(self.type.name)
         fingerprint.combine(self.topic)
+        let rights = self.rights.initial
+        if !rights.isDefault {
+            for right in [rights.post, rights.reply, rights.add] { fingerprint.combine(right.name) }
+            for poster in rights.posters { fingerprint.combine(poster.description) }
+        }
         return fingerprint.value
     }
 }
@@ -39,6 +46,7 @@ package struct CreateChannelRequest: Sendable, Hashable {
 package struct ChangeChannelRequest: Sendable, Hashable {
     package let name: String?
     package let patch: ChannelPatch
+    package let rights: ChannelRightsPatch
 
     package init(_ object: JSONObject) throws(Problem) {
         var fields = FieldReader(object)
@@ -54,6 +62,7 @@ package struct ChangeChannelRequest: Sendable, Hashable {
         if rightName != nil, right == nil {
             fields.refuse("mention_right", .notAllowedValue("must be 'everyone', 'owners' or 'nobody'"))
         }
+        self.rights = fields.channelRights()
         var days = Change<UInt32>.keep
         if object["retention_days"] == .null {
             days = .clear
@@ -69,7 +78,7 @@ package struct ChangeChannelRequest: Sendable, Hashable {
     }
 
     /// Whether there is anything but the name to change.
-    package var changesMore: Bool { self.patch != ChannelPatch() }
+    package var changesMore: Bool { self.patch != ChannelPatch() || !self.rights.isEmpty }
 }
 
 /// The other people of a direct or group channel; the caller may name itself.

@@ -24,25 +24,31 @@ extension ChatActions {
     }
 
     /// If no report is open, marks the moderators' notifications of reports as read.
-    ///
-    /// A moderator whose shard is down keeps them until the next time. That does not fail the resolution.
     package func clearReportNotifications(by actor: Principal, _ logger: Logger) async {
         let open = ListFlags(isOpen: true, after: nil, limit: 1, by: actor)
+        await self.clearNotifications(.report, logger) { try await self.answer(open).isEmpty }
+    }
+
+    /// Marks the notifications of a queue as read once it is empty.
+    ///
+    /// A moderator whose shard is down keeps them until the next time. That does not fail the request.
+    func clearNotifications(_ kind: NotificationKind, _ logger: Logger, if isEmpty: () async throws -> Bool) async {
         do {
-            guard self.hasFifthVersion, try await self.answer(open).isEmpty else { return }
-            let commands = try await self.chat.read(consistency: .linearizable) { self.readingReports(adding: &$0) }
-            // Again, because one of the notifications may be of a report that has just come.
-            guard !commands.isEmpty, try await self.answer(open).isEmpty else { return }
+            guard self.hasFifthVersion, try await isEmpty() else { return }
+            let commands = try await self.chat.read(consistency: .linearizable) { self.reading(kind, adding: &$0) }
+            // Again, because one of the notifications may be of an entry that has just come.
+            guard !commands.isEmpty, try await isEmpty() else { return }
             for command in commands { _ = try await self.performRepeatedly(command) }
         } catch {
-            logger.warning("Cannot mark the notifications of reports as read", metadata: ["error": "\(error)"])
+            logger.warning(
+                "Cannot mark notifications as read", metadata: ["type": "\(kind.name)", "error": "\(error)"])
         }
     }
 
-    private func readingReports(adding reads: inout ReadSet) -> PendingResult<[ReadNotifications]> {
+    private func reading(_ kind: NotificationKind, adding reads: inout ReadSet) -> PendingResult<[ReadNotifications]> {
         let limit = UInt32(FormLimits.notificationsReadMax)
         let inboxes = self.chat.directory.accounts.moderators.map { user in
-            let query = ListNotifications(user, kind: .report, unreadOnly: true, before: nil, limit: limit)
+            let query = ListNotifications(user, kind: kind, unreadOnly: true, before: nil, limit: limit)
             return (user: user, read: reads.add(query, isOptional: true))
         }
         return PendingResult { results in

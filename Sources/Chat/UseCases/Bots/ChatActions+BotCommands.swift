@@ -57,8 +57,12 @@ extension ChatActions {
             let content = MessageContent(text: request.text, clientID: nil, thread: claim.thread)
             let draft = try await self.messageChanges.addressed(
                 MessageDraft(channel: claim.channel, content: content), by: bot)
-            try await self.postJoining(draft, by: bot, key: key)
-            return
+            do {
+                try await self.postJoining(draft, by: bot, key: key)
+                return
+            } catch let problem as Problem where problem.code == .postingRestricted {
+                // The caller still gets the response.
+            }
         }
         // Both must still see the channel: the response may quote it.
         let asker = try await self.account(claim.user)

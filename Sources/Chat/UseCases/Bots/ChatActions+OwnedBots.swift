@@ -176,16 +176,17 @@ extension ChatActions {
     }
 
     /// When a public channel becomes private, the bots of people outside it leave.
-    package func updateChannel(_ channel: ChannelID, _ patch: ChannelPatch, by actor: Principal) async throws
-        -> ChannelView
-    {
+    package func updateChannel(
+        _ channel: ChannelID, _ patch: ChannelPatch, rights: ChannelRightsPatch = ChannelRightsPatch(),
+        by actor: Principal
+    ) async throws -> ChannelView {
         let command = UpdateChannel(channel, patch, by: actor, nil)
         guard patch.type == .private, try await self.channel(channel, viewer: actor).channel.type == .public else {
-            return try await self.perform(command)
+            return try await self.perform(command, with: rights)
         }
         // Listed first: a moderator outside the channel cannot see it afterwards.
         let members = try await self.members(of: channel, viewer: actor)
-        let view = try await self.perform(command)
+        let view = try await self.perform(command, with: rights)
         for bot in self.chat.directory.accounts.activeBots
         where members.contains(bot.id) && !members.contains(bot.owner) && bot.id != actor.user {
             try await self.dismiss(bot: bot.id, from: channel)

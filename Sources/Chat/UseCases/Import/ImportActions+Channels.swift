@@ -101,8 +101,14 @@ extension ImportActions {
         return try await self.performInOrder(removals + parts)
     }
 
-    package func finish(_ channel: ChannelID, archivedAt: Timestamp?) async throws -> ImportProgress {
-        try await self.performInOrder([FinishImport(channel, archivedAt: archivedAt, by: self.actor)])
+    package func finish(_ channel: ChannelID, archivedAt: Timestamp?, rights: ChannelRightsPatch) async throws
+        -> ImportProgress
+    {
+        if !rights.initial.isDefault {
+            try self.actions.requireVersion(for: rights)
+            try await self.actions.performRepeatedly(ImportChannelRights(channel, rights, by: self.actor))
+        }
+        return try await self.performInOrder([FinishImport(channel, archivedAt: archivedAt, by: self.actor)])
     }
 
     /// One at a time: a later part that overtook an earlier one would shut it out.

@@ -38,8 +38,10 @@ extension ChatActions {
     func checkPostable(_ draft: MessageDraft, by actor: Principal) async throws {
         try self.posting.check(draft, by: actor.user)
         let view = try await self.channel(draft.channel, viewer: actor.browsing)
-        guard view.member != nil else { throw Problem(.forbidden) }
+        let isAllowed = view.allows(.init(posting: draft.content), by: actor)
+        guard view.member != nil else { throw Problem(isAllowed ? Refusal.forbidden : .postingRestricted) }
         try view.channel.requireNotArchived()
+        guard isAllowed else { throw Problem(Refusal.postingRestricted) }
         if let thread = draft.content.thread, try await self.threadRoot(of: thread, for: actor) != thread {
             throw Problem(ofPost: .refused(.invalid))
         }

@@ -75,6 +75,7 @@ extension ChatActions {
                 : view.managedChannels.contains(channel)
             guard isCovered else { throw Problem(.notFound) }
         }
+        guard view.isApproved else { throw Problem(.approvalRequired) }
         let isPaused = channel.map(view.pausedChannels.contains) ?? false
         if let lost = view.lostRight ?? (isPaused ? .channel : nil) { throw Problem(.conflict, detail: lost.reason) }
         return view.hook

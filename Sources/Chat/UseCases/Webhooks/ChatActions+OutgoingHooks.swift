@@ -66,7 +66,9 @@ extension ChatActions {
             retrySeconds: patch.retrySeconds ?? OutgoingHook.usualRetrySeconds,
             postsAnswers: patch.postsAnswers ?? false, createdBy: actor.user, createdAt: self.now())
         try await self.performRepeatedly(PutOutgoingHook(hook, by: actor))
-        return OutgoingHookView(hook, viewer: actor, managedChannels: hook.channels ?? [])
+        var view = OutgoingHookView(hook, viewer: actor, managedChannels: hook.channels ?? [])
+        view.state = try await self.state(of: .webhook(id))
+        return view
     }
 
     package func updateOutgoingHook(_ id: HookID, _ patch: OutgoingHookPatch, by actor: Principal) async throws
@@ -86,7 +88,7 @@ extension ChatActions {
             if let seconds = patch.retrySeconds { hook.retrySeconds = seconds }
             if let postsAnswers = patch.postsAnswers { hook.postsAnswers = postsAnswers }
             if let isEnabled = patch.isEnabled { hook.pause = isEnabled ? nil : hook.pause ?? "Paused by hand." }
-            if patch.isEnabled == true, hook.createdBy != actor.user, let lost = view.lostRight {
+            if patch.isEnabled == true, hook.createdBy != actor.user, let lost = view.lostRight, lost != .approval {
                 throw Problem(.conflict, detail: "\(lost.reason) Give the webhook a new URL, or create another one.")
             }
         }

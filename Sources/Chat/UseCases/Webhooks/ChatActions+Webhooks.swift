@@ -15,6 +15,7 @@ package struct OutgoingHookView: Sendable {
     package var lostRight: LostRight?
     /// The channels that are not delivered because the creator no longer manages them.
     package var pausedChannels: [ChannelID] = []
+    package var state = IntegrationState.active
 
     init(_ hook: OutgoingHook, viewer: Principal, managedChannels: [ChannelID]) {
         self.hook = hook
@@ -22,7 +23,12 @@ package struct OutgoingHookView: Sendable {
         self.managedChannels = managedChannels
     }
 
-    package var pauseReason: String? { self.lostRight?.reason ?? self.hook.pause.map(Self.inRetrospect) }
+    /// False while the webhook, or the bot that created it, waits or is blocked.
+    package var isApproved: Bool { self.state == .active && self.lostRight != .approval }
+
+    package var pauseReason: String? {
+        (self.isApproved ? self.lostRight : .approval)?.reason ?? self.hook.pause.map(Self.inRetrospect)
+    }
 
     /// A stored pause outlasts its cause, so its text is false once the creator has the right again.
     private static func inRetrospect(_ pause: String) -> String {
@@ -73,6 +79,8 @@ extension ChatActions {
             OutgoingHookView($0, viewer: viewer, managedChannels: ($0.channels ?? []).filter(managed.contains))
         }
         views.removeAll { !$0.hook.isManaged(by: viewer) && $0.managedChannels.isEmpty }
+        let states = try await self.states(of: views.map { .webhook($0.hook.id) }, consistency)
+        for (place, state) in zip(views.indices, states) { views[place].state = state }
         for (user, places) in Dictionary(grouping: views.indices, by: { views[$0].hook.createdBy }) {
             let creator = try await self.creator(user)
             let channels = places.flatMap { views[$0].hook.channels ?? [] }

@@ -39,6 +39,7 @@ extension ShardMachine {
             createdAt: old?.createdAt ?? self.clock, version: command.version)
         app.isConfined = old?.isConfined ?? (self.rules >= .fifth)
         self.setApp(app, of: bot, &effects)
+        self.review(.bot(bot), IntegrationChange(from: old?.settings, to: settings), by: user, &effects)
         if old?.settings.encoded != settings.encoded {
             self.audit(old == nil ? "app.create" : "app.update", bot.description, settings.audited, by: user, &effects)
         }

@@ -32,6 +32,7 @@ extension ShardMachine {
         if let refusal = self.refusal(of: viewer, below: .guest) { throw refusal }
         let found = self.directory.bots.values.filter {
             !$0.commands.isEmpty && self.isActive($0) && self.account($0.owner)?.mayOwnBots == true
+                && self.approval(of: .bot($0.id)).state == .active
         }
         return .answer(found.sorted { $0.id < $1.id })
     }

@@ -34,12 +34,14 @@ extension ShardMachine {
         self.put(
             BotRecord(id: bot, owner: actor.user, scopes: scopes, createdAt: self.clock, generation: 1), &effects)
         self.audit("bot.create", bot.description, by: actor.user, &effects)
+        self.review(.bot(bot), .created, by: actor.user, &effects)
     }
 
     /// Its creation came to nothing.
     mutating func removeBot(_ bot: UserID, _ effects: inout ApplyEffects) {
         guard self.directory.bots.removeValue(forKey: bot) != nil else { return }
         self.record(.delete(kind: .bot, key: RecordKey.of(bot)), &effects)
+        self.forgetApproval(of: .bot(bot), &effects)
         effects.accountsChanged = true
     }
 

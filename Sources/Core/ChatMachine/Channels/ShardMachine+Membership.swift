@@ -38,7 +38,7 @@ extension ShardMachine {
         if user == actor.user { return try self.join(channel, actor, key: key, &effects) }
         guard let index = self.visible(channel, to: actor.browsing) else { throw .notFound }
         guard self.channels.values[index].member(actor.user) != nil, actor.role > .guest,
-            !self.channels.values[index].isDirectOrGroup
+            !self.channels.values[index].isDirectOrGroup, self.allows(.add, by: actor, in: index)
         else { throw .forbidden }
         return try self.admit(user, at: index, by: actor, key: key, &effects)
     }
@@ -121,6 +121,7 @@ extension ShardMachine {
         _ member: MemberRecord, at index: ChannelPlace, by actor: UserID, key: StoredKey?,
         _ effects: inout ApplyEffects
     ) -> (channel: ChannelRecord, seq: UInt64) {
+        self.dropPoster(member.user, in: index, by: actor, &effects)
         let event = self.emitKeyed(.memberLeft(member.user, member.role), in: index, by: actor, key: key, &effects)
         self.channels.values[index].members.remove(member.user)
         self.channels.values[index].record.memberCount = UInt64(self.channels.values[index].members.count)

@@ -26,6 +26,9 @@ extension ShardMachine {
         guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
         guard found.author == actor.user else { throw .forbidden }
         if let refusal = self.refusal(ofWritingTo: found.index, by: actor) { throw refusal }
+        // Otherwise an old message would be a way to post.
+        let action = ChannelRights.Action(isReply: found.mark.root != nil, isAlsoInChannel: found.mark.isAlsoInChannel)
+        guard self.allows(action, by: actor, in: found.index) else { throw .postingRestricted }
         guard setsBlocks || !self.isEditWindowOver(found.mark.at) else { throw .editWindowOver }
         var state = self.state(of: message.seq, in: found.index)
         guard snapshot.version == state.edits.last ?? 0 else { throw .conflict }

@@ -32,6 +32,7 @@ extension ShardMachine {
         guard self.channels.values[found.index].member(actor.user) != nil, actor.role > .guest else {
             throw .forbidden
         }
+        guard self.allows(.post, by: actor, in: found.index) else { throw .postingRestricted }
         var state = self.state(of: message.seq, in: found.index)
         guard snapshot.version == state.edits.last ?? 0 else { throw .conflict }
         guard isPinned != (state.pinnedAt != nil) else {

@@ -105,9 +105,9 @@ extension ChannelEntry {
     ///
     /// - Parameter marksRead: by the first version's rules the author has read the channel with it.
     fileprivate mutating func takesPlain(by author: UserID, marksRead: Bool) -> Bool {
-        // Looks at parts: a method of the whole entry is handed a copy of its 312 bytes.
+        // Looks at parts: a method of the whole entry is handed a copy of all its bytes.
         !self.record.type.isDirectOrGroup && self.record.archivedAt == nil && !self.isFull
-            && self.members.contains(key: author)
+            && self.extra.rights.post == .everyone && self.members.contains(key: author)
             && (!marksRead || self.content.mentions.isEmpty)
     }
 }

@@ -87,6 +87,10 @@ extension ShardMachine {
         guard let (user, id): (UserID, ScheduledID) = Self.owner(of: key), let role = self.users[user]?.record.role,
             let message = self.takeScheduled(user, id, &effects)
         else { return }
+        guard !self.unapprovedBots.contains(user) else {
+            self.holdFiles(of: message, by: user, sendAt: nil, &effects)
+            return self.send(.scheduledFailed(user, message, .forbidden), to: .user(user), &effects)
+        }
         let author = Principal(user: user, role: role, session: SessionID(high: 0, low: 0))
         self.send(.postScheduled(message, by: author), to: .channel(message.channel), &effects)
     }

@@ -36,6 +36,7 @@ extension ShardMachine {
         }
         self.record(.put(kind: .outgoingHook, key: RecordKey.of(hook.id), value: hook.encoded), &effects)
         self.audit("webhook.put", hook.id.description, [("url", hook.url)], by: actor.user, &effects)
+        self.review(.webhook(hook.id), IntegrationChange(from: old, to: hook), by: actor.user, &effects)
         self.tell(hook, instead: old, &effects)
     }
 
@@ -46,6 +47,7 @@ extension ShardMachine {
         let old = self.directory.outgoingHooks.remove(at: place)
         self.record(.delete(kind: .outgoingHook, key: RecordKey.of(id)), &effects)
         self.audit("webhook.remove", id.description, by: actor.user, &effects)
+        self.forgetApproval(of: .webhook(id), &effects)
         var silent = old
         silent.channels = []
         self.tell(silent, instead: old, &effects)
@@ -62,10 +64,10 @@ extension ShardMachine {
         self.tell(hook, instead: hook, &effects)
     }
 
-    private mutating func tell(_ hook: OutgoingHook, instead old: OutgoingHook?, _ effects: inout ApplyEffects) {
+    mutating func tell(_ hook: OutgoingHook, instead old: OutgoingHook?, _ effects: inout ApplyEffects) {
         for shard in self.map.shards
         where hook.concerns(shard, self.map) || (old?.concerns(shard, self.map) ?? false) {
-            self.send(.hookChanged(hook), to: .shard(shard), &effects)
+            self.send(.hookChanged(self.shardCopy(of: hook)), to: .shard(shard), &effects)
         }
     }
 

@@ -8,12 +8,17 @@ package struct Creator: Sendable {
     private let account: AccountRecord
     private let bot: BotRecord?
     private let owner: AccountRecord?
+    private let isApproved: Bool
 
-    /// - Parameter owner: the account that owns `bot`. Both are nil for a person.
-    package init(_ account: AccountRecord, bot: BotRecord?, owner: AccountRecord?) {
+    /// - Parameters:
+    ///   - owner: the account that owns `bot`. Both are nil for a person.
+    ///   - isApproved: false for a bot that waits or is blocked. The directory's rules omit it, because what they stop
+    ///     stays stopped.
+    package init(_ account: AccountRecord, bot: BotRecord?, owner: AccountRecord?, isApproved: Bool = true) {
         self.account = account
         self.bot = bot
         self.owner = owner
+        self.isApproved = isApproved
     }
 
     package var actor: Principal { Principal(self.account.id, as: self.account.role) }
@@ -25,6 +30,7 @@ package struct Creator: Sendable {
         guard self.account.role >= role else { return .demoted }
         guard let bot = self.bot else { return nil }
         guard self.owner?.mayOwnBots != false else { return .botSuspended }
+        guard self.isApproved else { return .approval }
         return bot.scopes.isSuperset(of: scopes) ? nil : .scopes(scopes.subtracting(bot.scopes))
     }
 }
@@ -38,6 +44,8 @@ package enum LostRight: Hashable, Sendable {
     case tokenReplaced
     case scopes(Scopes)
     case channel
+    /// The integration waits for approval or is blocked.
+    case approval
 
     /// The state machine stores these texts. Changing one needs a new feature version.
     package var reason: String {
@@ -50,6 +58,7 @@ package enum LostRight: Hashable, Sendable {
         case .scopes(let scopes):
             "The webhook was created by a bot that lacks the scope \(scopes.names.joined(separator: ", "))."
         case .channel: "The webhook's creator no longer manages the channel."
+        case .approval: "approval_required"
         }
     }
 }

@@ -51,12 +51,21 @@ extension ChannelExtra: Wire {
         writer.write(self.folded)
         writer.writeVariable(self.nameEpoch)
         writer.write(self.broadcastRight)
-        writer.write(number: self.retentionDays)
+        // Without rights these are the bytes of data version 4.
+        writer.write(UInt8((self.retentionDays == nil ? 0 : 1) | (self.rights.isDefault ? 0 : 2)))
+        if let days = self.retentionDays { writer.write(days) }
+        if !self.rights.isDefault { writer.write(self.rights) }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
         self.init(
             folded: try reader.read(String.self, max: WireLimits.name), nameEpoch: try reader.readVariable(),
-            broadcastRight: try reader.readOptional(), retentionDays: try reader.readOptionalNumber32())
+            broadcastRight: try reader.readOptional(), retentionDays: nil)
+        let bits = try reader.read(UInt8.self)
+        guard bits <= 3 else { throw .invalid("ChannelExtra") }
+        if bits & 1 != 0 { self.retentionDays = try reader.read(UInt32.self) }
+        guard bits & 2 != 0 else { return }
+        self.rights = try reader.read()
+        guard !self.rights.isDefault else { throw .invalid("ChannelExtra") }
     }
 }
 

@@ -60,6 +60,7 @@ package struct ChannelExtra: Hashable, Sendable {
     package var nameEpoch: UInt64
     package var broadcastRight: BroadcastRight?
     package var retentionDays: UInt32?
+    package var rights = ChannelRights()
 
     package init(folded: String, nameEpoch: UInt64, broadcastRight: BroadcastRight?, retentionDays: UInt32?) {
         self.folded = folded

@@ -18,6 +18,8 @@ package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
     case provisioningStopped = 8
     /// For moderators: a message was reported. It names neither the message nor anybody. Since data version 5.
     case report = 9
+    /// For administrators: an integration waits for approval. Since data version 5.
+    case approval = 10
 
     /// True for the kinds that a busy channel produces in bulk. They never push other unread entries out of an inbox.
     package var isBulk: Bool { self == .keyword || self == .message }
@@ -33,6 +35,7 @@ package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
         case .message: "message"
         case .provisioningStopped: "provisioning_stopped"
         case .report: "report"
+        case .approval: "approval"
         }
     }
 }

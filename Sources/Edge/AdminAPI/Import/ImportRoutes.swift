@@ -232,8 +232,10 @@ struct ImportRoutes: Sendable {
         let channel: ChannelID = try call.pathID()
         var fields = FieldReader(body)
         let (isArchived, time) = (fields.optionalFlag("archived"), fields.optionalMilliseconds("archived_at"))
+        let rights = fields.channelRights()
         if let problem = fields.problem { throw problem }
-        let progress = try await importer.finish(channel, archivedAt: isArchived ?? (time != nil) ? time ?? .zero : nil)
+        let progress = try await importer.finish(
+            channel, archivedAt: isArchived ?? (time != nil) ? time ?? .zero : nil, rights: rights)
         return .json(.ok, JSONWriter.object { $0.fields(of: progress) })
     }
 

@@ -147,7 +147,8 @@ extension RouteDoc {
 
     static let finishImport = RouteDoc(
         "finishImport", .administration, "Open an imported channel for use.", [.channel],
-        body: .json([.optional("archived", .bool), .optional("archived_at", Self.importTime)]),
+        body: .json(
+            [.optional("archived", .bool), .optional("archived_at", Self.importTime)] + Schema.newChannelRights),
         answers: [.ok(.object(Self.importProgress))], refusals: [.unsupportedVersion, .quota],
         details: .init(subject: "channel"))
 

@@ -99,11 +99,12 @@ struct AppRoutes: Sendable {
         let app = try await self.actions.existingApp(of: id, for: actor)
         let bot = try await self.actions.bot(id, of: actor)
         let (user, profile) = try await self.actions.profile(of: id)
+        let state = try await self.actions.state(of: .bot(id))
         let isConnected = app.settings.requestURL == nil ? await self.apps?.isReachable(id) : nil
         return .json(status) { writer in
             writer.beginObject()
             writer.field("bot_id", id)
-            writer.botFields(bot, user, profile)
+            writer.botFields(bot, user, profile, state)
             writer.appSettingsFields(app.settings, commands: bot.commands)
             writer.field("paused", app.settings.isPaused)
             writer.field("has_secrets", app.secrets != nil)

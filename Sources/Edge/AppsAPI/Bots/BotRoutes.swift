@@ -47,9 +47,10 @@ struct BotRoutes: Sendable {
         let token: String
         do throws(AuthFailure) { token = try self.authenticator.token(of: bot) } catch { throw error.problem }
         let (user, profile) = try await self.actions.profile(of: bot.id)
+        let state = try await self.actions.state(of: .bot(bot.id))
         return .json(status) { writer in
             writer.beginObject()
-            writer.botFields(bot, user, profile)
+            writer.botFields(bot, user, profile, state)
             writer.field("token", token)
             writer.endObject()
         }
@@ -67,12 +68,14 @@ struct BotRoutes: Sendable {
             for bot in bots { tasks.addTask { try await self.actions.profile(of: bot.id, call.consistency) } }
             return try await tasks.reduce(into: [UserID: GetProfile.Answer]()) { $0[$1.user.id] = $1 }
         }
+        let states = try await self.actions.states(of: bots.map { .bot($0.id) }, call.consistency)
         let accounts = self.actions.chat.directory.accounts
         let next = bots.count == Int(limit) ? bots.last?.id.description : nil
         return .json { writer in
-            page.write(bots, next: next, to: &writer) { writer, bot in
+            page.write(Array(zip(bots, states)), next: next, to: &writer) { writer, item in
+                let (bot, state) = item
                 writer.beginObject()
-                if let person = people[bot.id] { writer.botFields(bot, person.user, person.profile) }
+                if let person = people[bot.id] { writer.botFields(bot, person.user, person.profile, state) }
                 if accounts.app(bot.id) != nil { writer.field("has_app", true) }
                 writer.endObject()
             }
@@ -81,12 +84,13 @@ struct BotRoutes: Sendable {
 }
 
 extension JSONWriter {
-    mutating func botFields(_ bot: BotRecord, _ user: UserRecord, _ profile: ProfileExtra) {
+    mutating func botFields(_ bot: BotRecord, _ user: UserRecord, _ profile: ProfileExtra, _ state: IntegrationState) {
         self.key("user")
         self.user(user, profile, bot: bot, hasSecondFactor: false, view: .full)
         self.key("scopes")
         self.beginArray()
         for name in bot.scopes.names { self.value(name) }
         self.endArray()
+        self.field("state", state.name)
     }
 }

@@ -74,7 +74,7 @@ extension RouteDoc {
 
     private static let appFields: [Schema.Field] =
         [.init("bot_id", .id(UserID.self)), .init("user", .ref(.user)), .init("scopes", appScopes)] + appSettings + [
-            .init("paused", .bool),
+            .init("state", .integrationState), .init("paused", .bool),
             .init("has_secrets", .described(.bool, "False after they were revoked. Rotate them to get new ones.")),
             .sometimes("connected", .described(.bool, "In Socket Mode: whether the app has a connection.")),
             .init("created_at", .time), .sometimes("ignored", ignoredSettings),

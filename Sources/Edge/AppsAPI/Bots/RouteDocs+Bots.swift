@@ -8,7 +8,9 @@ import RouteKit
 extension RouteDoc {
     private static let bot = Parameter.path("id", .id(UserID.self), "The bot.")
     private static let scopes = Schema.array(.choice(Scopes.ofBots.names))
-    private static let botFields: [Schema.Field] = [.init("user", .ref(.user)), .init("scopes", scopes)]
+    private static let botFields: [Schema.Field] = [
+        .init("user", .ref(.user)), .init("scopes", scopes), .init("state", .integrationState),
+    ]
     private static let newBot = Schema.object(
         botFields + [.init("token", .described(.text, "Shown only once. The token does not expire."))])
 

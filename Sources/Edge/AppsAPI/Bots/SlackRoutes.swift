@@ -95,6 +95,7 @@ struct SlackRoutes: Sendable {
         switch await self.authenticator.authenticate(token: token) {
         case .failure(.revoked): throw SlackRefusal("token_revoked", "The token was revoked.")
         case .failure(.expired): throw SlackRefusal("token_expired", "The token has expired.")
+        case .failure(.approvalRequired): throw Problem(.approvalRequired)
         case .failure(.notReady): throw Problem(.notReady)
         case .failure(.providerUnavailable): throw AuthFailure.providerUnavailable.problem
         case .failure(.missing), .failure(.invalid): throw SlackRefusal("invalid_auth", "The token is not valid.")

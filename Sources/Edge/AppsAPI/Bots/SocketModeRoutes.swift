@@ -57,6 +57,7 @@ struct SocketModeRoutes: Sendable {
             call.context.caller?.identify(as: authenticated.actor.user)
             try self.limits.requests.spend(authenticated.actor.user, call.context)
             return authenticated.actor
+        case .failure(.approvalRequired): throw Problem(.approvalRequired)
         case .failure(.notReady): throw Problem(.notReady)
         case .failure(.revoked): throw SlackRefusal("token_revoked", "The token was revoked.")
         case .failure: throw SlackRefusal("invalid_auth", "The app token is not valid.")

@@ -174,14 +174,6 @@ extension FieldReader {
     }
 }
 
-extension OutgoingHook {
-    /// The URL without its path and query, which often hold the receiver's secret.
-    fileprivate var origin: String {
-        let parts = self.url.split(maxSplits: 3, omittingEmptySubsequences: false) { "/?#".contains($0) }
-        return parts.prefix(3).joined(separator: "/") + "/"
-    }
-}
-
 extension JSONWriter {
     fileprivate mutating func outgoingHook(
         _ view: OutgoingHookView, queue: WebhookQueue? = nil, showsSecret: Bool = false
@@ -190,7 +182,7 @@ extension JSONWriter {
         self.beginObject()
         self.field("id", hook.id)
         self.field("name", hook.name)
-        self.field("url", hook.isManaged(by: view.viewer) ? hook.url : hook.origin)
+        self.field("url", hook.isManaged(by: view.viewer) ? hook.url : hook.url.urlOrigin + "/")
         self.key("events")
         self.beginArray()
         for kind in EventKind.subscribable where hook.events.contains(EventKinds(kind)) {
@@ -212,6 +204,7 @@ extension JSONWriter {
         self.field("post_answers", hook.postsAnswers)
         self.field("enabled", view.pauseReason == nil)
         self.field("disabled_reason", view.pauseReason)
+        self.field("state", view.state.name)
         self.key("paused_channel_ids")
         self.beginArray()
         for channel in view.pausedChannels { self.value(channel) }

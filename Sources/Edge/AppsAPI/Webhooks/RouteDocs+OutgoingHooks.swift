@@ -22,7 +22,7 @@ extension RouteDoc {
         .init("events", events),
         .init("channel_ids", .described(.nullable(channels), "Null means all public channels.")),
         .init("retry_seconds", retries), .init("post_answers", .bool),
-        .init("enabled", .bool), .init("disabled_reason", .nullable(.text)),
+        .init("enabled", .bool), .init("disabled_reason", .nullable(.text)), .init("state", .integrationState),
         .init("paused_channel_ids", .described(channels, "Not delivered, because the creator no longer manages them.")),
         .init("can_edit", .described(.bool, "Whether you may change and test the webhook and read its deliveries.")),
         .init("created_by", .described(.id(UserID.self), "The account whose rights the webhook uses.")),

@@ -14,9 +14,10 @@ extension OutgoingHookRoutes {
     }
 
     func pingOutgoingHook(_ call: RestCall) async throws -> RestAnswer {
-        let hook = try await self.actions.editableOutgoingHook(try call.pathID(), by: try call.actor).hook
+        let view = try await self.actions.editableOutgoingHook(try call.pathID(), by: try call.actor)
+        guard view.isApproved else { throw Problem(.approvalRequired) }
         guard let webhooks = self.webhooks else { throw Problem(.unavailable) }
-        let outcome = try await webhooks.ping(hook)
+        let outcome = try await webhooks.ping(view.hook)
         return .json { writer in
             writer.beginObject()
             writer.key("status")

@@ -41,12 +41,13 @@ struct ChannelRoutes: Sendable {
             IdempotencyKey(user: actor.user, key: $0, fingerprint: request.fingerprint)
         }
         var channel = try await self.actions.createChannel(
-            name: request.name, type: request.type, topic: request.topic, by: actor, key, call.context.logger)
+            name: request.name, type: request.type, topic: request.topic, rights: request.rights, by: actor, key,
+            call.context.logger)
         // A repeated request finds the channel as others have changed it since.
         if !call.mayRead {
             (channel.name, channel.topic, channel.memberCount, channel.seq) = (request.name, request.topic, 1, 1)
         }
-        return .json(.created) { $0.channel(channel) }
+        return .json(.created) { $0.channel(channel, rights: request.rights.initial) }
     }
 
     // MARK: Finding
@@ -57,10 +58,18 @@ struct ChannelRoutes: Sendable {
         let view = try await self.actions.channel(try call.pathID(), viewer: actor, call.consistency)
         let type = view.channel.type
         let manages = !type.isDirectOrGroup && actor.role.manages(type, as: view.member?.role)
+        let isFullMember = actor.role > .guest && view.member != nil
+        let writes = view.member != nil && view.channel.archivedAt == nil
+        let mayPost = view.allows(.post, by: actor)
         return .json { writer in
             writer.beginObject()
             writer.field("can_manage", manages)
-            writer.field("can_set_topic", actor.role > .guest && (manages || view.member != nil))
+            writer.field("can_set_topic", actor.role > .guest && (manages || view.member != nil) && mayPost)
+            writer.field("can_post", writes && mayPost)
+            writer.field("can_reply", writes && view.allows(.reply, by: actor))
+            writer.field("can_pin", writes && isFullMember && mayPost)
+            writer.field(
+                "can_add_members", writes && isFullMember && !type.isDirectOrGroup && view.allows(.add, by: actor))
             writer.endObject()
         }
     }

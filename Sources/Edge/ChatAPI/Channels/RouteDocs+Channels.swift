@@ -6,13 +6,15 @@ import RouteKit
 
 extension RouteDoc {
     static let createChannel = RouteDoc(
-        "createChannel", .channels, "Create a channel, with you as its owner.",
-        body: .json([
-            .init("name", TextRule.channelName.schema),
-            .init("type", .namedChannelType),
-            .optional("topic", TextRule.topic.schema),
-        ]),
-        answers: [.created(.ref(.channel))], refusals: [.forbidden, .nameTaken, .alreadyExists, .aborted],
+        "createChannel", .channels, "Create a channel, with you as its owner. Those in `poster_ids` become members.",
+        body: .json(
+            [
+                .init("name", TextRule.channelName.schema),
+                .init("type", .namedChannelType),
+                .optional("topic", TextRule.topic.schema),
+            ] + Schema.newChannelRights),
+        answers: [.created(.ref(.channel))],
+        refusals: [.forbidden, .nameTaken, .alreadyExists, .aborted, .unsupportedVersion],
         details: .init(forbidden: "Guests cannot create channels."))
 
     static let listChannels = RouteDoc(
@@ -35,14 +37,15 @@ extension RouteDoc {
         details: .init(subject: "channel"))
 
     static let getChannelPermissions = RouteDoc(
-        "getChannelPermissions", .channels, "Find out what you may change in a channel.", [.channel, .consistency],
+        "getChannelPermissions", .channels, "Find out what you may do in a channel.", [.channel, .consistency],
         answers: [
             .ok(
                 .object([
                     .init(
                         "can_manage",
                         .described(.bool, "You may rename and archive it, and manage its settings and webhooks.")),
-                    .init("can_set_topic", .bool),
+                    .init("can_set_topic", .bool), .init("can_post", .bool), .init("can_reply", .bool),
+                    .init("can_pin", .bool), .init("can_add_members", .bool),
                 ]))
         ],
         details: .init(subject: "channel"))
@@ -50,15 +53,18 @@ extension RouteDoc {
     static let changeChannel = RouteDoc(
         "changeChannel", .channels,
         "Update a channel. Omitted fields are unchanged; null resets a setting to the workspace default.", [.channel],
-        body: .json([
-            .optional("name", TextRule.channelName.schema),
-            .optional("topic", TextRule.topic.schema),
-            .optional("type", .namedChannelType),
-            .optional("mention_right", .mentionRight),
-            .optional("retention_days", .newRetentionDays),
-        ]),
+        body: .json(
+            [
+                .optional("name", TextRule.channelName.schema),
+                .optional("topic", TextRule.topic.schema),
+                .optional("type", .namedChannelType),
+                .optional("mention_right", .mentionRight),
+                .optional("retention_days", .newRetentionDays),
+            ] + Schema.newChannelRights),
         answers: [.ok(.ref(.channel), "The updated channel.")],
-        refusals: [.forbidden, .quota, .nameTaken, .channelArchived, .conflict],
+        refusals: [
+            .forbidden, .quota, .nameTaken, .channelArchived, .conflict, .postingRestricted, .unsupportedVersion,
+        ],
         details: .init(
             subject: "channel",
             forbidden: "Members other than guests can change the topic. Only the channel's owners and moderators can "
@@ -134,8 +140,9 @@ extension RouteDoc {
         refusals: [.forbidden, .userDeactivated, .quota, .channelArchived, .lastOwner],
         details: .init(
             subject: "channel or user",
-            forbidden: "Members other than guests can add users. Only the channel's owners and moderators can change "
-                + "roles. The members of a direct conversation cannot be changed."))
+            forbidden: "Members other than guests can add users, unless the channel leaves that to its owners. Only "
+                + "its owners and moderators can change roles. The members of a direct conversation cannot be changed.")
+    )
 
     static let removeMember = RouteDoc(
         "removeMember", .channels, "Remove a user from a channel.", [.channel, Self.member],

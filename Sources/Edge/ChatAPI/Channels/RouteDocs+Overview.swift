@@ -30,14 +30,16 @@ extension RouteDoc {
     static let putBookmark = RouteDoc(
         "putBookmark", .channels, "Add a bookmark to a channel, or replace one.", [.channel, Self.bookmarkID],
         body: .json([.init("title", TextRule.displayName.schema), .init("url", Self.bookmarkURL)]),
-        answers: [.ok(Self.bookmark)], refusals: [.forbidden, .channelArchived, .quota, .unsupportedVersion],
+        answers: [.ok(Self.bookmark)],
+        refusals: [.forbidden, .channelArchived, .postingRestricted, .quota, .unsupportedVersion],
         details: .init(
             subject: "channel", forbidden: Self.bookmarkRight,
             quota: "A channel can have at most \(Bookmark.countMax) bookmarks. Remove one first."))
 
     static let removeBookmark = RouteDoc(
         "removeBookmark", .channels, "Remove a bookmark from a channel.", [.channel, Self.bookmarkID],
-        answers: [.noContent], refusals: [.forbidden, .channelArchived, .quota, .unsupportedVersion],
+        answers: [.noContent],
+        refusals: [.forbidden, .channelArchived, .postingRestricted, .quota, .unsupportedVersion],
         details: .init(subject: "channel", forbidden: Self.bookmarkRight))
 
     static let listSeen = RouteDoc(

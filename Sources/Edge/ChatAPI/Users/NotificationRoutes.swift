@@ -40,7 +40,9 @@ struct NotificationRoutes: Sendable {
         if let name = call.query["type"] {
             kind = NotificationKind(name: name)
             // A node of the previous release could not read the newest kinds in a query.
-            if kind == .provisioningStopped || kind == .report, !self.actions.hasFifthVersion { kind = nil }
+            if kind == .provisioningStopped || kind == .report || kind == .approval, !self.actions.hasFifthVersion {
+                kind = nil
+            }
             if kind == nil {
                 throw Problem([FieldError(field: "type", .notAllowedValue("is not a notification type"))])
             }

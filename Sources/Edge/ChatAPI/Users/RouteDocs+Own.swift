@@ -136,6 +136,7 @@ extension RouteDoc {
         answers: [.created(.ref(.scheduledMessage))],
         refusals: [
             .notFound, .forbidden, .quota, .userDeactivated, .alreadyExists, .channelArchived, .unsupportedVersion,
+            .postingRestricted,
         ],
         details: .init(
             subject: "channel or thread", forbidden: "You must be a member of the channel to schedule a message in it.",
@@ -149,7 +150,7 @@ extension RouteDoc {
             .optional("send_at", .described(.time, "Must be in the future.")),
         ]),
         answers: [.ok(.ref(.scheduledMessage), "The updated scheduled message.")],
-        refusals: [.forbidden, .channelArchived],
+        refusals: [.forbidden, .channelArchived, .postingRestricted],
         details: .init(
             subject: "scheduled message",
             forbidden: "You must be a member of the channel to schedule a message in it."))

@@ -327,6 +327,9 @@ extension ConnectionState {
                 self.resume = []
                 self.resumedCluster = nil
             case .failure(.revoked): self.close(.sessionRevoked, at: now, into: &effects)
+            case .failure(.approvalRequired):
+                effects.append(.say(ServerFrame.error(nil, AuthFailure.approvalRequired.problem)))
+                self.close(.sessionRevoked, at: now, into: &effects)
             case .failure(.notReady), .failure(.providerUnavailable):
                 self.close(.tryAgainLater, at: now, into: &effects)
             case .failure(.missing), .failure(.invalid), .failure(.expired):

@@ -3,19 +3,20 @@ import ChatModel
 // Channels and who is in them, as `JSONWriter+Channels` writes them.
 
 extension Component {
-    static let channelFields: [Schema.Field] = [
-        .init("id", .id(ChannelID.self)),
-        .init("name", .described(.text, "Empty for direct and group channels.")),
-        .init("type", .channelType),
-        .init("topic", .text),
-        .init("created_by", .id(UserID.self)),
-        .init("created_at", .time),
-        .init("archived_at", .nullable(.time)),
-        .init("member_count", .count),
-        .init("seq", .described(.seq, "The sequence number of the channel's last event.")),
-        .init("mention_right", .nullable(.described(.mentionRight, "Null means the workspace default."))),
-        .init("retention_days", .nullable(.described(.retentionDays, "Null means the workspace default."))),
-    ]
+    static let channelFields: [Schema.Field] =
+        [
+            .init("id", .id(ChannelID.self)),
+            .init("name", .described(.text, "Empty for direct and group channels.")),
+            .init("type", .channelType),
+            .init("topic", .text),
+            .init("created_by", .id(UserID.self)),
+            .init("created_at", .time),
+            .init("archived_at", .nullable(.time)),
+            .init("member_count", .count),
+            .init("seq", .described(.seq, "The sequence number of the channel's last event.")),
+            .init("mention_right", .nullable(.described(.mentionRight, "Null means the workspace default."))),
+            .init("retention_days", .nullable(.described(.retentionDays, "Null means the workspace default."))),
+        ] + Schema.channelRights.map { Schema.Field($0.name, $0.schema) }
 
     static let readFields: [Schema.Field] = [
         .init("read_seq", .seq),

@@ -53,7 +53,7 @@ extension RouteOperation {
         if self.access != .open {
             codes.formUnion([
                 .unauthenticated, .invalidToken, .sessionEnded, .rateLimited, .notReady, .unavailable, .overloaded,
-                .forbidden,
+                .forbidden, .approvalRequired,
             ])
             if self.method != .get { codes.formUnion([.outcomeUnknown, .diskFull]) }
             if !self.traits.contains(.worksWithoutSecondFactor) { codes.insert(.secondFactorRequired) }

@@ -62,6 +62,9 @@ package struct ExportChannel: Sendable {
     package var isArchived = false
     package var archivedAt: Int64?
     package var members: [ExportMember] = []
+    /// The rights that only its owners have, by their names in the API, and the people who may post all the same.
+    package var ownersOnly: [String] = []
+    package var posters: [String] = []
     /// Pins that the export lists with the channel, by `ExportMessage.id`.
     package var pins: [String: ExportPin] = [:]
 

@@ -136,8 +136,20 @@ struct ChannelImport: Sendable {
 
     private func finish() async throws {
         let channel = self.plan.channel
+        let posters = channel.posters.compactMap { self.run.names.userID(of: $0) }.prefix(ChannelRights.postersMax)
         let request = JSONWriter.object { writer in
-            guard channel.isArchived, !self.plan.type.isDirectOrGroup else { return }
+            guard !self.plan.type.isDirectOrGroup else { return }
+            for right: StaticString in ["post_right", "reply_right", "add_right"]
+            where channel.ownersOnly.contains("\(right)") {
+                writer.field(right, "owners")
+            }
+            if !posters.isEmpty {
+                writer.key("poster_ids")
+                writer.beginArray()
+                for poster in posters { writer.value(poster.description) }
+                writer.endArray()
+            }
+            guard channel.isArchived else { return }
             writer.field("archived", true)
             if let time = channel.archivedAt, (1...self.run.now).contains(time) { writer.field("archived_at", time) }
         }

@@ -172,6 +172,8 @@ struct SlackDirectory {
         if !isDirect {
             channel.topic = SlackText.body(entry["topic"]["value"].text ?? entry["topic"].text ?? "")
             channel.purpose = SlackText.body(entry["purpose"]["value"].text ?? entry["purpose"].text ?? "")
+            channel.ownersOnly = entry["roost_rights"]["owners_only"].items.compactMap(\.text)
+            channel.posters = entry["roost_rights"]["posters"].items.compactMap(\.text)
         }
         for pin in entry["pins"].items {
             // The pin of a file has the file's id.

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ChatService
+import ClientProtocol
 import ClusterModel
 import JSON
 import SlackAPI
@@ -30,6 +31,7 @@ package struct AppResponder: Sendable {
                 : SlackRefusal("invalid_url", "The response_url is not valid.")
         }
         let accounts = actions.chat.directory.accounts
+        guard accounts.isApproved(claim.app.user) else { throw SlackRefusal(Problem(.approvalRequired)) }
         guard !accounts.haveEnded(claim.app.user, claim.app.session), let app = accounts.app(claim.app.user),
             let slack = SlackActions(actions, for: app, baseURL: baseURL), slack.actor.session == claim.app.session
         else { throw SlackRefusal("invalid_url", "The app was removed, or its secrets were replaced.") }
@@ -58,7 +60,7 @@ package struct AppResponder: Sendable {
         }
         if let draft {
             if isForAll {
-                try await self.post(draft, body, in: ephemeral.channel)
+                if try await !self.post(draft, body, in: ephemeral.channel) { try await ephemeral.post(draft) }
             } else if replaces {
                 try await ephemeral.replace(original, by: draft)
             } else if claim.source != .command || deletes {
@@ -77,8 +79,10 @@ package struct AppResponder: Sendable {
         guard Self.hasContent(body) else { return }
         let ephemeral = try await self.checkRights()
         let draft = try await self.slack.draft(body)
-        if body["response_type"]?.asString == "in_channel", self.claim.botSeesChannel {
-            return try await self.post(draft, body, in: ephemeral.channel)
+        if body["response_type"]?.asString == "in_channel", self.claim.botSeesChannel,
+            try await self.post(draft, body, in: ephemeral.channel)
+        {
+            return
         }
         guard try await !ephemeral.postFirst(draft, in: self.claim.nonce) else { return }
         // A call of the `response_url` can overtake the acknowledgement that it is meant to replace.
@@ -107,11 +111,18 @@ package struct AppResponder: Sendable {
             commandID: self.claim.source == .command ? self.claim.commandID : nil)
     }
 
-    private func post(_ draft: SlackDraft, _ body: JSONObject, in channel: ChannelID) async throws {
+    /// - Returns: false if the channel does not let the bot post. Only the person is shown the response then.
+    private func post(_ draft: SlackDraft, _ body: JSONObject, in channel: ChannelID) async throws -> Bool {
         var thread = self.claim.thread
         if let ts = SlackArguments(body).text("thread_ts") {
             thread = try await self.slack.destination(channel.description, thread: ts).thread
         }
-        try await self.slack.post(draft, to: channel, thread: thread, isAlsoInChannel: body.isSet("reply_broadcast"))
+        do {
+            try await self.slack.post(
+                draft, to: channel, thread: thread, isAlsoInChannel: body.isSet("reply_broadcast"))
+            return true
+        } catch let problem as Problem where problem.code == .postingRestricted {
+            return false
+        }
     }
 }

@@ -97,9 +97,10 @@ extension ChatActions {
     private func checkCommands(_ commands: [BotCommand]?, of bot: UserID?, _ actor: Principal) async throws {
         guard let commands, !commands.isEmpty else { return }
         let accounts = self.chat.directory.accounts
-        // Offers leave out the bots of guests, which keep their commands.
+        // Offers leave out the bots of guests and those without approval, which keep their commands.
         let suspended = accounts.activeBots.filter {
-            accounts[$0.owner].map { $0.role == .guest && $0.deactivatedAt == nil } == true
+            let isApproved = accounts.isApproved($0.id)
+            return accounts[$0.owner].map { ($0.role == .guest || !isApproved) && $0.deactivatedAt == nil } == true
         }
         let others = (try await self.offers(to: actor) + suspended).filter { $0.id != bot }
         for command in commands {
