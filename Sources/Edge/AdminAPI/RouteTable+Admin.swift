@@ -23,6 +23,7 @@ extension RouteTable {
                 TableRoutes(actions: actions).routes,
                 AuditRoutes(actions: actions).routes,
                 FlagQueueRoutes(actions: actions).routes,
+                IntegrationRoutes(actions: actions).routes,
                 EmojiRoutes(actions: actions).routes,
                 ImportRoutes(actions: actions, storage: storage).routes,
                 ExportRoutes(actions: actions, storage: storage).routes,

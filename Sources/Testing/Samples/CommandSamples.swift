@@ -140,6 +140,17 @@ extension ValueGenerator {
         case .recreateShard: return RecreateShard(ShardID(7))
         case .putBotApp: return BotAppSamples.put
         case .removeBotApp: return BotAppSamples.remove
+        case .setIntegrationState:
+            return SetIntegrationState(
+                self.integrationID(), self.pick(IntegrationState.allCases), version: 1 + self.number(2),
+                decision: self.number(), by: self.actor())
+        case .updateChannelRights:
+            let update = UpdateChannel(self.id(), ChannelPatch(), by: self.actor(), self.optional(self.key()))
+            return UpdateChannelRights(update, self.channelRights())
+        case .createChannelWithRights:
+            let creation = CreateNamedChannel(self.newChannel(), by: self.actor(), self.optional(self.key()))
+            return CreateChannelWithRights(creation, self.channelRights())
+        case .importChannelRights: return ImportChannelRights(self.id(), self.channelRights(), by: self.actor())
         case .followProvider: return ManagedAccountSamples.follow
         case .createSCIMUser: return ManagedAccountSamples.create
         case .noteSCIMRequest: return ManagedAccountSamples.request

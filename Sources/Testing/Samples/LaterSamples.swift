@@ -23,6 +23,7 @@ extension ValueGenerator {
         .claimBackupLease, .recordBackupPoint, .scrub, .startNodeInZone, .undrainNode,
         .claimBackupLease, .recordBackupPoint, .scrub, .recreateShard,
         .putBotApp, .removeBotApp,
+        .updateChannelRights, .createChannelWithRights, .importChannelRights, .setIntegrationState,
         .setSCIMToken, .putSCIMUser, .putSCIMGroup, .deleteSCIMUser, .deleteSCIMGroup,
         .putCertificate,
         .followProvider, .createSCIMUser, .noteSCIMRequest,
@@ -45,7 +46,7 @@ extension ValueGenerator {
         .mailAccount, .addressClaim, .inviteMails,
         .inviteTerms, .accountEnds,
         .backupLease, .exportPart, .peopleTable, .channelTable, .hookTable,
-        .botApp,
+        .botApp, .integrations, .integrationStates,
         .planAccountImport, .importProgress, .unclaimedAccounts,
         .scimToken, .scimResources,
         .certificates, .challengeResponse,
@@ -291,6 +292,7 @@ extension ValueGenerator {
         samples += SCIMSamples.all
         samples += ManagedAccountSamples.all
         samples += TableSamples.all
+        samples += ApprovalSamples.all
         samples += BotAppSamples.all
         samples += Self.certificateSamples
         samples += SignOnSamples.all

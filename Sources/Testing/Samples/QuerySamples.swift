@@ -45,6 +45,10 @@ extension ValueGenerator {
         case .channelTable: return TableSamples.channels
         case .hookTable: return TableSamples.hooks
         case .offers: return ListOffers(viewer: self.actor())
+        case .integrations:
+            return ListIntegrations(
+                state: self.optional(self.pick(IntegrationState.allCases)), limit: 10, viewer: self.actor())
+        case .integrationStates: return GetIntegrationStates([self.integrationID()])
         case .bots:
             return ListBots(
                 viewer: self.actor(), bot: self.optional(self.id()), after: self.optional(self.id()),

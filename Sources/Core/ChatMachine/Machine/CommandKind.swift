@@ -62,6 +62,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case changeBot = 31
     case putBotApp = 106
     case removeBotApp = 107
+    case setIntegrationState = 120
     // A user's shard.
     case createUser = 32
     case abortUser = 33
@@ -136,6 +137,9 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case flagMessage = 78
     case updateChannel = 79
     case setBookmark = 108
+    case updateChannelRights = 109
+    case createChannelWithRights = 111
+    case importChannelRights = 121
     case renameChannel = 80
     case settleChannelName = 81
     case archiveChannel = 82
@@ -236,6 +240,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .changeBot: ChangeBot.self
         case .putBotApp: PutBotApp.self
         case .removeBotApp: RemoveBotApp.self
+        case .setIntegrationState: SetIntegrationState.self
         case .createUser: CreateUser.self
         case .abortUser: AbortUser.self
         case .endTokenSession: EndTokenSession.self
@@ -308,6 +313,9 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .flagMessage: FlagMessage.self
         case .updateChannel: UpdateChannel.self
         case .setBookmark: SetBookmark.self
+        case .updateChannelRights: UpdateChannelRights.self
+        case .createChannelWithRights: CreateChannelWithRights.self
+        case .importChannelRights: ImportChannelRights.self
         case .renameChannel: RenameChannel.self
         case .settleChannelName: SettleChannelName.self
         case .archiveChannel: ArchiveChannel.self

@@ -24,6 +24,7 @@ struct DirectoryState: Sendable, Equatable {
     var botTokenIssuers: [UserID: UserID] = [:]
     /// By bot.
     var apps: TreeDictionary<UserID, BotApp> = [:]
+    var approvals: TreeDictionary<IntegrationID, Approval> = [:]
     /// nil unless the cluster was restored from a backup.
     var restoration: Restoration?
     /// For each account with a second factor, the sessions that have shown one.

@@ -36,6 +36,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case bots = 15
     case botApp = 106
     case offers = 16
+    case integrations = 22
+    case integrationStates = 23
     case user = 32
     case credentials = 33
     case mailAccount = 182
@@ -129,6 +131,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .bots: ListBots.self
         case .botApp: GetBotApp.self
         case .offers: ListOffers.self
+        case .integrations: ListIntegrations.self
+        case .integrationStates: GetIntegrationStates.self
         case .user: GetUser.self
         case .credentials: GetCredentials.self
         case .mailAccount: GetMailAccount.self

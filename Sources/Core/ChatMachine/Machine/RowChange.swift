@@ -112,6 +112,8 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     /// The administrator who issued the current token of another person's bot.
     case botTokenIssuer = 71
     case botApp = 106
+    case approval = 74
+    case unapprovedBot = 75
     /// In the directory of a cluster that was restored from a backup.
     case restoration = 220
     case inheritedBotToken = 221

@@ -74,6 +74,9 @@ extension ShardMachine {
         case .revokeSession(let session, let user, let until):
             try self.revoke(session, user, until, &effects)
         case .setVerifiedSessions(let user, let sessions): self.setVerifiedSessions(sessions, of: user, &effects)
+        case .approvalRequested(let user):
+            self.deliver(.approval, nil, from: nil, text: "", at: self.clock, to: user, isLoud: false, &effects)
+        case .setBotApproved(let bot, let isApproved): self.setApproved(isApproved, bot: bot, &effects)
         case .reportFiled(let user):
             self.deliver(.report, nil, from: nil, text: "", at: self.clock, to: user, isLoud: false, &effects)
         case .provisioningStopped(let user):

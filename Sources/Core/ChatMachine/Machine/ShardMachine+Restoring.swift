@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import HashTreeCollections
 
 // The state from its rows. The records come first, then the channels' heads and keys from the events.
 
@@ -216,6 +217,10 @@ extension ShardMachine {
         case .redaction: return try self.restoreMessageState(.redaction, key, value)
         case .bot: return try self.restoreBot(key, value)
         case .botApp: return try self.restoreApp(key, value)
+        case .approval: self.directory.approvals[try IntegrationID(encoded: key)] = try Approval(encoded: value)
+        case .unapprovedBot:
+            guard let bot: UserID = RecordKey.id(key) else { return false }
+            self.unapprovedBots.insert(bot)
         case .botTokenIssuer:
             guard let bot: UserID = RecordKey.id(key) else { return false }
             self.directory.botTokenIssuers[bot] = try UserID(encoded: value)

@@ -35,6 +35,8 @@ package struct ShardMachine: Sendable, Equatable {
     // Users.
     var users: [UserID: UserEntry] = [:]
     var abortedUsers: Set<UserID> = []
+    /// The bots of this shard that wait for approval or are blocked.
+    var unapprovedBots: Set<UserID> = []
     /// Only of users who have or had some.
     var secondFactors: [UserID: SecondFactors] = [:]
     /// Only of users who have signed in through OIDC or SAML.

@@ -22,6 +22,8 @@ extension ShardEffect: Wire {
         case setProviderSessions = 240
         case provisioningStopped = 241
         case reportFiled = 19
+        case approvalRequested = 24
+        case setBotApproved = 26
         case listAccount = 3
         case setStanding = 4
         case setUsername = 127
@@ -82,6 +84,13 @@ extension ShardEffect: Wire {
         case .sessionLimitsChanged(let limits):
             writer.write(Kind.sessionLimitsChanged)
             writer.write(limits)
+        case .approvalRequested(let user):
+            writer.write(Kind.approvalRequested)
+            writer.write(user)
+        case .setBotApproved(let bot, let isApproved):
+            writer.write(Kind.setBotApproved)
+            writer.write(bot)
+            writer.write(isApproved)
         case .reportFiled(let user):
             writer.write(Kind.reportFiled)
             writer.write(user)
@@ -230,6 +239,8 @@ extension ShardEffect: Wire {
         case .setUsername: self = .setUsername(try reader.read(), try reader.read(String.self, max: WireLimits.name))
         case .sessionLimitsChanged: self = .sessionLimitsChanged(try reader.read())
         case .channelPolicyChanged: self = .channelPolicyChanged(try reader.read())
+        case .approvalRequested: self = .approvalRequested(try reader.read())
+        case .setBotApproved: self = .setBotApproved(try reader.read(), try reader.read())
         case .reportFiled: self = .reportFiled(try reader.read())
         case .provisioningStopped: self = .provisioningStopped(try reader.read())
         case .setProviderSessions: self = .setProviderSessions(try reader.read(), try reader.readArray(bytesEach: 17))

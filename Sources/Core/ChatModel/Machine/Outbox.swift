@@ -60,6 +60,10 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case fileFlag(FlagRecord)
     /// Tells a moderator that a message was reported. Since data version 5.
     case reportFiled(UserID)
+    /// Tells an administrator that an integration waits. Since data version 5.
+    case approvalRequested(UserID)
+    /// For the bot's shard. Since data version 5.
+    case setBotApproved(UserID, Bool)
     indirect case postScheduled(ScheduledMessage, by: Principal)
     indirect case scheduledFailed(UserID, ScheduledMessage, Refusal)
     indirect case setNameListed(UniqueName, NameOwner, isListed: Bool)

@@ -41,6 +41,8 @@ package enum Refusal: UInt16, Error, Sendable, Hashable, CaseIterable {
     case editWindowOver = 19
     /// The same for an author's deletion. Since data version 5.
     case deleteWindowOver = 24
+    /// The channel lets only some people post. Since data version 5.
+    case postingRestricted = 23
     /// The search index is too far behind the log.
     case tooFarBehind = 20
     /// Too many effects wait for other shards.
