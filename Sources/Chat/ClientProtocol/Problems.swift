@@ -24,6 +24,8 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     case lastSignInMethod = "last_sign_in_method"
     case providerUnavailable = "provider_unavailable"
     case forbidden
+    case postingRestricted = "posting_restricted"
+    case approvalRequired = "approval_required"
     case inviteRequired = "invite_required"
     case inviteInvalid = "invite_invalid"
     case linkInvalid = "link_invalid"
@@ -40,6 +42,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     case alreadyExists = "already_exists"
     case channelArchived = "channel_archived"
     case lastOwner = "last_owner"
+    case onHold = "on_hold"
     case aborted
     case conflict
     case unsupportedVersion = "unsupported_version"
@@ -73,6 +76,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .unauthenticated, .invalidToken, .invalidCredentials, .invalidRefreshToken, .sessionEnded: 401
         case .totpRequired, .totpInvalid: 401
         case .secondFactorRequired, .passwordRequired: 403
+        case .postingRestricted, .approvalRequired: 403
         case .signOnInvalid: 400
         case .passwordLoginDisabled, .signOnRefused, .setupCodeRequired: 403
         case .linkRequired, .identityTaken, .lastSignInMethod: 409
@@ -84,6 +88,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .notFound: 404
         case .methodNotAllowed: 405
         case .timeout: 408
+        case .onHold: 409
         case .nameTaken, .alreadyExists, .channelArchived, .lastOwner, .aborted, .conflict, .unsupportedVersion,
             .wouldStrandShards,
             .scanning, .unscanned:
@@ -124,6 +129,8 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .lastSignInMethod: "This is your only way to sign in."
         case .providerUnavailable: "The sign-in provider is not available. Try again later."
         case .forbidden: "You do not have permission to do this."
+        case .postingRestricted: "Only some people can post in this channel."
+        case .approvalRequired: "An administrator must approve this integration."
         case .inviteRequired: "An invite is required to sign up."
         case .inviteInvalid: "The invite was already used, has expired or does not exist."
         case .linkInvalid: "The link has expired or is no longer valid."
@@ -139,6 +146,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .nameTaken: "The name is already taken."
         case .alreadyExists: "Already exists."
         case .channelArchived: "The channel is archived."
+        case .onHold: "A legal hold prevents this. Try again after the hold has ended."
         case .lastOwner: "The channel must keep at least one owner."
         case .aborted: "The operation was aborted. Try again."
         case .conflict: "The request conflicts with the current state."
@@ -195,6 +203,7 @@ extension ProblemCode {
             switch refusal {
             case .notFound: .notFound
             case .forbidden: .forbidden
+            case .postingRestricted: .postingRestricted
             case .nameTaken: .nameTaken
             case .inviteRequired: .inviteRequired
             case .registrationClosed: .registrationClosed
@@ -211,6 +220,7 @@ extension ProblemCode {
             case .userDeactivated: .userDeactivated
             case .aborted: .aborted
             case .lastOwner: .lastOwner
+            case .onHold: .onHold
             case .conflict, .staleBoot: .conflict
             case .unsupportedVersion: .unsupportedVersion
             case .inviteInvalid: .inviteInvalid

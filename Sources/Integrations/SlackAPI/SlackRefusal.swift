@@ -54,7 +54,8 @@ package struct SlackRefusal: Error {
         }
         let word =
             switch problem.code {
-            case .forbidden: "restricted_action"
+            case .forbidden, .postingRestricted: "restricted_action"
+            case .approvalRequired: problem.code.rawValue
             case .channelArchived: "is_archived"
             case .userDeactivated: "user_disabled"
             case .editWindowOver: "edit_window_closed"

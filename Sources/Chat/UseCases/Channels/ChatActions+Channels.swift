@@ -14,7 +14,8 @@ extension ChatActions {
     /// With a key the id follows from user and key, so that a repetition, on whatever node and whatever became of the
     /// first, meets the same channel and goes through the same steps to the same end.
     package func createChannel(
-        name: String, type: ChannelType, topic: String, by actor: Principal, _ key: IdempotencyKey?, _ logger: Logger
+        name: String, type: ChannelType, topic: String, rights: ChannelRightsPatch = ChannelRightsPatch(),
+        by actor: Principal, _ key: IdempotencyKey?, _ logger: Logger
     ) async throws -> ChannelRecord {
         // A guest must not even occupy a name; that it may create nothing, apply decides again.
         try actor.requireNotGuest()
@@ -24,6 +25,7 @@ extension ChatActions {
         let isThere = key == nil ? false : try await self.isThere(id, for: actor)
         if !isThere {
             try await self.checkRight(of: actor, toCreate: type)
+            try await self.checkInitial(rights)
             do {
                 try await self.perform(ClaimName(unique, id, listed: type == .public, epoch: 0))
             } catch let problem as Problem where problem.code == .nameTaken {
@@ -32,7 +34,10 @@ extension ChatActions {
         }
         let new = NewChannel(id: id, name: name, folded: unique.name, type: type, topic: topic)
         do {
-            return try await self.performRepeatedly(CreateNamedChannel(new, by: actor, key))
+            let command = CreateNamedChannel(new, by: actor, key)
+            return rights.initial.isDefault
+                ? try await self.performRepeatedly(command)
+                : try await self.performRepeatedly(CreateChannelWithRights(command, rights))
         } catch let problem as Problem {
             // A name that was claimed in vain: the channel's shard gives it back, unless a channel of this id is called
             // so. Where it can not be asked now, the directory's leader asks later.

@@ -53,6 +53,6 @@ extension ChannelView {
     /// Whether an invite of the viewer may name this channel.
     package func takesInvites(of viewer: Principal) -> Bool {
         self.channel.archivedAt == nil && !self.channel.type.isDirectOrGroup && self.member != nil
-            && viewer.role > .guest
+            && viewer.role > .guest && self.allows(.add, by: viewer)
     }
 }

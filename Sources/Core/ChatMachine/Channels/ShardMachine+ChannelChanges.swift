@@ -6,16 +6,19 @@ import ClusterModel
 extension ShardMachine {
     /// The topic by anybody who may write, all else by whom the channel belongs to.
     mutating func updateChannel(
-        _ channel: ChannelID, _ patch: ChannelPatch, _ actor: Principal, _ key: IdempotencyKey?,
+        _ channel: ChannelID, _ patch: ChannelPatch, rights: ChannelRightsPatch = ChannelRightsPatch(),
+        _ actor: Principal, _ key: IdempotencyKey?,
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> ChannelView {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
         let key = try self.recall(key, as: .updateChannel, in: channel)
         if key.earlier != nil { return self.view(of: index, for: actor) }
         let entry = self.channels.values[index]
+        if let refusal = entry.refusal(ofRights: rights, by: actor) { throw refusal }
         if let refusal = entry.refusal(of: patch, by: actor) { throw refusal }
         try self.checkPolicy(of: patch, in: index, by: actor)
         var changed = entry
+        changed.extra.rights = entry.extra.rights.applying(rights)
         changed.record.topic = patch.topic ?? entry.record.topic
         changed.record.type = patch.type ?? entry.record.type
         changed.extra.broadcastRight = patch.broadcastRight ?? entry.extra.broadcastRight
@@ -30,7 +33,7 @@ extension ShardMachine {
             && changed.extra == entry.extra
         guard !isSame else { return self.view(of: index, for: actor) }
         let changesType = changed.record.type != entry.record.type
-        guard !changesType || !self.isCongested else { throw .congested }
+        guard (!changesType && rights.isEmpty) || !self.isCongested else { throw .congested }
         let due = self.retentionDue(in: index)
         self.channels.values[index].record = changed.record
         self.channels.values[index].extra = changed.extra
@@ -41,6 +44,7 @@ extension ShardMachine {
             self.noteUpdate(.topic, in: index, &effects)
             self.keepChange(.topicChanged, in: index, by: actor.user, text: changed.record.topic, &effects)
         }
+        self.auditRights(from: entry.extra.rights, in: index, by: actor.user, &effects)
         if changesType {
             self.keepChange(
                 changed.record.type == .public ? .madePublic : .madePrivate, in: index, by: actor.user, &effects)
@@ -174,6 +178,7 @@ extension ChannelEntry {
         }
         if let type = patch.type, type != .public, type != .private { return .invalid }
         guard self.record.archivedAt == nil else { return .channelArchived }
+        guard self.allows(.post, by: actor) else { return .postingRestricted }
         return self.isFull ? .quota : nil
     }
 }

@@ -76,7 +76,8 @@ extension ShardMachine {
         copies += self.directory.userGroups.map { .userGroupChanged($0.id, members: $0.members) }
         // The directory has a queue of its own for each app's subscription.
         let hooks = self.directory.outgoingHooks + self.hookQueues.map(\.hook).filter(\.isSubscription)
-        copies += hooks.filter { $0.concerns(lost, self.map) }.map { .hookChanged($0) }
+        copies += hooks.filter { $0.concerns(lost, self.map) }.map { .hookChanged(self.shardCopy(of: $0)) }
+        copies += self.approvalCopies(for: lost)
         for copy in copies { self.send(copy, to: .shard(lost), &effects) }
     }
 

@@ -35,12 +35,13 @@ struct ChannelChangeRoutes: Sendable {
         let actor = try call.actor
         let request = try ChangeChannelRequest(try await call.object())
         try await self.actions.checkRetention(of: request.patch)
+        try self.actions.requireVersion(for: request.rights)
         if let name = request.name { try await self.actions.rename(channel, to: name, by: actor) }
         guard request.changesMore else {
             let view = try await self.actions.channel(channel, viewer: actor)
             return .json { $0.channel(view) }
         }
-        let view = try await self.actions.updateChannel(channel, request.patch, by: actor)
+        let view = try await self.actions.updateChannel(channel, request.patch, rights: request.rights, by: actor)
         return .json { $0.channel(view) }
     }
 }

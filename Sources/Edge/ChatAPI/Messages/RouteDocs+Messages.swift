@@ -41,7 +41,7 @@ extension RouteDoc {
         details: .init(subject: "channel or thread", forbidden: "You must be a member of the channel to post in it."))
 
     private static let postRefusals: [ProblemCode] = [
-        .notFound, .forbidden, .quota, .channelArchived, .unsupportedVersion,
+        .notFound, .forbidden, .quota, .channelArchived, .postingRestricted, .unsupportedVersion,
     ]
 
     static let listMessages = RouteDoc(
@@ -91,7 +91,10 @@ extension RouteDoc {
                 .described(.text(bytesMax: MessageContent.textBytesMax), "May be empty if the message has a file."))
         ]),
         answers: [.ok(.ref(.message), "The updated message.")],
-        refusals: [.forbidden, .quota, .editWindowOver, .channelArchived, .conflict, .invalid, .unsupportedVersion],
+        refusals: [
+            .forbidden, .quota, .editWindowOver, .channelArchived, .postingRestricted, .conflict, .invalid,
+            .unsupportedVersion,
+        ],
         details: .editMessage)
 
     static let deleteMessage = RouteDoc(
@@ -140,7 +143,7 @@ extension RouteDoc {
     static let pinMessage = RouteDoc(
         "pinMessage", .messages, "Pin a message.", [.message],
         answers: [.ok(.ref(.message), "The updated message.")],
-        refusals: [.forbidden, .quota, .channelArchived, .conflict],
+        refusals: [.forbidden, .quota, .channelArchived, .postingRestricted, .conflict],
         details: .init(
             subject: "message",
             forbidden: "You must be a member of the channel to pin or unpin messages, and guests cannot do so.",
@@ -149,7 +152,7 @@ extension RouteDoc {
 
     static let unpinMessage = RouteDoc(
         "unpinMessage", .messages, "Unpin a message.", [.message], answers: [.noContent],
-        refusals: [.forbidden, .quota, .channelArchived, .conflict],
+        refusals: [.forbidden, .quota, .channelArchived, .postingRestricted, .conflict],
         details: .init(
             subject: "message",
             forbidden: "You must be a member of the channel to pin or unpin messages, and guests cannot do so."))

@@ -139,6 +139,7 @@ extension ClusterNode {
                 'roost ctl upgrade status')
                 """)
         case .wrongCode, .tooManyCodes, .secondFactorRequired, .challengeSpent, .deleteWindowOver,
+            .postingRestricted, .onHold,
             .notFound, .forbidden, .nameTaken, .inviteRequired, .registrationClosed, .channelArchived,
             .idempotencyKeyReused, .sessionEnded, .alreadyExists, .invalid, .quota, .userDeactivated, .aborted,
             .lastOwner, .conflict, .inviteInvalid, .editWindowOver, .tooFarBehind, .congested,

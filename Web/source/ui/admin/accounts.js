@@ -17,6 +17,7 @@ import { go } from "../shell/route.js"
 import { signed } from "../people/signed.js"
 import { openAccountDialog } from "./account-dialog.js"
 import { exportButton } from "./export.js"
+import { askForEnd, endNote } from "./guest-end.js"
 import { openInviteDialog } from "./invite-dialog.js"
 import { roles } from "./roles.js"
 import { select } from "./select.js"
@@ -40,7 +41,7 @@ export function peoplePart(filters, keep) {
     menu: {
       key: ({ user }) => user.id,
       name: ({ user }) => `@${user.username}`,
-      items: ({ user }) => menuOf(user, table.reload),
+      items: ({ user, expires_at }) => menuOf(user, expires_at, table.reload),
     },
     empty: () => nothingMatches("people"),
   })
@@ -82,11 +83,11 @@ const columns = [
   {
     title: phrases.name,
     sort: "name",
-    cell: ({ user }) =>
+    cell: ({ user, expires_at }) =>
       subject(
         avatar(user.id),
         element("a", { href: `#/people/${user.id}` }, signed(user, { showsUsername: true })),
-        [named(`@${user.username}`), element("span.instead", {}, ` · ${roles[user.role]}`)],
+        [named(`@${user.username}`), element("span.instead", {}, ` · ${roles[user.role]}`, endNote(expires_at))],
       ),
   },
   {
@@ -97,8 +98,9 @@ const columns = [
   {
     title: texts.role,
     kind: "extra",
-    cell: ({ user }) => [
+    cell: ({ user, expires_at }) => [
       roles[user.role],
+      endNote(expires_at),
       user.second_factor &&
       element("span.has-factor", { role: "img", "aria-label": texts.hasFactor, title: texts.hasFactor }, icon("lock")),
     ],
@@ -132,9 +134,11 @@ const fields = [
 const exported = {
   ...Object.fromEntries(fields.map((name) => [name, ({ user }) => user[name]])),
   last_active_at: ({ last_active_at }) => last_active_at,
+  expires_at: ({ expires_at }) => expires_at,
 }
 
-function menuOf(person, reload) {
+/** `end` is undefined if the node knows of no ends. */
+function menuOf(person, end, reload) {
   const { id, deactivated_at, second_factor } = person
   const isOther = id !== me.id && !deactivated_at
   const roleItem = ([role, text]) => ({
@@ -145,6 +149,8 @@ function menuOf(person, reload) {
   const readmit = () => attempt(post(`/v1/admin/users/${id}/reactivate`).then(reload))
   return [
     isOther && { text: phrases.changeRole, icon: "people", items: Object.entries(roles).map(roleItem) },
+    isOther && person.role === "guest" && end !== undefined &&
+    { text: phrases.rights.askForEnd, icon: "clock", act: () => askForEnd(person, end, reload) },
     { text: texts.editAccount, icon: "pencil", act: () => openAccountDialog(person, reload) },
     { text: texts.showInAuditLog, icon: "bullets", act: () => go(`admin/audit?target=${id}`) },
     "-",

@@ -2,6 +2,8 @@
 
 import { about, allowsPassword, refreshAbout } from "../../state/about.js"
 import { watch } from "../../state/changes.js"
+import { me } from "../../state/people.js"
+import { knowPermissions } from "../../state/permissions.js"
 import { get, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
@@ -12,10 +14,13 @@ import { field, form, showFieldError } from "../widgets/form.js"
 import { say } from "../widgets/notice.js"
 import { copyable } from "../widgets/once.js"
 import { dateOf } from "../widgets/times.js"
+import { channelPicker } from "./channel-picker.js"
+import { inviteList } from "./invite-list.js"
 import { isLocal } from "./public-url.js"
 import { roles } from "./roles.js"
 import { select } from "./select.js"
 
+const texts = phrases.rights
 const day = 86_400
 const lifetimes = Object.fromEntries([1, 7, 30].map((days) => [days * day, phrases.days(days)]))
 
@@ -23,27 +28,55 @@ const lifetimes = Object.fromEntries([1, 7, 30].map((days) => [days * day, phras
 const usesFor = (role) => (role === "member" ? 50 : 1)
 
 export async function openInviteDialog(oncreated) {
-  const settings = await attempt(get("/v1/admin/settings"))
+  const isAdmin = me.role === "admin"
+  const [settings, { isKnown }] = await Promise.all([
+    isAdmin ? attempt(get("/v1/admin/settings")) : {},
+    knowPermissions(),
+  ])
   if (!settings) return
+  // A node of an older release would ignore the channels and the days.
+  const picker = isKnown && channelPicker()
   openDialog(phrases.invitePeople, (close) => {
-    const create = async ({ role, max_uses, expires_in, email }, made) => {
+    if (!offeredRoles().length) return element("p.caution", {}, texts.noPasswords)
+    const create = async ({ role, max_uses, expires_in, email, account_days }, made) => {
+      const terms = {
+        role,
+        expires_in: Number(expires_in),
+        ...picker && { channel_ids: picker.values() },
+        ...account_days && { account_days: Number(account_days) },
+      }
       if (addressesIn(email).length > 0) {
-        if (await mailInvites(made.elements.email, { role, expires_in: Number(expires_in) })) close()
+        if (await mailInvites(made.elements.email, terms)) close()
         return oncreated?.()
       }
-      const invite = await post("/v1/admin/invites", {
-        role,
-        max_uses: Number(max_uses),
-        expires_in: Number(expires_in),
-      })
+      const invite = await createInvite({ ...terms, max_uses: Number(max_uses) })
       const shown = result(invite, await copyText(invite.url), close)
       made.replaceWith(shown)
       shown.querySelector("button").focus()
       oncreated?.()
     }
-    return form(fields(settings), element("button.primary", { autofocus: true }, phrases.createInvite), create)
+    const onclick = () => openDialog(texts.ownInvites, inviteList, { className: "plain-dialog.own-invites" })
+    const buttons = element(
+      "div.buttons",
+      {},
+      element("button.primary", { autofocus: true }, phrases.createInvite),
+      !isAdmin && element("button.secondary", { type: "button", onclick }, texts.ownInvites),
+    )
+    return form(fields(settings, picker), buttons, create)
   })
 }
+
+const offeredRoles = () =>
+  Object.entries(roles).filter(([role]) =>
+    allowsPassword(role) && (me.role === "admin" || ["guest", "member"].includes(role))
+  )
+
+/** The channels are no control of the form, so their error needs a sentence of its own. */
+const createInvite = (invite) =>
+  post("/v1/admin/invites", invite).catch((problem) => {
+    const isAboutChannels = problem.errors?.some(({ field }) => field === "channel_ids")
+    throw isAboutChannels ? Object.assign(new Error(texts.channelRefused), { isAboutChannels }) : problem
+  })
 
 const addressesIn = (text) => [...new Set(text.split(/[\s,;、]+/).filter(Boolean))]
 
@@ -57,9 +90,10 @@ async function mailInvites(control, terms) {
         control.dataset.doubted = email
         throw new Error(phrases.mail.domainIncomplete)
       }
-      await post("/v1/admin/invites", { ...terms, email, unless_taken: true })
+      await createInvite({ ...terms, email, unless_taken: true })
     } catch (problem) {
       control.value = addresses.slice(place).join(", ")
+      if (problem.isAboutChannels) throw problem
       showFieldError(control, `${email}: ${problem.code === "email_taken" ? phrases.mail.hasAccount : problem.message}`)
       control.focus()
       if (place > 0) say(phrases.mail.invitesSent(place))
@@ -89,13 +123,15 @@ function addressField(uses) {
   return made
 }
 
-function fields({ default_role = "member" }) {
+function fields({ default_role = "member" }, picker) {
   const uses = element("input", { name: "max_uses", type: "number", min: 1, max: 10_000, required: true })
-  const offered = Object.fromEntries(Object.entries(roles).filter(([role]) => allowsPassword(role)))
-  const role = select(offered, default_role, { name: "role" })
+  const role = select(Object.fromEntries(offeredRoles()), default_role, { name: "role" })
+  const days = element("input", { name: "account_days", type: "number", min: 1, max: 3660, placeholder: texts.noEnd })
+  const daysField = field(texts.accountDays, days)
   const roleField = field(phrases.role, role, phrases.roleHints.member)
   const follow = () => {
     uses.defaultValue = usesFor(role.value) // A number that was typed stays.
+    days.disabled = daysField.hidden = role.value !== "guest"
     roleField.querySelector(".field-hint").textContent = phrases.roleHints[role.value]
   }
   role.addEventListener("change", follow)
@@ -106,8 +142,13 @@ function fields({ default_role = "member" }) {
     !allowsPassword("member") && element("p.caution", {}, phrases.inviteWithoutPasswords),
     addressField(uses),
     roleField,
-    field(phrases.forHowMany, uses),
-    field(phrases.validFor, select(lifetimes, 7 * day, { name: "expires_in" })),
+    picker ? [picker.element, daysField] : [],
+    element(
+      "div.field-pair",
+      {},
+      field(phrases.forHowMany, uses),
+      field(phrases.validFor, select(lifetimes, 7 * day, { name: "expires_in" })),
+    ),
   ]
 }
 

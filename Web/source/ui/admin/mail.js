@@ -8,7 +8,7 @@ import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
 import { element } from "../widgets/element.js"
 import { field, form } from "../widgets/form.js"
-import { isDelayed } from "./invites.js"
+import { isDelayed } from "./invite-list.js"
 import { manualLink } from "./manual.js"
 import { notLoaded } from "./paged-list.js"
 

@@ -1,15 +1,48 @@
 // The number of days after which messages are deleted, for the workspace or for one channel.
 
+import { knowPermissions } from "../../state/permissions.js"
 import { phrases } from "../../all-phrases.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
 import { field } from "../widgets/form.js"
+import { settingNames } from "./setting-names.js"
 
-export const retentionField = (value, placeholder) =>
-  field(
-    phrases.retention,
-    element("input", { name: "retention_days", type: "number", min: 1, max: 36_500, value, placeholder }),
+const texts = phrases.rights
+
+const daysField = (name, value, placeholder, hint) =>
+  field(settingNames[name], element("input", { name, type: "number", min: 1, max: 36_500, value, placeholder }), hint)
+
+export const retentionField = (value, placeholder) => daysField("retention_days", value, placeholder)
+
+/** The workspace's bounds override what the field shows, so a hint states them. */
+export function channelRetentionField(value) {
+  const made = daysField("retention_days", value, phrases.asWorkspace, " ")
+  const hint = Object.assign(made.querySelector(".field-hint"), { hidden: true })
+  knowPermissions().then(({ retention_days_min: least, retention_days_max: most }) => {
+    hint.hidden = !least && !most
+    hint.textContent = [least && texts.keptAtLeast(least), most && texts.keptAtMost(most)].filter(Boolean).join(" ")
+  })
+  return made
+}
+
+export const boundFields = (settings) =>
+  element(
+    "div.field",
+    {},
+    element(
+      "div.field-pair",
+      {},
+      ["retention_days_min", "retention_days_max"].map((name) => daysField(name, settings[name], texts.noBound)),
+    ),
+    element("p.field-hint", {}, texts.boundsHint),
   )
+
+/** A lower minimum lets shorter periods apply again, and so deletes messages too. */
+export async function allowsBounds({ retention_days_min: least, retention_days_max: most }, before) {
+  if (!(await allowsRetention(most, before.retention_days_max))) return false
+  if (least === undefined || (least ?? 0) >= (before.retention_days_min ?? 0)) return true
+  return await confirm({ title: phrases.deleteOldMessages, text: texts.lowerMinimum, verb: phrases.save })
+}
 
 /** A shorter period deletes messages, so it needs a confirmation. `days` is undefined if it is unchanged. */
 export const allowsRetention = async (days, before) =>

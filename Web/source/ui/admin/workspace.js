@@ -2,6 +2,7 @@
 
 import { learnAbout } from "../../state/about.js"
 import { channels } from "../../state/channel.js"
+import { forgetPermissions } from "../../state/permissions.js"
 import { get, put } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { confirm } from "../widgets/confirm.js"
@@ -12,13 +13,14 @@ import { say } from "../widgets/notice.js"
 import { iconField } from "./icon-field.js"
 import { notLoaded } from "./paged-list.js"
 import { publicURLField } from "./public-url.js"
-import { allowsRetention, retentionField } from "./retention.js"
+import { allowsBounds, allowsRetention, boundFields, retentionField } from "./retention.js"
 import { select } from "./select.js"
 import { durationText, settingChoices, settingNames } from "./setting-names.js"
 
 const path = "/v1/admin/settings"
 const sessionAges = ["session_max_age_seconds", "provider_session_max_age_seconds"]
-const durations = ["edit_window_seconds", ...sessionAges]
+const durations = ["edit_window_seconds", "delete_window_seconds", ...sessionAges]
+const numbers = [...durations, "retention_days", "retention_days_min", "retention_days_max"]
 
 export function workspacePart() {
   const place = element("div")
@@ -38,18 +40,19 @@ function settingsForm(settings) {
       name: values.name.trim(),
       public_url: values.public_url || null,
       default_channels: new FormData(made).getAll("default_channels"),
-      ...Object.fromEntries(durations.map((name) => [name, numberOrNull(values[name])])),
-      retention_days: numberOrNull(values.retention_days),
+      ...Object.fromEntries(numbers.map((name) => [name, numberOrNull(values[name])])),
       allowed_origins: values.allowed_origins.split(/\s+/).filter(Boolean),
     }
     // Only changes are sent, so that this does not undo what another administrator saved meanwhile.
     const isChange = ([name, value]) => name in settings && JSON.stringify(value) !== JSON.stringify(settings[name])
     const changes = Object.fromEntries(Object.entries(wanted).filter(isChange))
     if (!(await allowsRetention(changes.retention_days, settings.retention_days))) return
+    if (!(await allowsBounds(changes, settings))) return
     if (!(await allowsPasswordLimit(changes.password_login))) return
     const isShorter = (name) => (changes[name] ?? Infinity) < (settings[name] ?? Infinity)
     if (sessionAges.some(isShorter) && !(await allowsShorterSessions())) return
     learnAbout(await put(path, changes))
+    forgetPermissions()
     Object.assign(settings, changes)
     say(phrases.saved)
   }
@@ -79,10 +82,18 @@ function settingsForm(settings) {
       duration("session_max_age_seconds", phrases.accountAdmin.sessionAgeHint),
       duration("provider_session_max_age_seconds", phrases.accountAdmin.providerSessionAgeHint),
     ]),
+    "invite_right" in settings && section(phrases.rights.title, [
+      choice("public_channel_right"),
+      choice("private_channel_right"),
+      choice("invite_right", phrases.rights.inviteHint),
+      choice("integrations", phrases.rights.integrationsHint),
+    ]),
     section(sections.messages, [
       choice("mention_right"),
       duration("edit_window_seconds"),
+      duration("delete_window_seconds", phrases.rights.deleteWindowHint),
       retentionField(settings.retention_days, phrases.never),
+      "retention_days_min" in settings && boundFields(settings),
       choice("content_policy"),
       choice("push_text"),
     ]),

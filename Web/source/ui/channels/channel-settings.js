@@ -1,9 +1,10 @@
 // A channel's name, its rules and archiving, for those who manage it.
 
+import { knowPermissions } from "../../state/permissions.js"
 import { patch, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
-import { allowsRetention, retentionField } from "../admin/retention.js"
+import { allowsRetention, channelRetentionField } from "../admin/retention.js"
 import { select } from "../admin/select.js"
 import { settingChoices } from "../admin/setting-names.js"
 import { confirm } from "../widgets/confirm.js"
@@ -62,9 +63,13 @@ const confirmPublic = ({ sign }) =>
 function rules({ type, mention_right, retention_days }) {
   const types = { public: phrases.allAndAddedGuests, private: phrases.onlyMembers }
   const rights = { "": phrases.asWorkspace, ...settingChoices.mention_right }
+  const typeChoice = select(types, type, { name: "type" })
+  knowPermissions().then((allowed) => {
+    for (const each of typeChoice.options) each.disabled = each.value !== type && !allowed[`can_create_${each.value}`]
+  })
   return [
-    field(phrases.whoReads, select(types, type, { name: "type" })),
+    field(phrases.whoReads, typeChoice),
     field(phrases.whoMentionsAll, select(rights, mention_right, { name: "mention_right" })),
-    retentionField(retention_days, phrases.asWorkspace),
+    channelRetentionField(retention_days),
   ]
 }

@@ -3,6 +3,7 @@
 import { watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"
 import { me } from "../../state/people.js"
+import { knowPermissions, mayCreateChannels, permissions } from "../../state/permissions.js"
 import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { join } from "../messages/actions.js"
@@ -21,6 +22,9 @@ const pollPause = 10_000
 
 export function directoryPage() {
   const isGuest = me.role === "guest"
+  const create = element("button.primary", { type: "button", onclick: newChannel }, phrases.newChannel)
+  create.hidden = !mayCreateChannels()
+  knowPermissions().then(() => (create.hidden = !mayCreateChannels()))
   return element(
     "main.plain",
     { "aria-label": phrases.allChannels },
@@ -29,7 +33,7 @@ export function directoryPage() {
       {},
       backButton(),
       element("h1", {}, phrases.allChannels),
-      !isGuest && element("button.primary", { type: "button", onclick: newChannel }, phrases.newChannel),
+      !isGuest && create,
     ),
     element("div.column", {}, isGuest ? guestList() : searchableList()),
   )
@@ -41,8 +45,8 @@ function searchableList() {
   const own = () => ownChannels().filter(({ name }) => fold(name).includes(fold(query)))
   // The server lists only public channels, and matches only the start of a name.
   const isUnlisted = ({ type, name }) => type === "private" || !fold(name).startsWith(fold(query))
-  const create = { text: phrases.newChannel, act: newChannel }
   const empty = () => {
+    const create = mayCreateChannels() && { text: phrases.newChannel, act: newChannel }
     if (query) return emptyState({ title: phrases.noChannelFound, text: phrases.tryAnotherName, action: create })
     if (filter === "archived") return emptyState({ title: phrases.noArchivedTitle, text: phrases.noArchivedAbout })
     if (filter === "joined") {
@@ -141,9 +145,29 @@ function row({ id, name, type, topic, member_count, archived_at }) {
   )
 }
 
+/** Someone who may create only one type of channel has no choice. */
+function typeChoice() {
+  const isPrivate = element("input", { type: "checkbox", name: "isPrivate" })
+  const hint = element("p.field-hint")
+  const draw = () => {
+    const { can_create_public, can_create_private } = permissions()
+    isPrivate.disabled = can_create_public !== can_create_private
+    if (isPrivate.disabled) isPrivate.checked = can_create_private
+    hint.hidden = !isPrivate.disabled
+    hint.textContent = can_create_private ? phrases.rights.onlyPrivate : phrases.rights.onlyPublic
+  }
+  draw()
+  knowPermissions().then(draw)
+  return {
+    isPrivate,
+    typeField: element("div.field", {}, element("label.check", {}, isPrivate, phrases.isPrivate), hint),
+  }
+}
+
 export function newChannel() {
-  const create = async ({ name, topic, isPrivate }) => {
-    const type = isPrivate ? "private" : "public"
+  const { isPrivate, typeField } = typeChoice()
+  const create = async ({ name, topic }) => {
+    const type = isPrivate.checked ? "private" : "public"
     const channel = await post("/v1/channels", { name: name.trim().replace(/^#\s*/, ""), topic, type })
     go(`c/${channel.id}`)
   }
@@ -155,7 +179,7 @@ export function newChannel() {
       phrases.channelNameHint,
     ),
     field(phrases.topicOptional, text({ name: "topic", maxlength: 250 })),
-    element("label.check", {}, element("input", { type: "checkbox", name: "isPrivate" }), phrases.isPrivate),
+    typeField,
   ]
   openForm(phrases.newChannel, fields, phrases.createChannel, create)
 }

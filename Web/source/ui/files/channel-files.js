@@ -2,6 +2,7 @@
 
 import { seqOf } from "../../state/events.js"
 import { me, people } from "../../state/people.js"
+import { isDeleteWindowOver, knowPermissions } from "../../state/permissions.js"
 import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
@@ -80,7 +81,8 @@ export function fileRow(file, { onleave, ondelete, isManager } = {}) {
     row.remove()
     ondelete?.()
   }, { hidden: user_id !== me.id })
-  isManager?.then((mayDelete) => deleteButton.hidden &&= !mayDelete)
+  if (user_id === me.id) knowPermissions().then(() => (deleteButton.hidden = isDeleteWindowOver(file)))
+  else isManager?.then((mayDelete) => (deleteButton.hidden = !mayDelete))
   const row = element(
     "li.file-row",
     {},

@@ -3,6 +3,7 @@
 import { apps } from "../../state/apps.js"
 import { channels } from "../../state/channel.js"
 import { me, people } from "../../state/people.js"
+import { isDeleteWindowOver, knowPermissions } from "../../state/permissions.js"
 import { markUnread } from "../../state/reading.js"
 import { post, remove } from "../../state/rest.js"
 import { isModerator, managesChannel } from "../../state/rights.js"
@@ -126,22 +127,26 @@ const rootOf = ({ id, thread_id }) => thread_id ?? id
 const follows = (message) =>
   unlessLate(threads.isFollowing(rootOf(message))).then(() => threads.follows(rootOf(message)))
 
-function mayDelete(message, channel) {
+const mayDeleteOwn = (message) => knowPermissions().then(() => !isDeleteWindowOver(message))
+
+async function mayDelete(message, channel) {
+  const isInTime = message.user_id === me.id && await mayDeleteOwn(message)
   if (isModerator()) return true
   if (channel.archived_at || !channels.has(channel.id)) return false
-  if (message.user_id === me.id) return true
+  if (message.user_id === me.id) return isInTime
   return !channel.isDirect && unlessLate(managesChannel(channel).catch(() => false))
 }
 
 const mayDeleteFiles = (message, channel) =>
-  remainingFiles(message).length > 0 && (message.user_id === me.id || unlessLate(managesFiles(channel)))
+  remainingFiles(message).length > 0 &&
+  (message.user_id === me.id ? mayDeleteOwn(message) : unlessLate(managesFiles(channel)))
 
 const unlessLate = (right) => Promise.race([right, new Promise((resolve) => setTimeout(resolve, rightsTimeout, false))])
 
 function confirmDeletion(message) {
   const isMine = message.user_id === me.id
-  // Only the moderators' route works in channels that they do not manage.
-  const isModerating = isModerator() && !(isMine && channels.has(message.channel_id))
+  // Only the moderators' route works in channels that they do not manage, and after the time limit.
+  const isModerating = isModerator() && !(isMine && channels.has(message.channel_id) && !isDeleteWindowOver(message))
   const fileCount = remainingFiles(message).length
   confirm({
     title: fileCount ? phrases.deleteWithFilesQuestion(fileCount) : phrases.deleteMessageQuestion,

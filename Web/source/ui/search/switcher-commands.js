@@ -3,6 +3,7 @@
 
 import { channels } from "../../state/channel.js"
 import { me } from "../../state/people.js"
+import { knowPermissions, mayCreateChannels, permissions } from "../../state/permissions.js"
 import { isModerator } from "../../state/rights.js"
 import { phrases } from "../../all-phrases.js"
 import { choosePresence, isPaused } from "../notifications/pause.js"
@@ -73,11 +74,13 @@ function adminPages() {
 function actions() {
   const here = channels.get(route.channelId)
   const isMember = me.role !== "guest"
+  knowPermissions() // The next letter that is typed shows the answer.
   const all = [
     here && { title: texts.searchIn(here.sign), icon: "search", words: "search find", act: () => searchChannel(here) },
     isMember && { title: phrases.newMessage, icon: "pencil", words: "new message", act: () => openNewMessage() },
-    isMember && { title: phrases.newChannel, icon: "plus", words: "new create channel", act: () => newChannel() },
-    me.role === "admin" &&
+    mayCreateChannels() &&
+    { title: phrases.newChannel, icon: "plus", words: "new create channel", act: () => newChannel() },
+    permissions().can_invite &&
     { title: phrases.invitePeople, icon: "personAdd", words: "invite", act: () => openInviteDialog() },
     { title: phrases.newReminder, icon: "clock", words: "new reminder", act: () => newReminder() },
     { title: phrases.markAllRead, icon: "checkAll", words: "mark all read", act: () => markAllAsRead() },

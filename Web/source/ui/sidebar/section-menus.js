@@ -1,7 +1,7 @@
 // Arranging the sidebar.
 
 import { channels } from "../../state/channel.js"
-import { me } from "../../state/people.js"
+import { knowPermissions, mayCreateChannels } from "../../state/permissions.js"
 import { favorites, sections } from "../../state/sections.js"
 import { phrases } from "../../all-phrases.js"
 import { markAsRead } from "../messages/mark-read.js"
@@ -11,10 +11,11 @@ import { element } from "../widgets/element.js"
 import { labelled, openForm } from "../widgets/form-dialog.js"
 import { openMenu } from "../widgets/popover.js"
 
-export function openAddMenu(button, newChannel) {
+export async function openAddMenu(button, newChannel) {
+  await knowPermissions()
   openMenu(button, phrases.addChannels, [
     { text: phrases.allChannels, icon: "compass", act: () => go("browse") },
-    me.role !== "guest" && { text: phrases.newChannel, icon: "plus", act: () => newChannel() },
+    mayCreateChannels() && { text: phrases.newChannel, icon: "plus", act: () => newChannel() },
     newSectionItem(),
   ])
 }

@@ -3,6 +3,7 @@
 
 import { workspaceName } from "../../state/about.js"
 import { me } from "../../state/people.js"
+import { knowPermissions } from "../../state/permissions.js"
 import { openReports } from "../../state/reports.js"
 import { isModerator } from "../../state/rights.js"
 import { phrases } from "../../all-phrases.js"
@@ -15,11 +16,12 @@ const openInviteDialog = onDemand(() => import("../admin/invite-dialog.js"), "op
 const openKeyMap = onDemand(() => import("../shell/key-map.js"), "openKeyMap")
 
 /** @param {HTMLElement} button */
-export function openWorkspaceMenu(button) {
+export async function openWorkspaceMenu(button) {
+  const mayInvite = me.role === "admin" || (await knowPermissions()).can_invite
   const { count } = openReports
   const note = count > 0 && `${count} ${phrases.reportsWaiting(count)}`
   openMenu(button, workspaceName(), [
-    me.role === "admin" && { text: phrases.invitePeople, icon: "personAdd", act: openInviteDialog },
+    mayInvite && { text: phrases.invitePeople, icon: "personAdd", act: openInviteDialog },
     isModerator() && { text: phrases.administration, icon: "sliders", note, act: () => go("admin") },
     "-",
     { text: phrases.people, icon: "people", act: () => go("directory") },
