@@ -479,6 +479,7 @@ export default {
     already_exists: "Already exists.",
     channel_archived: "The channel is archived.",
     last_owner: "The channel needs an owner. Make someone else an owner first.",
+    delete_window_over: "The time limit for deleting this message has passed.",
     edit_window_over: "The time limit for editing this message has passed.",
     rate_limited: "Too many requests. Wait a moment and try again.",
     unavailable: "Temporarily unavailable. Try again.",

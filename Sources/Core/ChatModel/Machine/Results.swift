@@ -29,6 +29,8 @@ package enum Refusal: UInt16, Error, Sendable, Hashable, CaseIterable {
     case aborted = 13
     /// The last owner can not leave a private channel that others are in.
     case lastOwner = 14
+    /// A legal hold names the person or covers the channel. Only administrators may get this.
+    case onHold = 27
     /// The state of the cluster forbids it now: the last active node, or the brakes on giving nodes up.
     case conflict = 15
     /// A node's boot counter fell, or another process has it: a data directory that was rolled back or copied.

@@ -26,6 +26,7 @@ const variants = {
   "channel.type": "type",
   "user.deactivate": "policy",
   "user.erase": "policy",
+  "user.expiry": "expires_at_ms",
   "user.reset_password": "by",
 }
 
@@ -52,6 +53,7 @@ function describe(action, name, value = "") {
   if (isPerson(value)) return element("span", {}, signed(people.get(value)))
   if (isChannel(value)) return channelName(value)
   if (name === "max_uses" || name === "count") return phrases.auditPeople(Number(value))
+  if (action === "channel.retention") return value === "none" ? phrases.asWorkspace : phrases.days(Number(value))
   if (name === "point") return fullTime(value)
   if (action === "webhook.pause" && value === "restored") return phrases.hookRestored
   if (name.endsWith("_at_ms")) return dateOf(Number(value))
@@ -63,6 +65,14 @@ function describe(action, name, value = "") {
 function notes({ action, details }, template) {
   if (!template) return Object.entries(details).map(([name, value]) => [`${name}: `, named(value)])
   if (details.user_ids) return [named(listed(details).map((id) => plainName(people.get(id))).join(", "))]
+  if (action === "invite.create") {
+    const { account_days, channel_ids } = details
+    const terms = [
+      account_days && phrases.rights.guestFor(Number(account_days)),
+      channel_ids && channelList(channel_ids),
+    ]
+    return terms.filter(Boolean)
+  }
   if (action.startsWith("app.")) return Object.entries(details).map(([name, value]) => appNotes[name] ?? named(value))
   if (action !== "workspace.update") return [details.note, details.result].filter(Boolean).map(named)
   const settings = Object.keys(details).filter((key) => key.endsWith(".to")).map((key) => key.slice(0, -".to".length))
@@ -83,5 +93,8 @@ function settingValue(setting, text) {
   if (setting === "icon_file_id") return phrases.adminPages.aPicture
   if (setting.endsWith("_seconds")) return durationText(Number(value))
   if (setting !== "default_channels") return named(value)
-  return value.split(" ").flatMap((id, index) => (index ? [", ", channelName(id)] : [channelName(id)]))
+  return channelList(value)
 }
+
+const channelList = (ids) =>
+  ids.split(" ").flatMap((id, index) => (index ? [", ", channelName(id)] : [channelName(id)]))

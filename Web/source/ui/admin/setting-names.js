@@ -13,9 +13,16 @@ export const settingNames = {
   second_factor: phrases.whoNeedsSecondFactor,
   session_max_age_seconds: phrases.accountAdmin.sessionAge,
   provider_session_max_age_seconds: phrases.accountAdmin.providerSessionAge,
+  public_channel_right: phrases.rights.whoCreatesPublic,
+  private_channel_right: phrases.rights.whoCreatesPrivate,
+  invite_right: phrases.rights.whoInvites,
+  integrations: phrases.rights.integrations,
   mention_right: phrases.whoMentionsAll,
   edit_window_seconds: phrases.howLongEditable,
+  delete_window_seconds: phrases.rights.howLongDeletable,
   retention_days: phrases.retention,
+  retention_days_min: phrases.rights.retentionMin,
+  retention_days_max: phrases.rights.retentionMax,
   content_policy: phrases.whatDeactivatedWrote,
   push_text: phrases.pushTextSetting,
   allowed_origins: phrases.otherPages,
@@ -33,6 +40,12 @@ const units = [[86_400, phrases.forDays], [3600, phrases.forHours], [60, phrases
 export function durationText(seconds) {
   const [size, phrase] = units.find(([size]) => seconds % size === 0) ?? [1, phrases.forSeconds]
   return phrase(seconds / size)
+}
+
+const roleRights = {
+  members: phrases.allButGuests,
+  moderators: phrases.rights.moderatorsAndAdmins,
+  admins: phrases.administrators,
 }
 
 export const settingChoices = {
@@ -54,6 +67,17 @@ export const settingChoices = {
     3600: phrases.forAnHour,
     86400: phrases.forADay,
   },
+  delete_window_seconds: {
+    "": phrases.forEver,
+    0: phrases.rights.notDeletable,
+    300: phrases.forMinutes(5),
+    3600: phrases.forAnHour,
+    86400: phrases.forADay,
+  },
+  public_channel_right: roleRights,
+  private_channel_right: roleRights,
+  invite_right: roleRights,
+  integrations: { open: phrases.rights.integrationsOpen, approval: phrases.rights.integrationsWait },
   content_policy: { keep: phrases.stays, anonymise: phrases.staysAnonymous, redact: phrases.isDeleted },
   push_text: { encrypted: phrases.pushTextEncrypted, always: phrases.pushTextAlways, never: phrases.pushTextNever },
 }
