@@ -40,6 +40,8 @@ class Situation:
     text: str = "Hello"
     # A channel's new name: None for a free one, or "taken", or the name itself.
     name: str | None = None
+    # A workspace setting and its value during the operation.
+    setting: tuple | None = None
 
 
 class Workspace:
@@ -72,6 +74,19 @@ class Workspace:
         }
         self.taken_name = boss.channel()["name"]
         self.group = ok(boss.post("/v1/groups", {"handle": "crew", "name": "Crew", "user_ids": [member.id]}))["id"]
+
+    @contextlib.contextmanager
+    def configured(self, setting):
+        if not setting:
+            yield
+            return
+        name, value = setting
+        before = ok(self.boss.get("/v1/admin/settings"))[name]
+        ok(self.boss.put("/v1/admin/settings", {name: value}))
+        try:
+            yield
+        finally:
+            ok(self.boss.put("/v1/admin/settings", {name: before}))
 
     def caller(self, who):
         if who == "deactivated":
