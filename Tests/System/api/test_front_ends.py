@@ -73,6 +73,16 @@ ROWS = [
     row("a member manages no channel", "unarchive", "forbidden", archived=True),
     row("a member manages no channel", "rename", "forbidden", slack="not_authorized"),
 
+    row("creating channels can be restricted", "create", "forbidden", setting=("public_channel_right", "moderators")),
+    row("creating channels can be restricted", "create", ALLOWED, who="admin",
+        setting=("public_channel_right", "admins")),
+    row("a bot has no right through its owner", "create", "forbidden", who="bot",
+        setting=("public_channel_right", "admins")),
+    row("an author deletes only in time", "delete", "delete_window_over", role="owner", message="own",
+        setting=("delete_window_seconds", 0), slack="cant_delete_message"),
+    row("an owner deletes the messages of others at any time", "delete", ALLOWED, role="owner",
+        setting=("delete_window_seconds", 0)),
+
     row("an archived channel is frozen", f"{POSTING} react pin upload leave invite set_topic", "channel_archived",
         archived=True),
     row("an archived channel is frozen", "edit delete", "channel_archived", archived=True, message="own"),
@@ -192,7 +202,8 @@ def test_every_front_end_follows_the_rule(workspace, scenes, case):
     outcomes = {}
     for name in case.expected:
         scene = scenes.pop(case.situation, None) or Scene(workspace, case.situation)
-        outcome = outcomes[name] = getattr(FRONT_ENDS[name](scene), case.operation)()
+        with workspace.configured(case.situation.setting):
+            outcome = outcomes[name] = getattr(FRONT_ENDS[name](scene), case.operation)()
         if case.operation in KEEP_THE_CHANNEL:
             is_spent = (case.operation, outcome) == ("create", ALLOWED)
         else:

@@ -112,6 +112,9 @@ def _fix_body(case, names_things):
     # One has to be uploaded before.
     body.pop("avatar_file_id", None)
     body.pop("icon_file_id", None)
+    # No schema says that every period of retention must lie between these.
+    body.pop("retention_days_min", None)
+    body.pop("retention_days_max", None)
     if "/bookmarks/" in case.operation.path:
         body["url"] = "https://wiki.example/runbook"
     if case.operation.path == "/v1/emoji":

@@ -135,6 +135,22 @@ def invite(scene):
     )
 
 
+@row(ROLE | MEMBERSHIP, role="admin")
+def channel_of_an_invite(scene):
+    response = scene.person.post("/v1/admin/invites", {"channel_ids": [scene.private], "max_uses": 100})
+    if response.json().get("code") == "unsupported_version":
+        return None
+    body = {"password": PASSWORD, "invite": ok(response)["invite"]}
+
+    def works():
+        url = scene.boss.node.http + "/auth/register"
+        grant = cleartext.post(url, json={"username": unique("new"), **body}, timeout=30).json()
+        user = grant.get("user")
+        return bool(user) and scene.boss.get(f"/v1/channels/{scene.private}/members/{user['id']}").is_success
+
+    return works
+
+
 def admin_table(scene, path):
     if scene.boss.get(path).json().get("code") == "unsupported_version":
         return None

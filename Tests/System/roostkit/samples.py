@@ -188,6 +188,13 @@ def fill(node):
         "level": "all", "channels": {cellar: {"muted": True}}, "quiet_hours": quiet}}))
 
     done(ada.post("/v1/admin/invites", {"role": "guest", "max_uses": 3}))
+    # The guest's end, the maximum and the window are too far away to change an answer.
+    limits = {"retention_days_min": 30, "retention_days_max": 36_500, "delete_window_seconds": 3_650 * 86_400}
+    done(ada.put("/v1/admin/settings", {"invite_right": "moderators", **limits}))
+    terms = {"role": "guest", "max_uses": 2, "channel_ids": [attic], "account_days": 3_650}
+    invite = done(ada.post("/v1/admin/invites", terms))["invite"]
+    visitor = {"username": "hanna", "password": PASSWORD, "invite": invite}
+    done(cleartext.post(node.http + "/auth/register", json=visitor, timeout=30))
     done(ada.put(f"/v1/admin/users/{carl.id}/role", {"role": "moderator"}))
     done(ada.post(f"/v1/admin/users/{dora.id}/deactivate", {"policy": "anonymise"}))
     done(ada.post(f"/v1/messages/{ben.say(room, 'weeds')['id']}/flag", {"reason": "notifies Carl"}))
@@ -246,5 +253,5 @@ def fill(node):
         f"ben /v1/channels/{room}/pins", f"ben /v1/channels/{cellar}/members",
         f"ben /v1/channels/{room}/overview", f"ben /v1/channels/{cellar}/changes", f"ben /v1/channels/{pair}/seen",
         f"ada /v1/users/{dora.id}", "ada /v1/channels?limit=200",
-        "ada /v1/admin/users?query=gustav", "carl /v1/notifications",
+        "ada /v1/admin/users?query=gustav", "ada /v1/admin/users?query=hanna", "carl /v1/notifications",
     ], until, kept

@@ -147,6 +147,7 @@ VIEWS = {
     "setup": ("setup",),
     "invite-new": ("", ".workspace", ".menu button"),
     "invite-created": ("admin/invites", ".admin-actions .primary", "dialog .primary"),
+    "invite-channels": ("admin/invites", ".admin-actions .primary", ("#invite-channels", "e")),
     "admin-person-menu": ("admin/people?role=member", ".row-menu button"),
     "admin-deactivate": ("admin/people?role=member", ".row-menu button", ".menu .grave"),
     "admin-audit-person": ("admin/audit", ".chosen-filter button"),
