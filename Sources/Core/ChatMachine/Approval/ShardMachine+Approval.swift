@@ -53,9 +53,11 @@ extension ShardMachine {
         if case .webhook(let id) = command.id, let hook = self.outgoingHook(id) {
             self.tell(hook, instead: hook, &effects)
         }
+        var details = [("owner", found.owner.description), ("type", found.type)]
+        if !found.urls.isEmpty { details.append(("origins", found.origins.joined(separator: " "))) }
         self.audit(
             command.state == .active ? "integration.approve" : "integration.block", command.id.description,
-            [("owner", found.owner.description)], by: command.actor.user, &effects)
+            details, by: command.actor.user, &effects)
     }
 
     // MARK: By owners

@@ -81,6 +81,14 @@ package struct Integration: Hashable, Sendable {
         self.scopes = scopes
         self.approval = approval
     }
+
+    package var type: String { if case .webhook = self.id { "webhook" } else { self.hasApp ? "app" : "bot" } }
+
+    /// Each once, in the order of `urls`.
+    package var origins: [String] {
+        var seen: Set<[UInt8]> = []
+        return self.urls.map(\.urlOrigin).filter { seen.insert(Array($0.utf8)).inserted }
+    }
 }
 
 extension IntegrationID: Wire {
@@ -141,7 +149,8 @@ extension Integration: Wire {
 extension String {
     /// A URL without its path and query, which often hold the receiver's secret.
     package var urlOrigin: String {
-        self.split(maxSplits: 3, omittingEmptySubsequences: false) { "/?#".contains($0) }.prefix(3).joined(
-            separator: "/")
+        // By bytes, because the audit log stores it.
+        let parts = self.utf8.split(maxSplits: 3, omittingEmptySubsequences: false) { "/?#".utf8.contains($0) }
+        return parts.prefix(3).map { String(decoding: $0, as: UTF8.self) }.joined(separator: "/")
     }
 }

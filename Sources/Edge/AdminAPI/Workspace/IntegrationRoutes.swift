@@ -64,14 +64,11 @@ extension JSONWriter {
     fileprivate mutating func integration(_ integration: Integration) {
         self.beginObject()
         self.field("id", integration.id.description)
-        switch integration.id {
-        case .bot: self.field("type", integration.hasApp ? "app" : "bot")
-        case .webhook: self.field("type", "webhook")
-        }
+        self.field("type", integration.type)
         self.field("name", integration.name)
         self.field("owner_id", integration.owner)
         self.texts("scopes", integration.scopes.names)
-        self.texts("origins", Set(integration.urls.map(\.urlOrigin)).sorted())
+        self.texts("origins", integration.origins)
         if let channels = integration.channels { self.texts("channel_ids", channels.map(\.description)) }
         self.field("state", integration.approval.state.name)
         self.field("version", integration.approval.version)

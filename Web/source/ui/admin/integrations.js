@@ -4,6 +4,7 @@
 import { nameOf, people } from "../../state/people.js"
 import { get, patch, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
+import { approvalOf, reasonText } from "../apps/approval.js"
 import { locale } from "../../phrases.js"
 import { askForToken } from "../apps/bots.js"
 import { channelName } from "../hooks/channel-name.js"
@@ -20,16 +21,19 @@ import { filterPills } from "../widgets/filters.js"
 import { openMenu } from "../widgets/popover.js"
 import { openAccountDialog } from "./account-dialog.js"
 import { exportButton, patiently } from "./export.js"
+import { openReview } from "./integration-review.js"
+import { select } from "./select.js"
 import { dataTable, isTooNew, nothingMatches, queryOf, subject, tile, timeCell } from "./table.js"
 
+/** @import { Review } from "./integration-review.js" */
 /** @import { Column, Filters, Page } from "./table.js" */
 
 /**
- * `place` is where it posts or what it gets, as text. `problem` says why it is off.
+ * `place` is where it posts or what it gets, as text. `problem` says why it is off. An incoming webhook has no `review`.
  * @typedef {{
  *   id: string, kind: "incoming" | "outgoing" | "bot" | "app", name: string, place: string, href: string, owner: string,
  *   createdAt: string, isOn: boolean, problem?: string | null, picture: () => Element, note: () => unknown,
- *   menu: (reload: () => void) => unknown[],
+ *   menu: (reload: () => void) => unknown[], review?: Review,
  * }} Integration
  */
 
@@ -53,13 +57,15 @@ export function integrationsPart(filters, keep) {
     const hidden = incoming.counts?.hidden
     note.textContent = hidden === undefined ? texts.incomingAfterUpgrade : hidden ? texts.hiddenHooks(hidden) : ""
     const words = (filters.query ?? "").toLowerCase().split(/\s+/)
-    const found = all.filter(({ name, place, owner }) =>
-      words.every((word) => `${name} ${place} ${people.name(owner)}`.toLowerCase().includes(word))
+    const found = all.filter(({ name, place, owner, review }) =>
+      words.every((word) => `${name} ${place} ${people.name(owner)}`.toLowerCase().includes(word)) &&
+      (!filters.state || filters.state === (review?.state ?? "active"))
     )
     /** @param {string} wanted */
     const ofKind = (wanted) => found.filter(({ kind }) => wanted === "all" || kind === wanted)
     const rows = ofKind(filters.kind || "all").sort(filters.sort === "created" ? byAge : byName)
     if (filters.descending) rows.reverse()
+    if (!filters.sort) rows.sort((one, other) => Number(isWaiting(other)) - Number(isWaiting(one)))
     const end = Number(cursor ?? 0) + limit
     return {
       items: rows.slice(end - limit, end),
@@ -77,18 +83,24 @@ export function integrationsPart(filters, keep) {
 
   const table = dataTable({
     label: texts.integrations,
-    columns,
+    columns: [...columns, statusColumn(reload)],
     filters,
     keep,
     read,
     onpage: ({ counts }) => pills.update(options(counts)),
-    menu: { key: ({ id }) => id, name: ({ name }) => name, items: ({ menu }) => menu(reload) },
+    menu: {
+      key: ({ id }) => id,
+      name: ({ name }) => name,
+      items: (row) => [reviewItem(row, reload), ...row.menu(reload)],
+    },
     empty: () =>
-      filters.query || (filters.kind ?? "all") !== "all" ? nothingMatches("integrations") : emptyState({
-        title: texts.noIntegrations,
-        text: phrases.incomingAbout,
-        action: { text: texts.newIncoming, act: () => openIncomingForm(reload) },
-      }),
+      filters.query || filters.state || (filters.kind ?? "all") !== "all"
+        ? nothingMatches("integrations")
+        : emptyState({
+          title: texts.noIntegrations,
+          text: phrases.incomingAbout,
+          action: { text: texts.newIncoming, act: () => openIncomingForm(reload) },
+        }),
   })
   const pills = filterPills(texts.kind, options(), filters.kind ?? "all", (kind) => table.change({ kind }))
   const onclick = () =>
@@ -99,7 +111,13 @@ export function integrationsPart(filters, keep) {
     ])
   /** @type {HTMLElement} */
   const add = element("button.primary", { type: "button", "aria-haspopup": "menu", onclick }, texts.add)
-  const tools = element("div.table-tools", {}, table.searchField(texts.searchIntegrations), pills)
+  const { allStates, states } = phrases.approval
+  /** @type {HTMLSelectElement} */
+  const state = select({ "": allStates, ...states }, filters.state, {
+    "aria-label": texts.status,
+    onchange: () => table.change({ state: state.value }),
+  })
+  const tools = element("div.table-tools", {}, table.searchField(texts.searchIntegrations), pills, state)
   const actions = [exportButton("integrations", exported, () => () => read(Number.MAX_SAFE_INTEGER, null)), add]
   return Object.assign(element("div", {}, tools, table.element, note), { actions })
 }
@@ -114,11 +132,21 @@ const byName = (one, other) => collator.compare(one.name, other.name)
 /** @type {typeof byName} */
 const byAge = (one, other) => Date.parse(one.createdAt) - Date.parse(other.createdAt)
 
+/** @param {Integration} row */
+const isWaiting = ({ review }) => review?.state === "waiting"
+
+/** @type {(row: Integration, reload: () => void) => unknown} */
+const reviewItem = ({ name, review }, reload) =>
+  review &&
+  { text: phrases.approval.askToDecide[review.state], icon: "eye", act: () => openReview(name, review, reload) }
+
 async function readAll() {
-  const [incoming, outgoing, bots] = await Promise.all(
-    ["/v1/admin/webhooks/incoming", outgoingPath, "/v1/bots"].map(allPages),
+  const [incoming, outgoing, bots, reviews] = await Promise.all(
+    ["/v1/admin/webhooks/incoming", outgoingPath, "/v1/bots", "/v1/admin/integrations"].map(allPages),
   )
   const all = [...incoming.items.map(ofIncoming), ...outgoing.items.map(ofOutgoing), ...bots.items.map(ofBot)]
+  const byId = new Map(reviews.items.map((review) => [review.id, review]))
+  for (const row of all) row.review = byId.get(row.id)
   await people.know(all.map(({ owner }) => owner))
   return { all, incoming }
 }
@@ -153,7 +181,7 @@ const ofIncoming = (hook) => ({
   owner: hook.created_by,
   createdAt: hook.created_at,
   isOn: hook.enabled,
-  problem: hook.disabled_reason,
+  problem: reasonText(hook.disabled_reason),
   picture: () => tile("inbox"),
   note: () => named(`#${hook.channel_name}`),
   menu: (reload) => [
@@ -175,7 +203,7 @@ const ofOutgoing = (hook) => ({
   owner: hook.created_by,
   createdAt: hook.created_at,
   isOn: hook.enabled,
-  problem: hook.disabled_reason === "restored" ? phrases.hookRestored : hook.disabled_reason,
+  problem: approvalOf(hook) ? null : reasonText(hook.disabled_reason),
   picture: () => tile("send"),
   note: () => [
     hook.channel_ids ? channelName(hook.channel_ids[0]) : phrases.allPublicChannels,
@@ -184,7 +212,7 @@ const ofOutgoing = (hook) => ({
   ],
   menu: (reload) => [
     { text: texts.deliveries, icon: "bullets", act: () => go(`webhooks/${hook.id}`) },
-    hook.can_edit !== false && {
+    hook.can_edit !== false && hook.disabled_reason !== "approval_required" && {
       text: hook.enabled ? phrases.pause : phrases.resume,
       icon: "clock",
       act: () => attempt(patch(`${outgoingPath}/${hook.id}`, { enabled: !hook.enabled }).then(reload)),
@@ -195,7 +223,7 @@ const ofOutgoing = (hook) => ({
 })
 
 /** @type {(bot: any) => Integration} */
-function ofBot({ user, has_app }) {
+function ofBot({ user, has_app, state }) {
   people.learn(user)
   const href = `#/app-settings/${user.id}`
   const { appSettings } = phrases
@@ -210,7 +238,7 @@ function ofBot({ user, has_app }) {
     // A bot's token works only while its owner may have bots.
     get isOn() {
       const { deactivated_at, role } = people.get(user.owner_id)
-      return !deactivated_at && role !== "guest"
+      return !deactivated_at && role !== "guest" && !approvalOf({ state })
     },
     picture: () => avatar(user.id),
     note: () => named(`@${user.username}`),
@@ -238,11 +266,14 @@ const columns = [
   {
     title: phrases.name,
     sort: "name",
-    cell: ({ picture, href, name, note, problem }) =>
+    cell: ({ picture, href, name, note, problem, review }) =>
       subject(
         picture(),
         element("a", { href }, named(name)),
-        problem ? element("span.refusal", { title: problem }, named(problem)) : note(),
+        problem ? element("span.refusal", { title: problem }, named(problem)) : [
+          review?.state === "waiting" && [element("span.refusal", {}, phrases.approval.states.waiting), " · "],
+          note(),
+        ].flat(2),
       ),
   },
   { title: texts.kind, kind: "extra medium", cell: ({ kind }) => texts.kinds[kind] },
@@ -254,16 +285,29 @@ const columns = [
     isHighestFirst: true,
     cell: (row) => timeCell(row.createdAt),
   },
-  {
-    title: texts.status,
-    cell: ({ isOn }) =>
-      element(
-        "span.condition",
-        { "data-state": isOn ? "good" : "bad" },
-        isOn ? phrases.hookActive : phrases.hookPaused,
-      ),
-  },
 ]
+
+/** @type {(reload: () => void) => Column<Integration>} */
+const statusColumn = (reload) => ({
+  title: texts.status,
+  cell({ name, isOn, review }) {
+    if (review?.state === "waiting") {
+      const onclick = () => openReview(name, review, reload)
+      const label = phrases.approval.reviewNamed(name)
+      return element(
+        "button.secondary.review",
+        { type: "button", onclick, "aria-label": label },
+        phrases.approval.review,
+      )
+    }
+    const text = review?.state === "blocked"
+      ? phrases.approval.isBlocked
+      : isOn
+      ? phrases.hookActive
+      : phrases.hookPaused
+    return element("span.condition", { "data-state": isOn ? "good" : "bad" }, text)
+  },
+})
 
 /** @type {Record<string, (row: Integration) => string | boolean>} */
 const exported = {

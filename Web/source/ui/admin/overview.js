@@ -43,6 +43,7 @@ export function overviewPart() {
   ]
   const checks = [
     check(phrases.reports, "flag", "reports", reports()),
+    check(texts.integrations, "bolt", "integrations", integrations()),
     check(texts.backup, "archive", "backup", backup()),
     check(phrases.mail.title, "mail", "mail", mail()),
     check(texts.storage, "folder", "cluster", cluster.then(storage)),
@@ -99,6 +100,15 @@ async function reports() {
   await countReports()
   const { count } = openReports
   return count ? { state: "bad", text: texts.openReports(count) } : { state: "good", text: texts.noReports }
+}
+
+/** @returns {Promise<Finding>} */
+async function integrations() {
+  const { items, next_cursor } = await get("/v1/admin/integrations", { state: "waiting", limit: 200 })
+    .catch((problem) => (isTooNew(problem) ? { items: [] } : Promise.reject(problem)))
+  const { noneWaiting, someWaiting } = phrases.approval
+  if (!items.length) return { state: "good", text: noneWaiting }
+  return { state: "bad", text: someWaiting(numeral(items.length) + (next_cursor ? "+" : "")) }
 }
 
 /** @returns {Promise<Finding>} */

@@ -3,6 +3,7 @@
 import { me } from "../../state/people.js"
 import { post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
+import { approvalNote } from "../apps/approval.js"
 import { select } from "../admin/select.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
@@ -176,7 +177,7 @@ export const askForSecrets = (botId, done = showSecrets) =>
   })
 
 /** As the variables that Bolt reads, and one by one for other programs. */
-export function showSecrets({ user, bot_token, app_token, signing_secret }) {
+export function showSecrets({ user, bot_token, app_token, signing_secret, state }) {
   const variables = Object.entries({
     SLACK_API_URL: `${location.origin}/api/`,
     SLACK_BOT_TOKEN: bot_token,
@@ -186,6 +187,7 @@ export function showSecrets({ user, bot_token, app_token, signing_secret }) {
   showOnce(
     texts.secretsOf(user.username),
     variables.map((pair) => pair.join("=")).join("\n"),
+    approvalNote({ state }),
     element("p", {}, texts.secretsAbout),
     publicURLWarning(),
     element(

@@ -3,6 +3,7 @@
 import { me, people } from "../../state/people.js"
 import { get, patch, post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
+import { approvalOf } from "../apps/approval.js"
 import { attempt } from "../messages/actions.js"
 import { askForToken } from "../apps/bots.js"
 import { confirm } from "../widgets/confirm.js"
@@ -150,7 +151,9 @@ function lastFailure(deliveries) {
 }
 
 /** `[state, label, explanation]`. A connection shows that a Socket Mode app runs, whatever failed before. */
-function conditionOf({ paused, has_secrets, request_url, connected }, failure) {
+function conditionOf({ paused, has_secrets, request_url, connected, state }, failure) {
+  const approval = approvalOf({ state })
+  if (approval) return ["paused", approval.label, approval.explanation]
   if (!has_secrets) return ["failed", texts.disabled, texts.revoked]
   if (paused) return ["paused", phrases.hookPaused]
   if (!request_url && !connected) return ["failed", texts.notConnected, texts.startApp]

@@ -14,6 +14,7 @@ import { field } from "../widgets/form.js"
 import { showOnce } from "../widgets/once.js"
 import { plainName, signed } from "../people/signed.js"
 import { dateOf } from "../widgets/times.js"
+import { approvalNote, approvalOf } from "./approval.js"
 
 const path = "/v1/bots"
 const scopes = { read: phrases.mayRead, write: phrases.mayWrite, manage: phrases.mayManage }
@@ -47,9 +48,9 @@ export function botsSection() {
   )
 }
 
-function showToken({ user, token }) {
+function showToken({ user, token, state }) {
   const mcp = element("p.quiet", {}, phrases.tokenForAssistant(`${location.origin}/mcp`))
-  showOnce(phrases.tokenNamed(user.username), token, mcp)
+  showOnce(phrases.tokenNamed(user.username), token, approvalNote({ state }), mcp)
 }
 
 /** Resolves with whether the bot got a new token. `content` follows the question. */
@@ -104,7 +105,7 @@ async function createApp(done) {
   openAppForm({ makesBot: true, verb: phrases.create, save })
 }
 
-function row({ user, scopes: allowed, has_app }, reload) {
+function row({ user, scopes: allowed, has_app, state }, reload) {
   const { id, username, owner_id, created_at } = user
   const rotate = () => attempt(import("../app-settings/app-form.js").then(({ askForSecrets }) => askForSecrets(id)))
   const end = () =>
@@ -114,6 +115,7 @@ function row({ user, scopes: allowed, has_app }, reload) {
       verb: phrases.end,
       act: () => remove(`${path}/${id}`).then(reload),
     })
+  const approval = approvalOf({ state })
   const facts = [
     phrases.since(dateOf(created_at)),
     ...allowed.map((scope) => scopes[scope]),
@@ -127,6 +129,7 @@ function row({ user, scopes: allowed, has_app }, reload) {
       "div.what",
       {},
       element("strong", {}, signed(user)),
+      approval && element("p.condition", { title: approval.explanation }, approval.label),
       element("p.quiet", {}, named(`@${username}`), " · ", facts.filter(Boolean).join(" · ")),
       element(
         "p.quiet",

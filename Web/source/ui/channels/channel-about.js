@@ -3,6 +3,7 @@
 
 import { watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"
+import { allows } from "../../state/channel-rights.js"
 import { notifySettings } from "../../state/notify-settings.js"
 import { overviewOf } from "../../state/overview.js"
 import { me, people } from "../../state/people.js"
@@ -37,7 +38,7 @@ const section = (title, button, ...content) =>
  */
 export function aboutPart(channel, close) {
   const isMember = channels.has(channel.id)
-  const mayEdit = me.role !== "guest" && !channel.archived_at && (isMember || isModerator())
+  const mayEdit = me.role !== "guest" && !channel.archived_at && (isMember || isModerator()) && allows(channel, "post")
   const leave = async () => (await leaveChannel(channel)) && close()
   return element(
     "div.channel-about",
@@ -53,7 +54,7 @@ export function aboutPart(channel, close) {
       mayEdit && iconButton("plus", phrases.addBookmark, () => editBookmark(channel)),
       bookmarkList(channel, mayEdit),
     ),
-    !channel.isDirect && guests(channel),
+    !channel.isDirect && [announcements(channel), guests(channel)],
     isMember && notifications(channel),
     !channel.isDirect && element(
       "footer",
@@ -113,6 +114,27 @@ function editTopic(channel) {
   const save = ({ topic }) => patch(`/v1/channels/${channel.id}`, { topic: topic.replace(/\s*\n\s*/g, " ").trim() })
   openForm(phrases.editTopic, field(phrases.topic, text, phrases.topicHint), phrases.save, save)
   text.setSelectionRange(text.value.length, text.value.length)
+}
+
+/** @param {any} channel */
+function announcements(channel) {
+  const content = element("div")
+  const made = section(phrases.announcementChannel, null, content)
+  let shown = ""
+  watch(channel, made, () => {
+    const { post_right, poster_ids = [] } = channel
+    made.hidden = post_right !== "owners"
+    if (made.hidden || shown === `ids ${poster_ids}`) return
+    shown = `ids ${poster_ids}`
+    const { onlyOwnersPost, thesePostToo } = phrases.channelRights
+    people.know(poster_ids).then(() =>
+      content.replaceChildren(
+        element("p", {}, poster_ids.length ? thesePostToo : onlyOwnersPost),
+        peopleList(poster_ids),
+      )
+    )
+  })
+  return made
 }
 
 /** @param {any} channel */

@@ -42,6 +42,9 @@ export function channelHead(channel) {
   const onclick = ({ target }) => target !== topic && !target.closest("a") && openChannelPanel(channel)
   const topic = element("p.topic", { onclick })
   const guests = element("button.count.guests", opens("about"))
+  const announcements = iconButton("megaphone", phrases.announcementChannel, () => openChannelPanel(channel), {
+    class: "icon-button announcements",
+  })
   const pins = element("button.count.pins", { ...opens("pins"), title: phrases.pinnedMessages })
   const members = element("button.count.members-count", { ...opens("members"), title: phrases.members })
   const menu = iconButton("more", phrases.channelActions, () => openChannelMenu(menu, channel), {
@@ -52,6 +55,7 @@ export function channelHead(channel) {
     {},
     backButton(),
     element("div.channel-heading", {}, element("h1", {}, title), topic),
+    announcements,
     guests,
     pins,
     !channel.isDirect && members,
@@ -64,6 +68,7 @@ export function channelHead(channel) {
     fill(title, [channelSign(channel), element("span.channel-name", {}, channelLabel(channel)), icon("expand")])
     fill(topic, subtitle(channel))
     topic.title = channel.topic
+    announcements.hidden = channel.post_right !== "owners"
     fill(guests, [element("span.kind.guest", {}, phrases.guestCount(guestCount))])
     guests.hidden = !guestCount || channel.isDirect || me.role === "guest"
     fill(pins, [icon("pin"), numeral(pinned.size)])

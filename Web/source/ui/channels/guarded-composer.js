@@ -1,7 +1,8 @@
 // @ts-check
-// The message box with a warning above it if guests read along, or a sentence in its place if nobody is left to read.
+// The message box with a warning above it if guests read along, or a sentence in its place if the user may not write or nobody is left to read.
 
 import { watch } from "../../state/changes.js"
+import { allows } from "../../state/channel-rights.js"
 import { overviewOf } from "../../state/overview.js"
 import { me, people } from "../../state/people.js"
 import { phrases } from "../../phrases.js"
@@ -25,7 +26,7 @@ export function guardedComposer(channel, threadId, makeComposer) {
   /** @type {string | null} */
   let shownReason = null
   watch([channel, people], made, () => {
-    const reason = whyClosed(channel)
+    const reason = whyClosed(channel, threadId)
     if (reason !== shownReason) box = reason ? closedComposer(channel.id, threadId, reason) : makeComposer()
     shownReason = reason
     const [count, names] = guestsOf(channel)
@@ -41,8 +42,15 @@ export function guardedComposer(channel, threadId, makeComposer) {
   return made
 }
 
-/** @param {Place} channel */
-function whyClosed({ isDeserted, others }) {
+/**
+ * @param {Place} channel
+ * @param {string | null} threadId
+ */
+function whyClosed(channel, threadId) {
+  const { isDeserted, others } = channel
+  if (!channel.archived_at && !allows(channel, threadId ? "reply" : "post")) {
+    return threadId ? phrases.onlySomeReply : phrases.onlySomePost(allows(channel, "reply"))
+  }
   if (!isDeserted) return ""
   return others.length > 1 ? phrases.partnersDeactivated : phrases.partnerDeactivated(people.name(others[0]))
 }

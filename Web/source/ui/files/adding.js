@@ -47,9 +47,10 @@ function withOwnName(file) {
 export function takeDropped(part, label, add) {
   const target = element("p.drop-target", { hidden: true }, label)
   const hide = () => (target.hidden = true)
+  const takes = (event) => hasFiles(event) && !part.querySelector(".composer.closed")
   part.append(target)
   part.addEventListener("dragover", (event) => {
-    if (!hasFiles(event)) return
+    if (!takes(event)) return
     event.preventDefault()
     event.dataTransfer.dropEffect = "copy"
     target.hidden = false
@@ -57,7 +58,7 @@ export function takeDropped(part, label, add) {
   part.addEventListener("dragleave", ({ relatedTarget }) => part.contains(relatedTarget) || hide())
   part.addEventListener("drop", (event) => {
     hide()
-    if (!hasFiles(event)) return
+    if (!takes(event)) return
     event.preventDefault()
     const items = [...event.dataTransfer.items].filter(({ kind }) => kind === "file")
     const files = items.filter((item) => !item.webkitGetAsEntry?.()?.isDirectory).map((item) => item.getAsFile())

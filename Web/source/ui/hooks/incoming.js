@@ -4,6 +4,7 @@ import { channels } from "../../state/channel.js"
 import { people } from "../../state/people.js"
 import { post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
+import { reasonText } from "../apps/approval.js"
 import { pagedList } from "../admin/paged-list.js"
 import { select } from "../admin/select.js"
 import { plainName } from "../people/signed.js"
@@ -89,7 +90,7 @@ function row(hook, reload) {
         `${phrases.since(dateOf(created_at))} · `,
         named(phrases.by(plainName(people.get(created_by)))),
       ),
-      disabled_reason && element("p.refusal", {}, named(disabled_reason)),
+      disabled_reason && element("p.refusal", {}, named(reasonText(disabled_reason))),
     ),
     disabled_reason && conditionOf({ enabled: false }),
     element("button.secondary", { type: "button", onclick: renew }, phrases.askForNewAddress),

@@ -34,15 +34,16 @@ export function outgoingPart(id, leadTo) {
     const toggle = () => draw(patch(own, { enabled: !hook.enabled }))
     // Someone who only manages the channel may delete the webhook, but not change it or read its log.
     const canEdit = hook.can_edit !== false
+    const isApproved = hook.disabled_reason !== "approval_required"
     about.replaceChildren(
       ...facts(hook),
       element(
         "div.actions",
         {},
         canEdit && [
-          button(phrases.test, test),
+          isApproved && button(phrases.test, test),
           button(phrases.askToChange, () => change(hook)),
-          button(hook.enabled ? phrases.pause : phrases.resume, toggle),
+          isApproved && button(hook.enabled ? phrases.pause : phrases.resume, toggle),
           button(phrases.askForNewSecret, renew),
         ],
         button(phrases.askToEnd, () => end(hook), "button.secondary.grave"),

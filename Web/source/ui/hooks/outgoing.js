@@ -2,6 +2,7 @@
 
 import { get, post, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
+import { approvalNote, approvalOf, reasonText } from "../apps/approval.js"
 import { confirm } from "../widgets/confirm.js"
 import { element, named } from "../widgets/element.js"
 import { say } from "../widgets/notice.js"
@@ -61,7 +62,7 @@ export const askToEndOutgoing = (hook, done) =>
   })
 
 export const showSecret = ({ secret, ...hook }) =>
-  showOnce(phrases.secretNamed(titleOf(hook)), secret, element("p.quiet", {}, phrases.secretAbout))
+  showOnce(phrases.secretNamed(titleOf(hook)), secret, element("p.quiet", {}, phrases.secretAbout), approvalNote(hook))
 
 const row = (hook) =>
   element(
@@ -78,9 +79,8 @@ const row = (hook) =>
   )
 
 /** Why the webhook is paused, or which of its channels are. */
-export function pauseNote({ disabled_reason, paused_channel_ids = [] }) {
-  if (disabled_reason === "restored") return element("p.refusal", {}, phrases.hookRestored)
-  if (disabled_reason) return element("p.refusal", {}, named(disabled_reason))
+export function pauseNote({ state, disabled_reason, paused_channel_ids = [] }) {
+  if (disabled_reason) return approvalNote({ state }) || element("p.refusal", {}, named(reasonText(disabled_reason)))
   if (!paused_channel_ids.length) return ""
   return element(
     "p.refusal",
@@ -93,9 +93,9 @@ export function pauseNote({ disabled_reason, paused_channel_ids = [] }) {
 export const titleOf = ({ name, url }) => name || new URL(url).host
 
 /** Somebody may have paused it, or the node, such as after many refusals: `disabled_reason` says so. */
-export const conditionOf = ({ enabled }) =>
+export const conditionOf = ({ enabled, state }) =>
   element(
     "span.condition",
     { "data-state": enabled ? "active" : "paused" },
-    enabled ? phrases.hookActive : phrases.hookPaused,
+    approvalOf({ state })?.label ?? (enabled ? phrases.hookActive : phrases.hookPaused),
   )

@@ -3,6 +3,7 @@
 import { attention } from "../../state/attention.js"
 import { changed, drawDue, watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"
+import { allows } from "../../state/channel-rights.js"
 import { changesBetween } from "../../state/channel-changes.js"
 import { commands } from "../../state/commands.js"
 import { drafts } from "../../state/drafts.js"
@@ -525,7 +526,7 @@ export class MessageList {
 
 function beginning(channel) {
   const { id, isDirect, sign, topic, created_at, archived_at } = channel
-  const mayAdd = channels.has(id) && !isDirect && !archived_at && me.role !== "guest"
+  const mayAdd = channels.has(id) && !isDirect && !archived_at && me.role !== "guest" && allows(channel, "add")
   return element(
     "header.beginning",
     {},

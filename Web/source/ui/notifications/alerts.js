@@ -111,6 +111,7 @@ async function describe({ id, type, actor_id, channel_id, message_id, message: t
     scheduled_failed: phrases.reasonScheduled,
     provisioning_stopped: phrases.reasonProvisioning,
     report: phrases.reasonReport,
+    approval: phrases.reasonApproval,
   }[type]
   const who = own ?? plainName(message ? people.authorOf(message) : people.get(actor_id))
   return {

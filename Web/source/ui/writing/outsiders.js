@@ -1,6 +1,7 @@
 // Tells the sender about mentioned people who are not in the channel, and offers to add them.
 
 import { watch } from "../../state/changes.js"
+import { allows } from "../../state/channel-rights.js"
 import { newKey } from "../../state/http.js"
 import { outbox } from "../../state/outbox.js"
 import { me, people } from "../../state/people.js"
@@ -33,7 +34,8 @@ export async function reportOutsiders(channel, mentioned) {
   if (!sentences.length) return
   const text = sentences.join(" · ")
   const active = ids.filter((id) => !people.get(id).deactivated_at)
-  const mayAdd = !channel.isDirect && me.role !== "guest" && active.length > 0 && ids.length <= addedMax
+  const mayAdd = !channel.isDirect && me.role !== "guest" && allows(channel, "add") && active.length > 0 &&
+    ids.length <= addedMax
   const answer = ids.every(isBot) ? texts.addOnly : texts.add
   if (mayAdd) offerIn(channel, text, answer, () => addAndNotify(channel, mentioned, ids))
   else say(text, { isLong: true })
