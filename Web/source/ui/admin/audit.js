@@ -24,6 +24,8 @@ export function knowSubjects(entries) {
 const variants = {
   "flag.resolve": "action",
   "channel.type": "type",
+  "integration.approve": "type",
+  "integration.block": "type",
   "user.deactivate": "policy",
   "user.erase": "policy",
   "user.expiry": "expires_at_ms",
@@ -73,6 +75,7 @@ function notes({ action, details }, template) {
     ]
     return terms.filter(Boolean)
   }
+  if (action === "channel.rights") return Object.entries(details).map(rightsNote)
   if (action.startsWith("app.")) return Object.entries(details).map(([name, value]) => appNotes[name] ?? named(value))
   if (action !== "workspace.update") return [details.note, details.result].filter(Boolean).map(named)
   const settings = Object.keys(details).filter((key) => key.endsWith(".to")).map((key) => key.slice(0, -".to".length))
@@ -83,6 +86,14 @@ function notes({ action, details }, template) {
         name === "setting" ? settingNames[setting] ?? setting : settingValue(setting, details[`${setting}.${name}`]),
     )
   )
+}
+
+/** A long list of people continues in `posters_added_2` and so on. */
+function rightsNote([name, value]) {
+  const texts = phrases.channelRights
+  if (name.endsWith("_right")) return [`${texts[name]}: ${value === "owners" ? phrases.channelOwners : texts.everyone}`]
+  const names = value.split(",").map((id) => plainName(people.get(id))).join(", ")
+  return [`${texts[name.replace(/_\d+$/, "")]}: `, named(names)]
 }
 
 function settingValue(setting, text) {

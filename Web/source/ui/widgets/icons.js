@@ -22,6 +22,7 @@ const strokes = {
   keyboard: "M2.5 5.5h15v9h-15ZM5.5 8.5h.1M8.5 8.5h.1M11.5 8.5h.1M14.5 8.5h.1M7 11.7h6",
   info: "M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14ZM10 9.5v4M10 6.7v.1",
   flag: "M5 17V3.5h10L12.8 7l2.2 3.5H5",
+  megaphone: "M3.5 8h4L15 4.5v11L7.5 12h-4ZM6 12l1 4h2l-.8-3.7M17.3 8.7v2.6",
   mail: "M3 5h14v10H3Zm.3.5L10 11l6.7-5.5",
   server: "M3.5 4h13v5h-13ZM3.5 11h13v5h-13ZM6.2 6.5h.1M6.2 13.5h.1",
   archive: "M3 4h14v3.5H3ZM4.5 7.5V16h11V7.5M8.3 10.5h3.4",
