@@ -11,11 +11,14 @@ import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
 import { field, form } from "../widgets/form.js"
 import { say } from "../widgets/notice.js"
+import { rightsFields } from "./rights-fields.js"
 
 export function settingsPart(channel, close) {
   const path = `/v1/channels/${channel.id}`
   const isActive = !channel.archived_at
   const shown = { ...channel }
+  // A node of the previous release knows no rights.
+  const rights = isActive && channel.post_right ? rightsFields(channel) : null
 
   async function save(values) {
     const clean = {
@@ -30,13 +33,15 @@ export function settingsPart(channel, close) {
     )
     if (!(await allowsRetention(changes.retention_days, shown.retention_days))) return
     if (changes.type === "public" && !(await confirmPublic(channel))) return
+    Object.assign(changes, await rights?.posterChanges())
     if (Object.keys(changes).length) await patch(path, changes)
+    rights?.noteSaved()
     Object.assign(shown, changes)
     say(phrases.saved)
   }
 
   const name = { name: "name", value: channel.name, required: true, maxlength: 64, dir: "auto", autocomplete: "off" }
-  const fields = [field(phrases.name, element("input", name)), isActive && rules(channel)]
+  const fields = [field(phrases.name, element("input", name)), isActive && rules(channel, rights?.fields ?? [])]
   const onclick = async () => (await (isActive ? archive : unarchive)(channel)) && close()
   const buttons = element(
     "div.buttons",
@@ -60,7 +65,7 @@ const unarchive = async ({ id }) => (await attempt(post(`/v1/channels/${id}/unar
 const confirmPublic = ({ sign }) =>
   confirm({ title: phrases.makeNamedPublic(sign), text: phrases.makePublicAbout, verb: phrases.makePublic })
 
-function rules({ type, mention_right, retention_days }) {
+function rules({ type, mention_right, retention_days }, whoWrites) {
   const types = { public: phrases.allAndAddedGuests, private: phrases.onlyMembers }
   const rights = { "": phrases.asWorkspace, ...settingChoices.mention_right }
   const typeChoice = select(types, type, { name: "type" })
@@ -69,6 +74,7 @@ function rules({ type, mention_right, retention_days }) {
   })
   return [
     field(phrases.whoReads, typeChoice),
+    ...whoWrites,
     field(phrases.whoMentionsAll, select(rights, mention_right, { name: "mention_right" })),
     channelRetentionField(retention_days),
   ]

@@ -166,9 +166,9 @@ function typeChoice() {
 
 export function newChannel() {
   const { isPrivate, typeField } = typeChoice()
-  const create = async ({ name, topic }) => {
+  const create = async ({ name, topic, post_right }) => {
     const type = isPrivate.checked ? "private" : "public"
-    const channel = await post("/v1/channels", { name: name.trim().replace(/^#\s*/, ""), topic, type })
+    const channel = await post("/v1/channels", { name: name.trim().replace(/^#\s*/, ""), topic, type, post_right })
     go(`c/${channel.id}`)
   }
   const text = (properties) => element("input", { autocomplete: "off", dir: "auto", ...properties })
@@ -180,6 +180,12 @@ export function newChannel() {
     ),
     field(phrases.topicOptional, text({ name: "topic", maxlength: 250 })),
     typeField,
+    element(
+      "label.check",
+      {},
+      element("input", { type: "checkbox", name: "post_right", value: "owners" }),
+      phrases.channelRights.isForAnnouncements,
+    ),
   ]
   openForm(phrases.newChannel, fields, phrases.createChannel, create)
 }
