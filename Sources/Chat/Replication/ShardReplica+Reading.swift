@@ -83,7 +83,7 @@ extension HistoryRequest {
     fileprivate var isOfMessages: Bool {
         switch self {
         case .messages, .scatteredMessages, .message: true
-        case .events, .views, .thread, .lostThread, .edits, .items, .search: false
+        case .events, .views, .thread, .lostThread, .edits, .heldEvents, .items, .search: false
         }
     }
 }

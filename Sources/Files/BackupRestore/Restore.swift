@@ -20,6 +20,8 @@ package struct RestoreReport: Sendable {
     package var undone: [AuditEntry] = []
     package var regainedAccess: [RegainedAccess] = []
     package var files = FileLosses()
+    /// A legal hold or a change of one is undone, so the cluster erases nothing for good until its settings are saved.
+    package var keepsEverything = false
     /// Damage after the point, which may have left `undone` and `regainedAccess` incomplete.
     package var warnings: [String] = []
     /// Of all accounts, also those from after the point.
@@ -185,13 +187,15 @@ package struct Restore: Sendable {
     private func refound(
         _ built: [RestoreJournal.Shard], _ losses: [FileLosses], at now: Timestamp
     ) async throws -> RestoreReport {
-        let plan = Refounding(
+        var plan = Refounding(
             source: self.source.cluster.id, point: CalendarTime(self.point.time).text, now: now, secrets: .generate(),
             label: .random(in: .min ... .max)
         ) { bot, secrets in secrets.tokenHash(of: bot) }
         var report = RestoreReport(cluster: self.cluster)
         let newest = try await self.newestPoint(warnings: &report.warnings)
-        let shards = try await self.source.eachShard(self.point.shards, step: "finishing") { point in
+        plan.undoesHolds = try await self.undoesHolds(built[0], until: newest)
+        report.keepsEverything = plan.undoesHolds
+        let shards = try await self.source.eachShard(self.point.shards, step: "finishing") { [plan] point in
             let number = Int(point.shard.rawValue)
             return try await self.refound(
                 built[number], by: plan, until: newest[point.shard] ?? point, dropping: losses[number].dropped)
@@ -216,6 +220,17 @@ package struct Restore: Sendable {
         report.warnings += shards.compactMap(\.warning)
         report.usernames = shards.first?.usernames ?? [:]
         return report
+    }
+
+    /// Every shard must know this before it serves, and only the directory can tell.
+    private func undoesHolds(_ directory: RestoreJournal.Shard, until newest: RestorePoint) async throws -> Bool {
+        guard let last = newest[directory.point.shard], last != directory.point else { return false }
+        return try await self.source.withState(of: directory, in: self.shards) { replay, _ in
+            let later = try await LaterState(
+                after: replay, at: directory.point, until: last, in: self.source,
+                scratch: ShardFolder(directory: self.folder.scratch))
+            return replay.machine.hasOtherHolds(than: later.machine)
+        }
     }
 
     /// The last point that can be read.

@@ -117,7 +117,7 @@ struct ShardFiles {
 
     /// - Returns: nil if no file has these chunks any more.
     private func file(_ kept: KeptFile) -> File? {
-        guard case .answer(let record) = try? GetFile(kept.id, for: nil).answer(from: self.machine) else { return nil }
+        guard let record = self.machine.keptFile(kept.id) else { return nil }
         // The listing starts with the preview's chunks.
         let preview = record.preview?.chunks ?? []
         return File(

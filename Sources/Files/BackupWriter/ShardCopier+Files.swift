@@ -81,10 +81,13 @@ extension ShardCopier {
 
     /// Reads each file's state together with its chunks, since inspection replaces some of them.
     private func settledFiles(among ids: [FileID]) async throws -> [SettledFile] {
-        let router = self.context.router
+        let (router, mayHold) = (self.context.router, self.context.isFinalized)
         let files = try await ids.mapConcurrently(width: 8) { id -> SettledFile? in
             do {
-                let (file, pieces) = try await router.answer(GetFilePieces(id, for: nil))
+                let (file, pieces) =
+                    mayHold
+                    ? try await router.answer(GetKeptFile(id, for: nil))
+                    : try await router.answer(GetFilePieces(id, for: nil))
                 guard file.state != .pending, file.state != .scanning else { return nil }
                 let chunks = pieces.flatMap(\.chunks) + (file.preview?.chunks ?? [])
                 return SettledFile(id: id, state: file.state, chunks: chunks)

@@ -123,7 +123,7 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
         _ file: FileID, isLast: Bool, _ router: ShardRouter
     ) async -> Result<FileFinding?, InspectionFailure> {
         do throws(ServiceError) {
-            let (record, pieces) = try await router.answer(GetFilePieces(file, for: nil), consistency: .local)
+            let (record, pieces) = try await router.answer(GetKeptFile(file, for: nil), consistency: .local)
             guard record.state == .scanning else { return .success(nil) }
             let finding: FileFinding
             do throws(InspectionFailure) {

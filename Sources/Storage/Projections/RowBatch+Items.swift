@@ -18,7 +18,7 @@ extension RowBatch {
                 try keep.execute(arguments: [Int64(kind.rawValue), Data(key), Data(value)])
             case .drop(let kind, let key):
                 try drop.execute(arguments: [Int64(kind.rawValue), Data(key)])
-            case .put, .delete, .event, .clear, .erase, .eraseFile, .trim: break
+            case .hold, .release, .put, .delete, .event, .clear, .erase, .eraseFile, .trim: break
             }
         }
     }
@@ -26,6 +26,12 @@ extension RowBatch {
     /// Behind all rows of the batch: what it takes away may be among them.
     func remove(_ change: RowChange, from db: Database) throws {
         switch change {
+        case .hold(let channel, let seqs):
+            guard let number = self.channelNumbers[channel] else { return }
+            try HeldRows.copy(seqs, of: channel, number, db)
+        case .release(let channel, let through):
+            try HeldRows.release(channel, through: through, db)
+            try SearchTodo.note(.logHoldsErased, db)
         case .erase(let channel, let seqs):
             guard let number = self.channelNumbers[channel] else { return }
             for seq in seqs { try Self.erase(seq, of: channel, number, db) }

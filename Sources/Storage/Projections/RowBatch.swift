@@ -50,7 +50,7 @@ struct RowBatch {
                 }
                 try Self.removeRecords(of: channel, through: through, db)
                 removals.append(number)
-            case .clear, .erase, .eraseFile:
+            case .hold, .release, .clear, .erase, .eraseFile:
                 removals.append(number)
             case .event: break  // Never here: events wait as bytes.
             }
@@ -124,6 +124,7 @@ struct RowBatch {
                 guard let number = self.channelNumbers[channel] else { continue }
                 try SearchTodo.noteTrimmed(number, through: through, db)
                 self.wantsIndexing = true
+            case .hold, .release: break
             case .put, .delete, .keep, .drop, .clear, .erase, .eraseFile, .event:
                 guard let (channel, seqs) = change.changedTexts, let number = self.channelNumbers[channel] else {
                     continue
@@ -151,7 +152,7 @@ struct RowBatch {
                 try put.execute(arguments: [Int64(kind.rawValue), Data(key), Data(value)])
             case .delete(let kind, let key):
                 try delete.execute(arguments: [Int64(kind.rawValue), Data(key)])
-            case .event, .keep, .drop, .clear, .erase, .eraseFile, .trim: break
+            case .hold, .release, .event, .keep, .drop, .clear, .erase, .eraseFile, .trim: break
             }
         }
     }

@@ -25,7 +25,7 @@ extension ShardProjection {
             return .thread(first, Array(views.dropFirst()), state)
         case .lostThread(let root, let replies, let state, let head):
             return .thread(root, try self.views(root.id.channel, seqs: replies, head: head), state)
-        case .edits, .items, .search: return try self.answerFromItems(request)
+        case .edits, .heldEvents, .items, .search: return try self.answerFromItems(request)
         }
     }
 

@@ -14,6 +14,11 @@ extension ShardProjection {
             return .edits(try self.read { db in try ItemKey.edits(Self.items(ItemPage(editsOf: message), db)) })
         case .items(let page, let answer): return try self.read { db in try Self.answer(page, as: answer, db).result }
         case .search(let search): return try self.hits(of: search)
+        case .heldEvents(let channel, let after, let limit, let head):
+            guard let number = self.number(of: channel) else { return GetHeldEvents.result.wrap(HeldEvents()) }
+            return GetHeldEvents.result.wrap(
+                try self.read { db in try HeldRows.page(of: channel, number, after: after, limit: limit, head: head, db)
+                })
         case .messages, .scatteredMessages, .message, .events, .views, .thread, .lostThread: return .refused(.invalid)
         }
     }
@@ -79,7 +84,7 @@ extension ItemAnswer {
         case .audit(_, let limit, _), .notifications(_, _, let limit, _), .deliveries(_, _, _, let limit),
             .keptFiles(let limit):
             limit
-        case .flags, .drafts, .filePieces, .surface, .keyed, .channelChanges: nil
+        case .flags, .drafts, .filePieces, .surface, .keyed, .channelChanges, .holdUsage: nil
         }
     }
 

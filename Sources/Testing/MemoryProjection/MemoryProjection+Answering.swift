@@ -26,6 +26,8 @@ extension MemoryProjection {
         case .edits(let message, let head):
             guard message.seq <= head else { return .refused(.notFound) }
             return .edits(try ItemKey.edits(self.rows(ItemPage(editsOf: message))))
+        case .heldEvents(let channel, let after, let limit, let head):
+            return GetHeldEvents.result.wrap(try self.heldEvents(of: channel, after: after, limit: limit, head: head))
         case .items(let page, let answer):
             return try answer.answer(self.rows(page)) { key in
                 self.items[Place(kind: ItemKind.notificationRead.rawValue, key: key)] != nil
@@ -69,7 +71,7 @@ extension MemoryProjection {
         return events.compactMap { overlay.view(of: $0) }
     }
 
-    private func rows(_ page: ItemPage) -> [ItemRow] {
+    func rows(_ page: ItemPage) -> [ItemRow] {
         let rows = self.items.filter { place, _ in
             place.kind == page.kind.rawValue && !place.key.lexicographicallyPrecedes(page.from)
                 && place.key.lexicographicallyPrecedes(page.to)

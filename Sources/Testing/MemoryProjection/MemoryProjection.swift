@@ -49,6 +49,8 @@ package struct MemoryProjection: Sendable {
                 self.items = self.items.filter { place, _ in
                     place.kind != kind.rawValue || !place.key.starts(with: prefix)
                 }
+            case .hold(let channel, let seqs): self.hold(seqs, of: channel)
+            case .release(let channel, let through): self.release(channel, through: through)
             case .erase(let channel, let seqs): self.erase(channel, seqs)
             case .eraseFile(let channel, let seqs, let file): self.erase(file, in: channel, seqs)
             case .trim(let channel, let through): self.trim(channel, through: through)

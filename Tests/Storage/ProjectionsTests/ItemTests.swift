@@ -53,6 +53,35 @@ import Testing
         ).encoded
     }
 
+    @Test(arguments: [false, true])
+    func `held events outlast erasing and trimming, however the changes are batched`(isOneBatch: Bool) throws {
+        let folder = try Folder()
+        var pair = try Pair(folder)
+        let written = try pair.shard.projection.events(general, after: 0, limit: 99)
+        let changes: [RowChange] = [
+            .hold(general, seqs: 5...5), .erase(general, seqs: [5]), .hold(general, seqs: 30...30),
+            .erase(general, seqs: [30]), .hold(general, seqs: 1...20), .trim(general, through: 20),
+        ]
+        for batch in isOneBatch ? [changes] : changes.map({ [$0] }) { try pair.write(batch) }
+        func page(after: UInt64, limit: Int) throws -> HeldEvents? {
+            GetHeldEvents.result.unwrap(try pair.bothAnswer(.heldEvents(general, after: after, limit: limit, head: 40)))
+        }
+        func size() throws -> [UInt64] {
+            let sizes = ItemPage(kind: .heldSize, from: [], to: ItemKey.end(of: []), limit: 9, isDescending: false)
+            return try pair.shard.projection.read { try ShardProjection.items(sizes, $0) }
+                .map { try HeldSize(encoded: $0.value).bytes }
+        }
+        #expect(try page(after: 0, limit: 99) == HeldEvents(events: written))
+        #expect(try page(after: 18, limit: 5) == HeldEvents(events: Array(written[18..<23]), next: 23))
+        #expect(try pair.texts()[30] == "" && pair.texts()[20] == nil)
+
+        try pair.write([.release(general, through: 29)])
+        #expect(try page(after: 0, limit: 99)?.events == Array(written[20...]))
+        #expect(try size() == [UInt64(written[29].encoded.count)])
+        try pair.write([.release(general, through: 40)])
+        #expect(try size().isEmpty)
+    }
+
     @Test func `a kept text is the message's, a dropped one no longer`() throws {
         let folder = try Folder()
         var pair = try Pair(folder)

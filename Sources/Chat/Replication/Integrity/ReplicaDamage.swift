@@ -32,7 +32,7 @@ struct ReplicaDamage: Sendable {
             return !stale.contains(channel)
         case .thread(let message, _, _, _), .edits(let message, _): return !stale.contains(message.channel)
         case .lostThread(let root, _, _, _): return !stale.contains(root.id.channel)
-        case .items, .search: return false
+        case .heldEvents, .items, .search: return false
         }
     }
 }

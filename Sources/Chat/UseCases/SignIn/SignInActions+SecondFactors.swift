@@ -101,7 +101,7 @@ extension SignInActions {
 
     /// A stolen session must not add a factor of its own or remove the owner's. So a change needs the password, or a
     /// recent sign-in, which an account without a password can show too.
-    func confirmIdentity(of actor: Principal, password: String?, from client: SignInClient) async throws {
+    package func confirmIdentity(of actor: Principal, password: String?, from client: SignInClient) async throws {
         guard let password else {
             guard !actor.session.isOfProviderToken else {
                 throw Problem(.passwordRequired, detail: "A provider's access token is not enough. Sign in again.")

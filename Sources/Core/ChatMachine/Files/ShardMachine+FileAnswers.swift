@@ -40,8 +40,10 @@ extension ShardMachine {
         return step
     }
 
-    /// Complete files that have not been inspected yet, oldest first.
-    package var filesToInspect: [FileID] { self.files.scanning }
+    /// Complete files that have not been inspected yet, oldest first. Held ones come last.
+    package var filesToInspect: [FileID] {
+        self.holds.scanning.isEmpty ? self.files.scanning : self.files.scanning + self.holds.scanning.sorted()
+    }
 
     func fileBytes(of user: UserID?) -> UInt64 {
         user.map { self.files.usage(of: $0).bytes } ?? self.files.bytes

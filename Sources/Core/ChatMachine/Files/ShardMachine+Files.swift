@@ -24,6 +24,8 @@ extension ShardMachine {
             else { throw .alreadyExists }
             return known
         }
+        // Its pieces would replace those that a hold keeps.
+        guard self.holds.files[record.id] == nil else { throw .alreadyExists }
         let usage = self.files.usage(of: actor.user)
         guard usage.pending < Self.pendingFilesMax, usage.bytes + record.size <= quota ?? .max else { throw .quota }
         let begun = FileRecord(
@@ -104,7 +106,7 @@ extension ShardMachine {
         _ file: FileID, _ state: FileState, _ sha256: Digest?, _ preview: FilePreview?, _ changed: [FilePiece],
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> FileRecord {
-        guard var record = self.files[file] else { throw .notFound }
+        guard var record = self.keptFile(file) else { throw .notFound }
         guard record.state != .pending else { throw .conflict }
         record.state = state
         if state != .clean, record.text == .stored {
@@ -124,7 +126,7 @@ extension ShardMachine {
                 .keep(.filePiece, key: RecordKey.of(file, piece: piece.number), value: piece.encoded), &effects)
         }
         record.preview = preview
-        self.put(record, &effects)
+        if self.holds.files[file] == nil { self.put(record, &effects) } else { self.putHeld(record, &effects) }
         return record
     }
 
@@ -157,7 +159,7 @@ extension ShardMachine {
         }
     }
 
-    /// Takes out all that the shard knows of a file, but for its place among the posted ones.
+    /// Takes out all that the shard knows of a file, but for its place among the posted ones. A legal hold may keep it.
     mutating func erase(_ record: FileRecord, _ effects: inout ApplyEffects) {
         if let due = self.due(record) { self.retentionTimers.remove(.file, RecordKey.of(record.id), due: due) }
         for part in self.files.parts[record.id] ?? [] {
@@ -168,7 +170,9 @@ extension ShardMachine {
         }
         self.files.remove(record)
         self.record(.delete(kind: .file, key: RecordKey.of(record.id)), &effects)
-        self.record(.clear(.filePiece, prefix: RecordKey.of(record.id)), &effects)
+        if !self.holdFile(record, &effects) {
+            self.record(.clear(.filePiece, prefix: RecordKey.of(record.id)), &effects)
+        }
         self.dropText(of: record, &effects)
     }
 

@@ -92,6 +92,15 @@ extension RowChange {
         case .clear(let kind, let prefix):
             hash.feed(kind: kind.rawValue, mark: 1 << 12)
             hash.feed(prefix)
+        case .hold(let channel, let seqs):
+            hash.feed(1 << 50)
+            hash.feed(channel)
+            hash.feed(seqs.lowerBound)
+            hash.feed(seqs.upperBound)
+        case .release(let channel, let through):
+            hash.feed(1 << 51)
+            hash.feed(channel)
+            hash.feed(through)
         case .erase(let channel, let seqs):
             hash.feed(UInt64(seqs.count) | 1 << 44)
             hash.feed(channel)

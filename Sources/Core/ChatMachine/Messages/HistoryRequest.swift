@@ -19,6 +19,8 @@ package enum HistoryRequest: Hashable, Sendable {
     case lostThread(MessageView, replies: [UInt64], state: ThreadState, head: UInt64)
     /// The texts that a message had.
     case edits(MessageID, head: UInt64)
+    /// Events as they were written: the held copy of each, or else the live one.
+    case heldEvents(ChannelID, after: UInt64, limit: Int, head: UInt64)
     case items(ItemPage, as: ItemAnswer)
     case search(ShardSearch)
 }
@@ -57,6 +59,7 @@ package enum ItemAnswer: Hashable, Sendable {
     case deliveries(before: Timestamp?, since: Timestamp?, HookDelivery.State?, limit: Int)
     case filePieces(FileRecord)
     case keptFiles(limit: Int)
+    case holdUsage(HoldUsageRequest)
 }
 
 /// Where the index may look, and for what.

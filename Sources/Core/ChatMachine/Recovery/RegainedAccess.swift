@@ -60,5 +60,5 @@ extension ShardMachine {
     }
 
     /// Files that were still being uploaded or inspected. A backup has only the content of the others.
-    package var unsettledFiles: [FileID] { (self.files.pending + self.files.scanning).sorted() }
+    package var unsettledFiles: [FileID] { (self.files.pending + self.filesToInspect).sorted() }
 }

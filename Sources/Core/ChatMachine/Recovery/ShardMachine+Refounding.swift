@@ -16,6 +16,8 @@ package struct Refounding: Sendable {
     package let label: UInt32
     /// The SHA-256 of a bot's token under the given secrets.
     package let hashToken: @Sendable (BotRecord, ClusterSecrets) -> Digest
+    /// The restore undoes a legal hold, or a change of one.
+    package var undoesHolds = false
 
     package init(
         source: ClusterID, point: String, now: Timestamp, secrets: ClusterSecrets, label: UInt32,
@@ -59,7 +61,11 @@ extension ShardMachine {
             self.dropSurfaces(of: user, keeping: .page, &effects)
             if let later { self.spendRecoveryCodes(of: user, asIn: later, &effects) }
         }
-        for file in lostFiles { self.fileDue(RecordKey.of(file), &effects) }
+        for file in lostFiles {
+            self.fileDue(RecordKey.of(file), &effects)
+            self.dropHeldFile(file, &effects)
+        }
+        self.refoundHolds(keepingEverything: plan.undoesHolds, &effects)
     }
 
     // MARK: The directory

@@ -18,12 +18,14 @@ extension Schema {
     }
 }
 
+extension Schema.Field {
+    package static let confirmingPassword = Self.optional(
+        "password",
+        .described(.text(bytesMax: LoginRequest.bytesMax), "Required if you signed in more than 15 minutes ago."))
+}
+
 extension RouteDoc.Body {
-    fileprivate static let confirmation = Self.optional([
-        .optional(
-            "password",
-            .described(.text(bytesMax: LoginRequest.bytesMax), "Required if you signed in more than 15 minutes ago."))
-    ])
+    package static let confirmation = Self.optional([.confirmingPassword])
 }
 
 extension RouteDoc {

@@ -98,7 +98,7 @@ struct SecondFactorRoutes: Sendable {
 
 extension RestCall {
     /// The optional field `password` of an optional body.
-    func confirmingPassword() async throws -> String? {
+    package func confirmingPassword() async throws -> String? {
         try ConfirmationRequest(try await RestBody.optionalObject(self.request)).password
     }
 }

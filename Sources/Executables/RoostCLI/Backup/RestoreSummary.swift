@@ -21,6 +21,7 @@ struct RestoreSummary {
             writer.list("undone", self.report.undone) { $0.audit($1) }
             writer.list("access_regained", self.report.regainedAccess) { $0.access($1) }
             writer.fileLosses(self.report.files)
+            writer.field("keeps_everything", self.report.keepsEverything)
             writer.list("warnings", self.report.warnings + self.timeWarnings) { $0.value($1) }
         }
         return String(decoding: bytes, as: UTF8.self)
@@ -43,11 +44,20 @@ struct RestoreSummary {
                 self.botsWithLaterTokens)
             + Self.section(
                 "This access was taken away after the point and is back", self.report.regainedAccess.map(self.line))
+            + self.holdWarning
             + Self.sections(of: self.report.files)
             + Self.section("Check that this is the point that you meant", self.timeWarnings)
             + Self.section(
                 "The archive is damaged after the point, so more actions may be undone than are listed",
                 self.report.warnings)
+    }
+
+    private var holdWarning: String {
+        guard self.report.keepsEverything else { return "" }
+        return """
+            \n\nA legal hold, or a change of one, is undone. Until an administrator saves the workspace's settings, \
+            retention pauses and everything that is deleted is kept. Repeat the changes of the holds first.
+            """
     }
 
     private var timeWarnings: [String] { self.timeWarning.map { [$0] } ?? [] }

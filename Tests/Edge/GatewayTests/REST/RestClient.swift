@@ -57,12 +57,15 @@ final class RestNode: Sendable {
             actions: actions, authenticator: self.authenticator, limits: RateLimits(areEnforced: rateLimits, now: now))
         let storage = FileStorage(actions, store: service.chunks, settings: settings.files)
         let (signOn, mail) = (SignOnActions(actions, providers: ProviderSet()), MailAccess(actions, service: nil))
+        let signIn = dispatcher.makeSignIn(passwords: Self.passwords, signOn: signOn)
         let table = RouteTable(joining: [
-            .auth(dispatcher, passwords: Self.passwords, signOn: signOn, mail: mail),
+            .auth(dispatcher, signIn: signIn, signOn: signOn, mail: mail),
             .chat(dispatcher, push: nil, links: nil),
             .files(dispatcher, storage: storage),
             .apps(dispatcher, storage: storage, posts: nil, webhooks: nil, apps: nil, socketMode: nil, version: "test"),
-            .admin(dispatcher, storage: storage, signOn: signOn, mail: mail, scim: nil, backups: nil, version: "test"),
+            .admin(
+                dispatcher, storage: storage, signIn: signIn, signOn: signOn, mail: mail, scim: nil, backups: nil,
+                version: "test"),
         ])
         let metrics = Metrics()
         self.routes = NodeRoutes(actions: actions, authenticator: self.authenticator, metrics: metrics)
