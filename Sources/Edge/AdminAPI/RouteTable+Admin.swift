@@ -8,8 +8,8 @@ import UseCases
 extension RouteTable {
     /// What moderators, administrators and operators do.
     package static func admin(
-        _ dispatcher: RouteDispatcher, storage: FileStorage, signOn: SignOnActions, mail mailAccess: MailAccess,
-        scim: (any SCIMService)?, backups: (any BackupOperations)?, version: String
+        _ dispatcher: RouteDispatcher, storage: FileStorage, signIn: SignInActions, signOn: SignOnActions,
+        mail mailAccess: MailAccess, scim: (any SCIMService)?, backups: (any BackupOperations)?, version: String
     ) -> RouteTable {
         let (actions, limits) = (dispatcher.actions, dispatcher.limits)
         let provisioning = SCIMRoutes(actions: actions, scim: scim)
@@ -26,6 +26,7 @@ extension RouteTable {
                 IntegrationRoutes(actions: actions).routes,
                 EmojiRoutes(actions: actions).routes,
                 ImportRoutes(actions: actions, storage: storage).routes,
+                HoldRoutes(actions: actions, signIn: signIn).routes,
                 ExportRoutes(actions: actions, storage: storage).routes,
                 ClusterRoutes(actions: actions).routes,
                 SearchIndexRoutes(actions: actions).routes,

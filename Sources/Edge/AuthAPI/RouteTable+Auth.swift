@@ -3,15 +3,21 @@ import RouteKit
 import SignOn
 import UseCases
 
+extension RouteDispatcher {
+    /// All routes of a node must share the result, which counts the wrong passwords.
+    package func makeSignIn(passwords: PasswordHasher, signOn: SignOnActions) -> SignInActions {
+        SignInActions(
+            self.actions, authenticator: self.authenticator, passwords: passwords,
+            limitsAttempts: self.limits.areEnforced, directories: signOn)
+    }
+}
+
 extension RouteTable {
     /// Signing up, signing in and what protects an account.
     package static func auth(
-        _ dispatcher: RouteDispatcher, passwords: PasswordHasher, signOn: SignOnActions, mail mailAccess: MailAccess
+        _ dispatcher: RouteDispatcher, signIn: SignInActions, signOn: SignOnActions, mail mailAccess: MailAccess
     ) -> RouteTable {
         let (actions, authenticator, limits) = (dispatcher.actions, dispatcher.authenticator, dispatcher.limits)
-        let signIn = SignInActions(
-            actions, authenticator: authenticator, passwords: passwords, limitsAttempts: limits.areEnforced,
-            directories: signOn)
         return RouteTable(
             [
                 SignInOptionsRoutes(actions: actions, signOn: signOn, mailAccess: mailAccess).routes,

@@ -26,6 +26,7 @@ extension ValueGenerator {
         .updateChannelRights, .createChannelWithRights, .importChannelRights, .setIntegrationState,
         .setSCIMToken, .putSCIMUser, .putSCIMGroup, .deleteSCIMUser, .deleteSCIMGroup,
         .putCertificate,
+        .createHold, .extendHold, .setHoldReleased,
         .followProvider, .createSCIMUser, .noteSCIMRequest,
         .reserveManagedAccount, .linkIdentity, .unlinkIdentity, .setManagedStanding, .acceptFlow, .startProviderSession,
         .assignIdentity, .removeIdentity, .changeUsername, .startLimitedSession,
@@ -50,6 +51,7 @@ extension ValueGenerator {
         .planAccountImport, .importProgress, .unclaimedAccounts,
         .scimToken, .scimResources,
         .certificates, .challengeResponse,
+        .holds, .holdUsage, .heldChannels, .heldEvents, .keptFile,
         .secondFactors, .identities, .providerSessions,
         .file, .filePieces, .files, .findFiles, .keptChunks, .fileUsage, .sidebarChannels,
     ]
@@ -299,6 +301,7 @@ extension ValueGenerator {
         samples += AccountToolSamples.all
         samples += RightsSamples.all
         samples += ExportSamples.all
+        samples += HoldSamples.all
         samples += Self.secondFactorSamples
         samples += Self.botCommandSamples
         samples += Self.fileSamples

@@ -58,6 +58,11 @@ extension ValueGenerator {
         case .sessions: return ListSessions(self.id())
         case .identities: return SignOnSamples.find
         case .exportPart: return ExportSamples.messages
+        case .holds: return HoldSamples.list
+        case .holdUsage: return HoldSamples.usage
+        case .heldChannels: return HoldSamples.channels
+        case .heldEvents: return HoldSamples.events
+        case .keptFile: return HoldSamples.file
         case .providerSessions: return ListProviderSessions(self.id())
         case .secondFactors: return GetSecondFactors(self.id())
         case .mailAccount: return GetMailAccount(self.id())

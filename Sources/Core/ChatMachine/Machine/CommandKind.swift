@@ -39,6 +39,9 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case setAccountEnd = 117
     case updateWorkspace = 21
     case configureWorkspace = 130
+    case createHold = 132
+    case extendHold = 133
+    case setHoldReleased = 134
     case putEmoji = 22
     case removeEmoji = 23
     case createUserGroup = 149
@@ -216,6 +219,9 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .createInviteWithTerms: CreateInviteWithTerms.self
         case .setAccountEnd: SetAccountEnd.self
         case .updateWorkspace: UpdateWorkspace.self
+        case .createHold: CreateHold.self
+        case .extendHold: ExtendHold.self
+        case .setHoldReleased: SetHoldReleased.self
         case .configureWorkspace: ConfigureWorkspace.self
         case .putEmoji: PutEmoji.self
         case .removeEmoji: RemoveEmoji.self

@@ -131,6 +131,7 @@ extension ItemAnswer {
             for row in rows { pieces.append(try FilePiece(encoded: row.value)) }
             return .filePieces(file, pieces)
         case .keptFiles(let limit): return .keptFiles(try ItemPage.keptFiles(rows, limit: limit))
+        case .holdUsage(let request): return GetHoldUsage.result.wrap(try request.answer(rows))
         case .channelChanges:
             return ListChannelChanges.result.wrap(
                 try rows.map { (row) throws(WireError) in try ChannelChange(encoded: row.value) })

@@ -29,6 +29,11 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case channelTable = 13
     case hookTable = 14
     case exportPart = 141
+    case holds = 24
+    case holdUsage = 25
+    case heldChannels = 26
+    case heldEvents = 27
+    case keptFile = 28
     case backupLease = 214
     case certificates = 230
     case challengeResponse = 231
@@ -124,6 +129,11 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .channelTable: ListChannelTable.self
         case .hookTable: ListHookTable.self
         case .exportPart: GetExportPart.self
+        case .holds: ListHolds.self
+        case .holdUsage: GetHoldUsage.self
+        case .heldChannels: ListHeldChannels.self
+        case .heldEvents: GetHeldEvents.self
+        case .keptFile: GetKeptFile.self
         case .backupLease: GetBackupLease.self
         case .certificates: GetCertificates.self
         case .challengeResponse: GetChallengeResponse.self

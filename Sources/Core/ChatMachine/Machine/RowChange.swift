@@ -50,6 +50,14 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case scimMember = 252
     case scimActivity = 65
     case managedAccount = 64
+    // Legal holds: the directory's own, then what other shards have of them and keep for them.
+    case hold = 78
+    case holdRound = 79
+    case holdCopy = 80
+    case holdLink = 81
+    case heldEvents = 82
+    case heldFile = 83
+    case heldPerson = 84
     // Users.
     case profileExtra = 25
     case userSettings = 26
@@ -139,6 +147,8 @@ package enum ItemKind: UInt16, Hashable, Sendable, CaseIterable {
     case filePiece = 10
     case fileText = 11
     case channelChange = 12
+    case heldEvent = 13
+    case heldSize = 14
     case surface = 162
 }
 
@@ -174,6 +184,10 @@ package enum RowChange: Hashable, Sendable {
     case eraseFile(ChannelID, seqs: [UInt64], FileID)
     /// Events up to and with `through` go, and with them the items and the records of their messages.
     case trim(ChannelID, through: UInt64)
+    /// Those of these events that are there and not held yet are copied into items, as they are now.
+    case hold(ChannelID, seqs: ClosedRange<UInt64>)
+    /// The held events up to and with `through` go.
+    case release(ChannelID, through: UInt64)
 }
 
 /// What one command leads to outside the machine. Reuse one value: `removeAll` keeps its memory.

@@ -107,6 +107,7 @@ extension ShardMachine {
         case .scheduledFailed(let user, let message, let refusal):
             try self.scheduledFailed(user, message, refusal, &effects)
         case .setNameListed(let name, let owner, let isListed): try self.setNameListed(name, owner, isListed, &effects)
+        case .hold(let effect): self.carryOut(effect, &effects)
         case .redactAuthor(let channel, let user): try self.redactAuthor(channel, user, &effects)
         case .eraseUser(let user, let policy): try self.eraseUser(user, policy, &effects)
         case .redactImported(let user): try self.redactImported(user, &effects)
@@ -153,6 +154,7 @@ extension ShardMachine {
         self.outbox.replaceSubrange(..<front.count, with: front.filter { !isDelivered($0) })
         for entry in done { self.record(.delete(kind: .outbox, key: RecordKey.of(entry.position)), &effects) }
         effects.outboxAcked = true
+        self.reportGathered(after: done, &effects)
     }
 }
 

@@ -76,6 +76,7 @@ extension ShardMachine {
         self.scheduleSessionEnds()
         self.finishMessageState()
         self.finishChannelExtras()
+        self.scheduleReleases()
         self.messageKeys.setBack(to: self.clock)
     }
 
@@ -182,6 +183,13 @@ extension ShardMachine {
         case .scimGroup: self.directory.scim.groups.put(try SCIMResource(encoded: value))
         case .scimActivity: self.directory.scim.activity = try SCIMActivity(encoded: value)
         case .managedAccount: return try self.restoreManagedAccount(key, value)
+        case .hold: return try self.restoreHold(.hold, key, value)
+        case .holdRound: return try self.restoreHold(.round, key, value)
+        case .holdCopy: return try self.restoreHold(.copy, key, value)
+        case .holdLink: return try self.restoreHold(.link, key, value)
+        case .heldEvents: return try self.restoreHold(.events, key, value)
+        case .heldFile: return try self.restoreHold(.file, key, value)
+        case .heldPerson: return try self.restoreHold(.person, key, value)
         case .scimMember: return self.directory.scim.restoreMember(key)
         case .sidebarSections: return try self.restoreSidebarSections(key, value)
         case .sidebarEntry: return try self.restoreSidebarEntry(key, value)

@@ -13,16 +13,19 @@ extension ShardMachine {
     /// When the leader should propose `timersDue`; nil when nothing waits.
     package var nextTimer: Timestamp? {
         let timer = self.timers.first?.due
-        guard let kept = self.retentionTimers.first?.due else { return timer }
+        guard let kept = self.firstRetentionTimer?.due else { return timer }
         // While that clock lags, its due time is unknown. The hourly `timersDue` advances it.
         let now = self.retentionClock
         guard kept <= now || now == self.clock else { return timer }
         return timer.map { min($0, kept) } ?? kept
     }
 
+    /// Retention pauses after a restore that has undone a change of the legal holds.
+    private var firstRetentionTimer: TimerTable.Timer? { self.holds.keepsEverything ? nil : self.retentionTimers.first }
+
     /// Whether `TimersDue` at this time would do nothing but delete old messages and files.
     package func hasOnlyRetentionDue(at time: Timestamp) -> Bool {
-        guard let kept = self.retentionTimers.first, kept.due <= time else { return false }
+        guard let kept = self.firstRetentionTimer, kept.due <= time else { return false }
         return self.timers.first.map { $0.due > time } ?? true
     }
 
@@ -40,7 +43,8 @@ extension ShardMachine {
 
     /// The first of both tables that is due, each by its own clock.
     private mutating func takeTimerDue() -> TimerTable.Timer? {
-        if let kept = self.retentionTimers.first, self.timers.first.map({ kept < $0 }) ?? true,
+        guard let kept = self.firstRetentionTimer else { return self.timers.takeFirst(dueBy: self.clock) }
+        if self.timers.first.map({ kept < $0 }) ?? true,
             let timer = self.retentionTimers.takeFirst(dueBy: self.retentionClock)
         {
             return timer
@@ -63,6 +67,8 @@ extension ShardMachine {
         case .inviteMailEnd: self.inviteMailExpired(timer.key, &effects)
         case .accountEnd: self.accountEndDue(timer.key, &effects)
         case .file: self.fileDue(timer.key, &effects)
+        case .holdEnd: self.holdEnded(timer.key, &effects)
+        case .heldContent: return self.releaseDue(timer.key, &effects)
         case .surfaceEnd: self.surfaceExpired(timer.key, &effects)
         }
         return 0

@@ -84,6 +84,7 @@ package struct ShardMachine: Sendable, Equatable {
     var userGroupMembers: [UserGroupID: [UserID]] = [:]
 
     var files = FileTable()
+    var holds = HoldTable()
     package internal(set) var scrub = ScrubState()
 
     // Between shards.
@@ -158,6 +159,7 @@ package struct ShardMachine: Sendable, Equatable {
 
     /// Every change of state passes here: that is what makes the hash a hash of the state.
     mutating func record(_ change: RowChange, _ effects: inout ApplyEffects) {
+        if self.holds.mayKeep { self.holdEvents(erasedBy: change, &effects) }
         self.stateHash = change.hash(after: self.stateHash)
         effects.changes.append(change)
     }

@@ -9,6 +9,8 @@ enum TimerKind: UInt16, Sendable, Hashable {
     case retention = 5
     case redaction = 6
     case file = 7
+    case holdEnd = 10
+    case heldContent = 11
     case accountEnd = 8
     case sessionEnd = 127
     case surfaceEnd = 162

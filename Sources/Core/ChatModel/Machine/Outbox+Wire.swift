@@ -49,6 +49,7 @@ extension ShardEffect: Wire {
         case claimPushAddresses = 173
         case releasePushAddress = 174
         case dropDevice = 175
+        case hold = 31
         case workspaceChanged = 15
         case joinDefaultChannel = 130
         case joinInvitedChannel = 22
@@ -190,6 +191,9 @@ extension ShardEffect: Wire {
             writer.write(Kind.dropDevice)
             writer.write(user)
             writer.write(device)
+        case .hold(let effect):
+            writer.write(Kind.hold)
+            writer.write(effect)
         case .workspaceChanged(let workspaceCopy):
             writer.write(Kind.workspaceChanged)
             writer.write(workspaceCopy)
@@ -276,6 +280,7 @@ extension ShardEffect: Wire {
         case .claimPushAddresses: self = .claimPushAddresses(try reader.readArray(bytesEach: 65))
         case .releasePushAddress: self = .releasePushAddress(try reader.read())
         case .dropDevice: self = .dropDevice(try reader.read(), try reader.read())
+        case .hold: self = .hold(try reader.read())
         case .workspaceChanged: self = .workspaceChanged(try reader.read())
         case .joinDefaultChannel: self = .joinDefaultChannel(try reader.read(), try reader.read())
         case .joinInvitedChannel:

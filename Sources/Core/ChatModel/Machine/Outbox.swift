@@ -78,6 +78,8 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case releasePushAddress(PushClaim)
     /// Another device has claimed this one's address.
     case dropDevice(UserID, DeviceID)
+    /// Since data version 5.
+    indirect case hold(HoldEffect)
     indirect case workspaceChanged(WorkspaceCopy)
     /// All members of a user group. Empty if the group was deleted.
     indirect case userGroupChanged(UserGroupID, members: [UserID])

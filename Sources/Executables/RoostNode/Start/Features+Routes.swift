@@ -27,15 +27,17 @@ extension Features {
     private func routes(_ dispatcher: RouteDispatcher, storage: FileStorage) -> RouteTable {
         let service = self.service
         let mail = MailAccess(self.actions, service: service.mailer)
+        let signIn = dispatcher.makeSignIn(passwords: self.passwords, signOn: self.signOn)
         return RouteTable(joining: [
-            .auth(dispatcher, passwords: self.passwords, signOn: self.signOn, mail: mail),
+            .auth(dispatcher, signIn: signIn, signOn: self.signOn, mail: mail),
             .chat(dispatcher, push: self.push, links: service.links),
             .files(dispatcher, storage: storage),
             .apps(
                 dispatcher, storage: storage, posts: service.posts, webhooks: service, apps: self.apps,
                 socketMode: self.apps.socketMode, version: RoostVersion.text),
             .admin(
-                dispatcher, storage: storage, signOn: self.signOn, mail: mail, scim: self.scim, backups: service,
+                dispatcher, storage: storage, signIn: signIn, signOn: self.signOn, mail: mail, scim: self.scim,
+                backups: service,
                 version: RoostVersion.text),
         ])
     }

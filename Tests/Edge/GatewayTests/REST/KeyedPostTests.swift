@@ -196,6 +196,9 @@ import Testing
             "/v1/groups", body: { _ in #"{"handle":"design"}"# },
             prepare: { world in _ = world.service.apply(SetActiveVersion(.fourth)) }),
         Post("/v1/admin/invites") { _ in #"{"max_uses":3}"# },
+        Post(
+            "/v1/admin/holds", body: { _ in #"{"name":"Dispute","everything":true}"# },
+            prepare: { world in _ = world.service.apply(SetActiveVersion(.fifth)) }),
         Post("/v1/admin/flags/:id/resolve") { _ in #"{"action":"deleted"}"# },
         Post("/v1/admin/users/:id/deactivate"),
         Post(
