@@ -18,6 +18,7 @@ extension ShardMachine {
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> WorkspaceSettings {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
+        self.stopKeepingEverything(by: actor.user, &effects)
         let old = self.workspace
         guard old.retentionOutOfRange(after: workspacePatch, options) == nil else { throw .invalid }
         let new = old.applying(workspacePatch)

@@ -58,6 +58,7 @@ extension ShardMachine {
         ofTypeIn index: Dictionary<ChannelID, ChannelEntry>.Index, by actor: UserID, _ effects: inout ApplyEffects
     ) {
         let entry = self.channels.values[index]
+        self.renewHoldLinks(of: entry.record.id, &effects)
         let name = UniqueName(kind: .channel, name: entry.extra.folded)
         self.send(
             .setNameListed(name, .channel(entry.record.id), isListed: entry.record.type == .public), to: .directory,

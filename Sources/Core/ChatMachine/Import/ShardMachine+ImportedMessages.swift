@@ -125,6 +125,7 @@ extension ShardMachine {
         guard self.channels.values[index].index.lastMessage(by: author) == nil,
             self.channels.values[index].member(author) == nil
         else { return }
+        self.linkHolds(naming: author, to: message.channel, &effects)
         self.send(
             .setMembership(author, message.channel, isMember: false, version: self.acrossLives(message.seq)),
             to: .user(author), &effects)

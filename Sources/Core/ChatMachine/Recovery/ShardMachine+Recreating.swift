@@ -35,6 +35,7 @@ extension ShardMachine {
         let accounts = self.directory.accounts.values.filter { map.owner(of: .user($0.id)) == lost }
         for account in accounts.sorted(by: { $0.id < $1.id }) { try self.recreateUser(of: account, in: lost, &effects) }
         self.sendCopies(to: lost, &effects)
+        self.spreadHoldsAgain(for: lost, &effects)
         // Last in the lane, so the users exist when their memberships arrive.
         self.send(.shardRecreated(lost, .founding), to: .shard(lost), &effects)
         let details = [("shards", "\(lost)"), ("channels", "\(names.count)"), ("users", "\(accounts.count)")]
