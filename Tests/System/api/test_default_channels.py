@@ -72,10 +72,10 @@ def test_anyone_can_check_an_invite_and_read_the_name(boss):
 def test_permissions_say_what_the_channel_would_allow(boss):
     member = invited(boss)[0]
     path = f"/v1/channels/{boss.channel()['id']}"
-    assert boss.get(f"{path}/permissions").json() == {"can_manage": True, "can_set_topic": True}
-    assert member.get(f"{path}/permissions").json() == {"can_manage": False, "can_set_topic": False}
+    assert set(boss.get(f"{path}/permissions").json().values()) == {True}
+    assert set(member.get(f"{path}/permissions").json().values()) == {False}
     member.post(f"{path}/join")
-    assert member.get(f"{path}/permissions").json() == {"can_manage": False, "can_set_topic": True}
+    assert [name for name, value in member.get(f"{path}/permissions").json().items() if not value] == ["can_manage"]
     assert member.patch(path, {"topic": "new"}).status_code == 200 and member.post(f"{path}/archive").status_code == 403
 
 

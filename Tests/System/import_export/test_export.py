@@ -300,6 +300,17 @@ def test_importing_an_export_gives_the_same_history(team, alone):
         assert conversation(ada, result.channel_id(key), copies) == conversation(team.ada, channel, keys)
 
 
+def test_an_announcement_channel_stays_one(boss, alone):
+    poster = register(boss.node, "poster")
+    rights = {"post_right": "owners", "reply_right": "everyone", "add_right": "owners"}
+    channel = boss.post("/v1/channels", {"name": "news", "type": "public", **rights, "poster_ids": [poster.id]}).json()
+    boss.say(channel["id"], "We have moved.")
+    owner = register(alone, "owner")
+    copy = run_import(owner, "slack", export(boss).path).channel(slack_id(channel["id"]))
+    assert {name: copy[name] for name in rights} == rights
+    assert [owner.get(f"/v1/users/{each}").json()["username"] for each in copy["poster_ids"]] == ["poster"]
+
+
 def test_slack_export_viewer_opens_an_export(team, tmp_path):
     if not VIEWER.exists():
         pytest.skip("slack-export-viewer is not installed: run scripts/setup --tests")

@@ -14,6 +14,7 @@ from roostkit.rest import PASSWORD, Person, login, register, unique
 
 # The loss must be complete before a scheduled message is due, also on a loaded machine.
 SCHEDULE_SECONDS = 12
+INTEGRATIONS = "/v1/admin/integrations"
 
 
 def ok(response):
@@ -28,6 +29,21 @@ def create_bot(owner, scopes=("read", "write", "manage")):
 
 def add(person, channel, member, role="member"):
     ok(person.put(f"/v1/channels/{channel}/members/{member.id}", {"role": role}))
+
+
+def integration(admin, wanted):
+    query = {"limit": 200}
+    for _ in range(100):
+        page = ok(admin.get(INTEGRATIONS, params=query))
+        if found := [item for item in page["items"] if item["id"] == wanted]:
+            return found[0]
+        query["cursor"] = page["next_cursor"]
+    raise AssertionError(f"{wanted} is not listed")
+
+
+def decide(admin, wanted, state):
+    body = {"state": state, "version": integration(admin, wanted)["version"]}
+    return ok(admin.put(f"{INTEGRATIONS}/{wanted}/state", body))
 
 
 class Scene:
@@ -181,6 +197,7 @@ LOSSES = {
         "member",
         lambda scene: [ok(scene.person.post(f"/v1/bots/{bot.id}/token")) for bot in scene.bots],
     ),
+    "bot blocked": ("member", lambda scene: [decide(scene.boss, bot.id, "blocked") for bot in scene.bots]),
     "signed out": ("member", lambda scene: ok(scene.person.post("/auth/logout"))),
     # The control comes last, so that everything else has had as much time when its probes succeed.
     "nothing": ("admin", lambda scene: None),

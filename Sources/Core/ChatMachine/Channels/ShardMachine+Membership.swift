@@ -112,6 +112,7 @@ extension ShardMachine {
         self.channels.values[index].members.insert(member)
         self.channels.values[index].record.memberCount += 1
         self.record(.put(kind: .member, key: RecordKey.of(channel, user), value: member.encoded), &effects)
+        self.linkHolds(naming: user, to: channel, &effects)
         self.send(
             .setMembership(user, channel, isMember: true, version: self.acrossLives(event.seq)), to: .user(user),
             &effects)
