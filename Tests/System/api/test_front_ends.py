@@ -52,6 +52,7 @@ MEMBERS_ONLY = Differs("not_in_channel", "As in Slack, a tool acts only where th
 TO_ROOT = Differs(ALLOWED, "Tools name any message of a thread, so a reply stands for its root.")
 ALERT = Differs(ALLOWED, "An alert must arrive, so it is posted outside the thread.")
 CONTINUED = Differs(ALLOWED, "An alert must arrive, so a long text is continued in its thread, or shortened.")
+AS_OWNER = Differs(ALLOWED, "A webhook posts with the right of its creator, who manages the channel.")
 NOT_FOR_DMS = "method_not_supported_for_channel_type"
 
 ROWS = [
@@ -93,6 +94,32 @@ ROWS = [
     row("an archived channel can be read", "history thread search mark_read", ALLOWED, archived=True),
     row("an archived channel is not listed", "find_channel", HIDDEN, archived=True,
         slack=Differs(ALLOWED, "As in Slack, a tool asks for `exclude_archived`.")),
+
+    row("a member announces nothing", "post schedule upload pin set_topic", "posting_restricted",
+        restricted="post", hook=AS_OWNER),
+    row("a member announces nothing", "edit", "posting_restricted", restricted="post", message="own"),
+    row("a member announces nothing", "unpin", "posting_restricted", restricted="post", message="pinned"),
+    row("a demoted owner announces nothing", "post schedule", "posting_restricted",
+        restricted="post", role="demoted", hook=AS_OWNER),
+    row("a guest announces nothing", "post schedule", "posting_restricted", who="guest", restricted="post"),
+    row("a bot announces nothing through its owner", "post schedule", "posting_restricted",
+        who="bot", restricted="post"),
+    row("a bot does not join to be refused", "post schedule upload", "posting_restricted",
+        who="bot", restricted="post", role=None),
+    row("a member responds to announcements", "reply schedule_reply react invite", ALLOWED, restricted="post"),
+    row("an author deletes an announcement", "delete", ALLOWED, restricted="post", message="own"),
+    row("replies can be restricted", "reply schedule_reply", "posting_restricted", restricted="reply", hook=AS_OWNER),
+    row("an owner announces", f"{POSTING} pin invite", ALLOWED, restricted="post reply add", role="owner"),
+    row("a moderator announces", "post reply invite", ALLOWED, who="moderator", restricted="post reply add"),
+    row("a moderator manages no private channel", "post", "posting_restricted",
+        who="moderator", kind="private", restricted="post"),
+    row("a poster announces", f"{POSTING} upload pin set_topic", ALLOWED, restricted="post reply", is_poster=True),
+    row("a poster announces", "post", ALLOWED, who="bot", restricted="post", is_poster=True),
+    row("a poster announces", "post", ALLOWED, who="guest", restricted="post", is_poster=True),
+    row("a guest stays a guest as a poster", "pin set_topic", "forbidden",
+        who="guest", restricted="post", is_poster=True),
+    row("a poster adds nobody", "invite", "forbidden", restricted="add", is_poster=True),
+    row("anyone joins although only owners add", "join", ALLOWED, restricted="add", role=None),
 
     row("anyone may find and join a public channel", "join channel members search find_channel", ALLOWED, role=None),
     row("anyone may read a public channel", READING, ALLOWED, role=None, slack=MEMBERS_ONLY),

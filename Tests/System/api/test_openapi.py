@@ -74,10 +74,11 @@ def things(node, push_service):
         assert ada.put(f"/v1/messages/{message['id']}/reactions/sun").status_code == 200
         reply = ben.post(f"/v1/threads/{message['id']}/replies", {"text": "**sun**, `here`"})
         assert reply.status_code == 202
+    bot = ada.post("/v1/bots", {"username": "barometer"}).json()["user"]["id"]
     phone = Phone(push_service, ada)
     group = ada.post("/v1/groups", {"name": "Weather", "handle": "weather"}).json()
     return ada, {"users": [ben.id], "channels": [c["id"] for c in channels], "messages": [m["id"] for m in messages],
-                 "flags": flags, "groups": [group["id"]], "devices": [phone.id],
+                 "flags": flags, "bots": [bot], "groups": [group["id"]], "devices": [phone.id],
                  "defaults": [ada.channel("lobby")["id"]], "subscription": phone.body["subscription"]}
 
 

@@ -20,6 +20,7 @@ _chance = random.Random(1)
 # What each part of a path names, by the operation's tag or the end of its path.
 _BEHIND = (("/v1/channels/{id}", "channels"), ("/v1/messages/{id}", "messages"), ("/v1/threads/{id}", "messages"),
            ("/v1/admin/messages/{id}", "messages"), ("/v1/users/{id}", "users"), ("/v1/admin/users/{id}", "users"),
+           ("/v1/admin/integrations/{id}", "bots"),
            ("/v1/admin/flags/{id}", "flags"), ("/v1/saved/{id}", "messages"), ("/v1/groups/{id}", "groups"),
            ("/v1/push/devices/{id}/test", "devices"))
 _POSTS = ("/v1/messages", "/v1/threads/{id}/replies", "/v1/scheduled")
@@ -115,6 +116,9 @@ def _fix_body(case, names_things):
     # No schema says that every period of retention must lie between these.
     body.pop("retention_days_min", None)
     body.pop("retention_days_max", None)
+    # No schema says that posters must be members.
+    if body.get("poster_ids"):
+        body["poster_ids"] = []
     if "/bookmarks/" in case.operation.path:
         body["url"] = "https://wiki.example/runbook"
     if case.operation.path == "/v1/emoji":

@@ -27,7 +27,7 @@ ACCOUNT = {"deactivated", "reactivated", "made a guest"}
 ROLE = ACCOUNT | {"administrator demoted", "moderator demoted"}
 MEMBERSHIP = {"removed", "left"}
 OWNERSHIP = MEMBERSHIP | {"ownership lost"}
-BOT = ACCOUNT | {"bot ended", "bot token replaced"}
+BOT = ACCOUNT | {"bot ended", "bot token replaced", "bot blocked"}
 
 ROWS = []
 
@@ -172,6 +172,11 @@ def table_of_incoming_webhooks(scene):
     return admin_table(scene, "/v1/admin/webhooks/incoming")
 
 
+@row(SESSION | ROLE, role="admin")
+def list_of_integrations(scene):
+    return admin_table(scene, "/v1/admin/integrations")
+
+
 @row(SESSION | ROLE, role="moderator")
 def count_of_reports(scene):
     return lambda: scene.person.get("/v1/admin/flags/count").is_success
@@ -275,7 +280,7 @@ def bot_incoming_webhook(scene):
     return incoming(scene.bot, scene.private)
 
 
-@row({"deactivated", "made a guest", "bot ended"})
+@row({"deactivated", "made a guest", "bot ended", "bot blocked"})
 def slash_command(scene):
     name = scene.command
     return lambda: name in scene.boss.get("/v1/commands").text
@@ -381,7 +386,7 @@ def scheduled_message(scene):
     return scene.schedule(scene.person)
 
 
-@row(ACCOUNT | MEMBERSHIP | {"bot ended"})
+@row(ACCOUNT | MEMBERSHIP | {"bot ended", "bot blocked"})
 def bot_scheduled_message(scene):
     return scene.schedule(scene.bot)
 

@@ -224,6 +224,14 @@ def fill(node):
     load.until(lambda: done(ada.get(f"/v1/files/{file}"))["state"] == "clean", 30)
     done(ada.post("/v1/messages", {"channel_id": room, "text": "the plan for #garden", "file_ids": [file]}))
 
+    notices = {"name": "notices", "type": "public", "post_right": "owners", "add_right": "owners", "poster_ids": [ben.id]}
+    notices = done(ada.post("/v1/channels", notices))["id"]
+    scarecrow = done(carl.post("/v1/bots", {"username": "scarecrow"}))["user"]["id"]
+    done(ada.put(f"/v1/admin/integrations/{scarecrow}/state", {"state": "blocked", "version": 1}))
+    done(ada.put("/v1/admin/settings", {"integrations": "approval"}))
+    done(carl.post("/v1/bots", {"username": "sprinkler"}))
+    done(ada.put("/v1/admin/settings", {"integrations": "open"}))
+
     # What falls due one day is Eve's, and nobody else sees that it does.
     due = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 110 * 86_400))
     shed = eve.channel("shed", "private")["id"]
@@ -248,6 +256,7 @@ def fill(node):
         *(f"ben /v1/search/messages?q={quote(word)}" for word in ("corrected", "füße", "seeds", "雨")),
         *(f"ben /v1/{path}" for path in ("users/me", "emoji", "notifications", f"threads/{said[0]}", f"messages/{said[0]}")),
         f"ada /v1/webhooks/incoming?channel_id={room}", "ben /v1/threads",
+        "ada /v1/admin/integrations", f"ben /v1/channels/{notices}/permissions",
         "ada /v1/bots", "ada /v1/commands", "ada /v1/webhooks/outgoing", f"ben /v1/files/{file}",
         f"ben /v1/messages/{said[1]}/reactions", f"ada /v1/messages/{said[2]}/history",
         f"ben /v1/channels/{room}/pins", f"ben /v1/channels/{cellar}/members",

@@ -152,6 +152,11 @@ def furnish(cluster, receiver):
     ada.post(f"/v1/channels/{old}/archive")
     other = eve.channel("sailing")["id"]
     eve.say(other, "Who has a boat?")
+    notices = {"name": "notices", "type": "public", "post_right": "owners", "poster_ids": [ben.id]}
+    notices = ada.post("/v1/channels", notices).json()["id"]
+    ada.put("/v1/admin/settings", {"integrations": "approval"})
+    eve.post("/v1/bots", {"username": "weather", "display_name": "Weather"})
+    ada.put("/v1/admin/settings", {"integrations": "open"})
     tides = ada.channel("tides")["id"]
     hooks = [ada.post("/v1/webhooks/outgoing", {
         "name": name, "url": receiver.url(kind, "tides"), "channel_ids": [tides], "retry_seconds": [1]}).json()["id"]
@@ -176,4 +181,4 @@ def furnish(cluster, receiver):
     until(lambda: ada.get(f"/v1/webhooks/outgoing/{hooks[1]}/deliveries?state=failed").json()["items"], what="a failed delivery")
     return {"releases": releases, "empty": long, "old": old, "other": other, "group": group, "ben": ben.id, "kim": kim.id,
             "thread": thread, "notes": notes, "tides": tides, "slack_app": slack_app, "formats": formats,
-            "direct": direct, "live": hooks[0], "failing": hooks[1]}
+            "notices": notices, "direct": direct, "live": hooks[0], "failing": hooks[1]}

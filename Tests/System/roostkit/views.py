@@ -46,6 +46,8 @@ VIEWS = {
     "channel-bookmark": (CHANNEL, TITLE, "dialog section:nth-of-type(2) .icon-button"),
     **{f"channel-{part}": (CHANNEL, TITLE, f"[data-part={part}]") for part in
        ("members", "pins", "files", "integrations", "settings")},
+    "announcements-about": ("c/{notices}", ".channel .announcements"),
+    "announcements-settings": ("c/{notices}", TITLE, "[data-part=settings]"),
     "channel-date": (CHANNEL, MENU, item(1)),
     "channel-refused": (CHANNEL, TITLE, "[data-part=settings]", ("dialog [name=name]", ANEW + "general"), "dialog .primary"),
     "channel-archive": (CHANNEL, TITLE, "[data-part=settings]", "dialog .buttons .secondary"),
@@ -148,6 +150,7 @@ VIEWS = {
     "invite-new": ("", ".workspace", ".menu button"),
     "invite-created": ("admin/invites", ".admin-actions .primary", "dialog .primary"),
     "invite-channels": ("admin/invites", ".admin-actions .primary", ("#invite-channels", "e")),
+    "admin-review": ("admin/integrations", ".data-table .review"),
     "admin-person-menu": ("admin/people?role=member", ".row-menu button"),
     "admin-deactivate": ("admin/people?role=member", ".row-menu button", ".menu .grave"),
     "admin-audit-person": ("admin/audit", ".chosen-filter button"),

@@ -60,7 +60,8 @@ def test_the_table_holds_before_an_upgrade_is_finalized(receiver):
             "outgoing_webhook_for_all_channels",
             "webhook_response",
         ]
-        assert violations(boss, receiver, LOSSES) == [f"{name} still works after: reactivated" for name in revived]
+        losses = [loss for loss in LOSSES if loss != "bot blocked"]
+        assert violations(boss, receiver, losses) == [f"{name} still works after: reactivated" for name in revived]
 
         scene = Scene(boss, receiver, "member")
         scene.set_role("guest")
