@@ -26,13 +26,16 @@ HIDDEN = "hidden"
 
 @dataclass(frozen=True)
 class Situation:
-    # member, guest, admin, deactivated, app, or a bot by its scopes: reader, writer, bot
+    # member, guest, moderator, admin, deactivated, app, or a bot by its scopes: reader, writer, bot
     who: str = "member"
     # The channel: public, private or direct.
     kind: str = "public"
-    # The caller's role in the channel: member, owner or None.
+    # The caller's role in the channel: member, owner, demoted (an owner until just now) or None.
     role: str | None = "member"
     archived: bool = False
+    # The channel's rights that only its owners have: some of post, reply and add.
+    restricted: str = ""
+    is_poster: bool = False
     # The message to act on: foreign, own, deleted (the caller's), missing, reply, pinned or reacted (by the caller).
     message: str = "foreign"
     # The user to act on: outsider, colleague (in the channel), deactivated or unknown.
@@ -91,9 +94,9 @@ class Workspace:
     def caller(self, who):
         if who == "deactivated":
             return register(self.node, unique("leaver"))
-        if who == "admin" and who not in self.callers:
-            self.callers[who] = register(self.node, unique("admin"))
-            ok(self.boss.put(f"/v1/admin/users/{self.callers[who].id}/role", {"role": "admin"}))
+        if who in ("admin", "moderator") and who not in self.callers:
+            self.callers[who] = register(self.node, unique(who))
+            ok(self.boss.put(f"/v1/admin/users/{self.callers[who].id}/role", {"role": who}))
         return self.callers[who]
 
 
@@ -112,6 +115,12 @@ class Scene:
         if Hook.applies(situation):
             creator = self.caller if situation.role == "owner" else boss
             self.hook = ok(creator.post("/v1/webhooks/incoming", {"channel_id": self.channel, "name": "alerts"}))
+        if situation.restricted:
+            rights = {f"{name}_right": "owners" for name in situation.restricted.split()}
+            posters = [self.caller.id] if situation.is_poster else []
+            ok(boss.patch(f"/v1/channels/{self.channel}", {**rights, "poster_ids": posters}))
+        if situation.role == "demoted":
+            add(boss, self.channel, self.caller, "member")
         if situation.archived:
             ok(boss.post(f"/v1/channels/{self.channel}/archive"))
         if situation.who == "deactivated":
@@ -125,7 +134,7 @@ class Scene:
         else:
             channel = boss.channel(kind=situation.kind)
             if situation.role:
-                add(boss, channel["id"], self.caller, situation.role)
+                add(boss, channel["id"], self.caller, "owner" if situation.role == "demoted" else situation.role)
             if situation.user == "colleague":
                 add(boss, channel["id"], colleague)
         self.channel, self.name = channel["id"], channel["name"]
@@ -357,6 +366,7 @@ class Slack(FrontEnd):
     words = {
         "not_found": "channel_not_found",
         "forbidden": "restricted_action",
+        "posting_restricted": "restricted_action",
         "channel_archived": "is_archived",
         "user_deactivated": "user_disabled",
     }
@@ -478,6 +488,7 @@ class Mcp(FrontEnd):
         "does not exist": "not_found",
         "must be a member": "forbidden",
         "lacks the scope": "forbidden",
+        "Only some people": "posting_restricted",
         "is archived": "channel_archived",
         "The argument": "invalid",
     }
