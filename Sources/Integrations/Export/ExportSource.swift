@@ -21,8 +21,9 @@ package struct UnavailableFile: Error {
 package protocol ExportSource: AnyObject {
     /// Requests `/v1/admin/export/PATH` with the export's token, and retries while the cluster is busy.
     func get(_ path: String, query: [String: String]) async throws -> Data
+    /// - Parameter channel: the path of the file's channel.
     /// - Throws: `UnavailableFile` if only this file is affected.
-    func file(_ id: String, from offset: Int) async throws -> Data
+    func file(_ id: String, from offset: Int, in channel: String) async throws -> Data
 }
 
 extension ExportSource {
@@ -46,15 +47,19 @@ struct Page {
     let data: Data
     let items: [JSONObject]
     let cursor: String?
+    /// Who the erased people of a hold's channels were.
+    let erasedUsers: [JSONObject]
+    /// The seqs of a hold's events that are damaged.
+    let missing: [Int64]
 
     init(_ data: Data) throws {
-        let page = try JSONValue(parsing: Array(data), limits: JSONLimits(depthMax: 128, valuesMax: .max)).asObject
-        guard let page, page["items"]?.asArray != nil else {
-            throw ExportFailure("the server's response is not a list")
-        }
+        let page = try JSONObject(parsing: Array(data))
+        guard page["items"]?.asArray != nil else { throw ExportFailure("the server's response is not a list") }
         self.data = data
         self.items = page.objects("items")
         self.cursor = page["next_cursor"]?.asString
+        self.erasedUsers = page.objects("erased_users")
+        self.missing = page["missing"]?.asArray?.compactMap(\.asInteger) ?? []
     }
 }
 
@@ -64,11 +69,31 @@ extension JSONObject {
         self.init(fields.compactMap { name, value in value.map { Member(name: name, value: $0) } })
     }
 
+    /// Any other value gives an empty object.
+    init(parsing bytes: [UInt8]) throws {
+        self =
+            try JSONValue(parsing: bytes, limits: JSONLimits(depthMax: 128, valuesMax: .max)).asObject ?? JSONObject()
+    }
+
+    var bytes: [UInt8] {
+        var writer = JSONWriter()
+        writer.value(JSONValue.object(self))
+        return writer.bytes
+    }
+
+    /// Removes the fields that are nil.
+    mutating func replace(_ fields: KeyValuePairs<String, JSONValue?>) {
+        self.members.removeAll { member in fields.contains { $0.key == member.name } }
+        self.append(fields)
+    }
+
     mutating func append(_ fields: KeyValuePairs<String, JSONValue?>) {
         self.members += JSONObject(fields: fields).members
     }
 
     func text(_ name: String) -> String { self[name]?.asString ?? "" }
+
+    func object(_ name: String) -> JSONObject { self[name]?.asObject ?? JSONObject() }
 
     func objects(_ name: String) -> [JSONObject] { self[name]?.asArray?.compactMap(\.asObject) ?? [] }
 

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Keeps one channel's pages in a nameless file, so that they can be read twice in bounded memory.
+/// Keeps pages in a nameless file, so that they can be read again in bounded memory.
 final class PageSpool {
     private let file: FileHandle
     private var sizes: [Int] = []
@@ -13,9 +13,9 @@ final class PageSpool {
         self.file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
     }
 
-    func add(_ page: Page) throws {
-        try self.file.write(contentsOf: page.data)
-        self.sizes.append(page.data.count)
+    func add(_ page: Data) throws {
+        try self.file.write(contentsOf: page)
+        self.sizes.append(page.count)
     }
 
     /// Passes on the pages in their order, and forgets them.

@@ -2,15 +2,28 @@ import Foundation
 import JSON
 import SlackFormat
 
-/// One message as a Slack export has it.
+/// One message, edit or deletion as a Slack export has it.
 struct SlackRecord {
     struct Upload {
         let id: String
         let path: String
         let size: Int
+
+        /// nil for a deleted file.
+        init?(_ file: JSONObject) {
+            guard file["deleted"]?.asBool != true else { return nil }
+            self.id = file.text("id")
+            self.path = "__uploads/\(SlackID.form(of: self.id))/\(PortableName.of(file.text("name")))"
+            self.size = Int(file["size"]?.asInteger ?? 0)
+        }
     }
 
-    private(set) var json = JSONObject(fields: ["type": .string("message")])
+    /// In microseconds.
+    let time: Int64
+    var json = JSONObject(fields: ["type": .string("message")])
+    private(set) var isRevision = false
+    /// In milliseconds.
+    private(set) var pinnedAt: Int64?
     private(set) var uploads: [Upload] = []
     /// The Slack ids of everyone who wrote, reacted or is mentioned.
     private(set) var people: [String] = []
@@ -22,6 +35,7 @@ struct SlackRecord {
 
     /// nil for a deleted message, unless it holds a thread together.
     init?(_ message: JSONObject, mrkdwn: String, at time: Int64, in channel: String, threads: SlackThreads) {
+        self.time = time
         let own = threads.thread(of: message.text("id"))
         let parent = threads.thread(of: message.text("thread_id"))
         let author = SlackID.form(of: message.text("user_id"))
@@ -55,6 +69,7 @@ struct SlackRecord {
             JSONValue.fields(["user": .string(author), "ts": SlackClock.text($0 * 1_000)])
         }
         let pin = message.time("pinned_at")
+        self.pinnedAt = pin
         let reactions = message.objects("reactions").map { self.reaction($0) }
         let files = message.objects("files").map { self.file($0) }
         let markdown = self.markdown(of: message)
@@ -65,6 +80,23 @@ struct SlackRecord {
             "reactions": .list(reactions), "files": .list(files), "roost_text": .list(markdown),
             "roost_layout": message.objects("attachments").first { $0.text("type") == "layout" }.map(JSONValue.object),
         ])
+    }
+
+    /// An edit of the message that was posted at `original`, or without `new` its deletion.
+    init(revisionBy editor: String, at time: Int64, of original: Int64, author: String, from old: Self?, to new: Self?)
+    {
+        self.time = time
+        self.isRevision = true
+        self.uploads = new?.uploads ?? []
+        self.people = new?.people ?? []
+        self.json.append([
+            "subtype": .string(new == nil ? "message_deleted" : "message_changed"), "hidden": .bool(true),
+            "ts": SlackClock.text(time), "user": .string(SlackID.form(of: author)),
+            "text": new?.json["text"] ?? .string(""), "original_ts": SlackClock.text(original),
+            "deleted_ts": new == nil ? SlackClock.text(original) : nil, "editor_id": .string(SlackID.form(of: editor)),
+            "message": new.map { .object($0.json) }, "previous_message": old.map { .object($0.json) },
+        ])
+        self.people += old?.people ?? []
     }
 
     private static func icons(_ icon: String?) -> JSONValue? {
@@ -96,14 +128,11 @@ struct SlackRecord {
 
     private mutating func file(_ file: JSONObject) -> JSONValue {
         let id = SlackID.form(of: file.text("id"))
-        guard file["deleted"]?.asBool != true else {
-            return .fields(["id": .string(id), "mode": .string("tombstone")])
-        }
-        let path = "__uploads/\(id)/\(PortableName.of(file.text("name")))"
-        self.uploads.append(Upload(id: file.text("id"), path: path, size: Int(file["size"]?.asInteger ?? 0)))
+        guard let upload = Upload(file) else { return .fields(["id": .string(id), "mode": .string("tombstone")]) }
+        self.uploads.append(upload)
         return .fields([
             "id": .string(id), "mode": .string("hosted"), "name": file["name"], "title": file["name"],
-            "mimetype": file["content_type"], "size": file["size"], "url_private": .string(path),
+            "mimetype": file["content_type"], "size": file["size"], "url_private": .string(upload.path),
         ])
     }
 

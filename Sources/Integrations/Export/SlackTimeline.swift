@@ -7,8 +7,8 @@ import SlackFormat
 struct SlackClock {
     private var last = Int64.min
 
-    mutating func next(for message: JSONObject) -> Int64 {
-        self.last = max((message.time("created_at") ?? 0) * 1_000, self.last + 1)
+    mutating func next(at milliseconds: Int64?) -> Int64 {
+        self.last = max((milliseconds ?? 0) * 1_000, self.last + 1)
         return self.last
     }
 
@@ -36,14 +36,18 @@ struct SlackThreads {
     private var clock = SlackClock()
 
     mutating func add(_ message: JSONObject) {
-        let time = self.clock.next(for: message)
+        let time = self.clock.next(at: message.time("created_at"))
         if let root = MessageID(message.text("thread_id")) {
-            guard message.time("deleted_at") == nil else { return }
-            let author = SlackRecord.sender(of: message) == nil ? SlackID.form(of: message.text("user_id")) : nil
-            self.threads[root.seq]?.replies.append((author, time))
+            guard message.time("deleted_at") == nil, let start = self.threads[root.seq]?.time else { return }
+            self.add(reply: message, at: time, to: root.seq, startedAt: start)
         } else if message["reply_count"]?.asInteger ?? 0 > 0, let id = MessageID(message.text("id")) {
             self.threads[id.seq] = Thread(time: time)
         }
+    }
+
+    mutating func add(reply: JSONObject, at time: Int64, to root: UInt64, startedAt start: Int64) {
+        let author = SlackRecord.sender(of: reply) == nil ? SlackID.form(of: reply.text("user_id")) : nil
+        self.threads[root, default: Thread(time: start)].replies.append((author, time))
     }
 
     /// nil if the message has no replies in the export, or is not in it.

@@ -56,7 +56,7 @@ ELSEWHERE = {
         "files", "files/{id}/complete")),
     # These are for `roost ctl export`; export.md describes them.
     ("POST", "/v1/admin/export"), *(("GET", f"/v1/admin/export/{path}") for path in (
-        "users", "channels", "channels/{id}/members", "channels/{id}/messages", "files/{id}")),
+        "users", "channels", "channels/{id}/members", "channels/{id}/messages", "channels/{id}/events", "files/{id}")),
     # These need an archive; administration.md describes them.
     ("GET", "/v1/admin/backup"), *(("POST", f"/v1/admin/backup/{path}") for path in ("now", "accept", "scrub")),
 }

@@ -14,25 +14,12 @@ from roostkit.load import Writers, until
 from roostkit.nodes import ROOT, Cluster, binary
 from roostkit.operating import new_password, reset
 from roostkit.rest import PASSWORD, login, register
+from roostkit.shards import SHARDS, shard_of
 from roostkit.sync_sockets import frame, socket_of
 
 pytestmark = pytest.mark.heavy
 
-SHARDS = 16
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", str(SHARDS))
-WORD = 2 ** 64 - 1
-
-
-def shard_of(identifier):
-    """As `ShardMap` does it."""
-    def mixed(word):
-        word = (word ^ word >> 30) * 0xBF58476D1CE4E5B9 & WORD
-        word = (word ^ word >> 27) * 0x94D049BB133111EB & WORD
-        return word ^ word >> 31
-    number = 0
-    for digit in identifier.split("_")[1]:
-        number = number << 5 | "0123456789abcdefghjkmnpqrstvwxyz".index(digit)
-    return (mixed(mixed((number >> 64) + 0x9E3779B97F4A7C15 & WORD) ^ number & WORD) * SHARDS >> 64) + 1
 
 
 def node_command(node, *words):

@@ -17,5 +17,5 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
 def ahead(folder, hours):
     """The environment for it."""
     library = str(folder / "clock.so")
-    subprocess.run(["cc", "-shared", "-fPIC", f"-DSECONDS={hours * 3600}", "-o", library, "-xc", "-"], input=SOURCE, text=True, check=True)
+    subprocess.run(["cc", "-shared", "-fPIC", f"-DSECONDS={round(hours * 3600)}", "-o", library, "-xc", "-"], input=SOURCE, text=True, check=True)
     return {"LD_PRELOAD": library}

@@ -45,6 +45,10 @@ struct ExportRoutes: Sendable {
                 try await self.exportMessages($0)
             },
             RestRoute(
+                .get, "/v1/admin/export/channels/:id/events", .admin(.account), traits: .unlimitedForAdministrators,
+                doc: .exportEvents
+            ) { try await self.exportEvents($0) },
+            RestRoute(
                 .get, "/v1/admin/export/files/:id", .admin(.account), traits: .unlimitedForAdministrators,
                 doc: .exportFile
             ) { try await self.exportFile($0) },
@@ -52,54 +56,69 @@ struct ExportRoutes: Sendable {
     }
 
     static let exportFilePartBytes: UInt64 = 4 << 20
-    private static let exportPageItems: UInt32 = 500
+    static let exportPageItems: UInt32 = 500
     private static let exportPageUsers: UInt32 = 200
     /// Of texts and attachments. Their JSON is several times as large.
-    private static let exportPageBytes = 256 << 10
+    static let exportPageBytes = 256 << 10
 
     private func startExport(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        var fields = FieldReader(try await RestBody.optionalObject(call.request))
-        let includesPrivate = fields.optionalFlag("private") ?? false
-        let username = fields.optionalString("username")
-        let account = username.flatMap { self.actions.chat.directory.accounts.account(named: $0.lowercased()) }
-        if username != nil, account == nil {
-            fields.refuse("username", .invalidReference("is not the name of an account"))
-        }
-        if let problem = fields.problem { throw problem }
-        guard self.actions.chat.directory.registry.activeVersion >= .fourth else {
+        let scope = try self.requestedScope(try await RestBody.optionalObject(call.request))
+        guard self.actions.chat.directory.registry.activeVersion >= (scope.needsFifthVersion ? .fifth : .fourth) else {
             throw Problem(ProblemCode.unsupportedVersion)
         }
-        let action =
-            switch (account == nil, includesPrivate) {
-            case (true, false): "workspace.export"
-            case (true, true): "workspace.export_private"
-            case (false, false): "user.export"
-            case (false, true): "user.export_private"
-            }
+        var action =
+            (scope.user == nil ? "workspace" : "user") + (scope.includesPrivate ? ".export_private" : ".export")
+        var details: [AuditDetail] = []
+        if let id = scope.hold {
+            action = "hold.export"
+            details.append(AuditDetail(name: "name", value: try await self.exportableHold(id, by: actor).name))
+        }
+        if let since = scope.since { details.append(AuditDetail(name: "since", value: CalendarTime(since).text)) }
+        if let until = scope.until { details.append(AuditDetail(name: "until", value: CalendarTime(until).text)) }
+        let target: String? = scope.hold?.description ?? scope.user?.description
         let note = AuditNote(
-            actor: actor.user, action: action,
-            target: account?.id.description ?? "", details: [], at: self.actions.now())
+            actor: actor.user, action: action, target: target ?? "", details: details, at: self.actions.now())
         try await self.actions.performRepeatedly(RecordAudit(note))
-        let scope = ExportScope(
-            includesPrivate: includesPrivate, user: account?.id,
-            expiresAt: self.actions.now().advanced(byMilliseconds: ExportScope.lifetimeMilliseconds))
         let token = scope.token(for: actor.user, SignedCursors(try self.actions.secrets()))
         return .json { writer in
             writer.beginObject()
             writer.field("token", token)
             writer.field("expires_at", scope.expiresAt)
             writer.field("cluster_id", self.actions.chat.clusterID.description)
-            writer.field("user_id", account?.id.description)
+            writer.field("user_id", scope.user?.description)
+            writer.field("hold_id", scope.hold?.description)
+            writer.field("since", scope.since)
+            writer.field("until", scope.until)
             writer.endObject()
         }
     }
 
-    private func exportScope(_ call: RestCall) throws -> ExportScope {
+    private func requestedScope(_ body: JSONObject) throws -> ExportScope {
+        var fields = FieldReader(body)
+        let includesPrivate = fields.optionalFlag("private") ?? false
+        let username = fields.optionalString("username")
+        let account = username.flatMap { self.actions.chat.directory.accounts.account(named: $0.lowercased()) }
+        if username != nil, account == nil {
+            fields.refuse("username", .invalidReference("is not the name of an account"))
+        }
+        let holdText = fields.optionalString("hold_id")
+        let hold = holdText.flatMap { HoldID($0) }
+        if holdText != nil, hold == nil { fields.refuse("hold_id", Self.unknownHold) }
+        if hold != nil, username != nil { fields.refuse("hold_id", .conflictsWith("username")) }
+        let (since, until) = (fields.optionalTime("since"), fields.optionalTime("until"))
+        if let since, let until, until <= since { fields.refuse("until", .invalid("must be after since")) }
+        if let problem = fields.problem { throw problem }
+        return ExportScope(
+            includesPrivate: includesPrivate, user: account?.id, hold: hold, since: since, until: until,
+            expiresAt: self.actions.now().advanced(byMilliseconds: ExportScope.lifetimeMilliseconds))
+    }
+
+    func exportScope(_ call: RestCall) throws -> ExportScope {
         try ExportScope(call, SignedCursors(try self.actions.secrets()), now: self.actions.now())
     }
 
-    private func exportPage(_ name: String, _ call: RestCall) throws -> ListPage {
+    func exportPage(_ name: String, _ call: RestCall) throws -> ListPage {
         ListPage(
             name: "export \(name)", reader: try call.actor.user, cursors: SignedCursors(try self.actions.secrets()))
     }
@@ -112,7 +131,10 @@ struct ExportRoutes: Sendable {
     }
 
     private func checkExported(_ channel: ChannelID, in scope: ExportScope) async throws {
-        guard scope.includes(try await self.read(.channel(channel), as: .channel).channel) else {
+        if let hold = scope.hold {
+            // The shard refuses a channel that the hold does not cover.
+            _ = try await self.actions.answer(GetHeldEvents(hold, channel, after: 0, limit: 1))
+        } else if !scope.includes(try await self.read(.channel(channel), as: .channel).channel) {
             throw Problem(.notFound)
         }
     }
@@ -160,6 +182,7 @@ struct ExportRoutes: Sendable {
         let shards = self.actions.chat.channelShards.drop { shard in
             last.map { self.actions.chat.shard(of: $0) != shard } ?? false
         }
+        if let hold = scope.hold { return try await self.heldChannels(of: hold, in: shards, after: last, page) }
         var (views, next): ([ChannelView], ChannelID?) = ([], nil)
         for shard in shards where next == nil {
             let limit = Self.exportPageItems - UInt32(views.count)
@@ -201,13 +224,12 @@ struct ExportRoutes: Sendable {
         var (views, bytes, last): ([MessageView], Int, UInt64?) = ([], 0, nil)
         for var view in found where bytes < Self.exportPageBytes {
             last = view.id.seq
-            guard scope.includes(author: view.author) else { continue }
+            guard scope.includes(author: view.author), scope.includes(view.createdAt) else { continue }
             if isHidden { (view.reactions, view.pinnedAt, view.thread) = ([], nil, nil) }
             if view.reactions.contains(where: { $0.count > $0.users.count }) {
                 view.reactions = try await self.read(.reactions(view.id), as: .reactions)
             }
-            bytes += view.content.text.utf8.count + view.content.attachments.utf8.count + view.content.blocks.utf8.count
-            bytes += view.reactions.reduce(0) { $0 + 16 * $1.users.count }
+            bytes += view.reactions.reduce(view.content.exportedBytes) { $0 + 16 * $1.users.count }
             views.append(view)
         }
         let next = last.flatMap { $0 < head ? "\($0)" : nil }
@@ -217,7 +239,7 @@ struct ExportRoutes: Sendable {
                 writer.beginObject()
                 writer.key("message")
                 writer.message(view, showsClientID: false)
-                writer.field("mrkdwn", MrkdwnWriting.text(of: view.content, id: { $0.slackForm }))
+                writer.field("mrkdwn", view.content.exportedMrkdwn)
                 writer.endObject()
             }
         }
@@ -226,11 +248,17 @@ struct ExportRoutes: Sendable {
     private func exportFile(_ call: RestCall) async throws -> RestAnswer {
         let scope = try self.exportScope(call)
         let offset = try call.number("offset") ?? 0
-        let (file, pieces) = try await self.actions.answer(GetFilePieces(try self.storage.fileID(call), for: nil))
+        let id = try self.storage.fileID(call)
+        let (file, pieces) =
+            if let hold = scope.hold {
+                try await self.actions.answer(GetKeptFile(id, for: hold))
+            } else {
+                try await self.actions.answer(GetFilePieces(id, for: nil))
+            }
         guard case .channel(let channel) = file.home, file.message != nil, scope.includes(author: file.uploader) else {
             throw Problem(.notFound)
         }
-        try await self.checkExported(channel, in: scope)
+        if scope.hold == nil { try await self.checkExported(channel, in: scope) }
         switch file.state {
         case .clean: break
         case .pending: throw Problem(.notFound)
@@ -250,4 +278,10 @@ struct ExportRoutes: Sendable {
             place, TransferWatch(call.context.channel, patience: self.storage.settings.transferTimeout))
         return answer
     }
+}
+
+extension MessageContent {
+    var exportedBytes: Int { self.text.utf8.count + self.attachments.utf8.count + self.blocks.utf8.count }
+
+    var exportedMrkdwn: String { MrkdwnWriting.text(of: self, id: { $0.slackForm }) }
 }

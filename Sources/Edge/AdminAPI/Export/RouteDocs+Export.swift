@@ -10,14 +10,18 @@ extension RouteDoc {
         body: .optional([
             .optional("private", .described(.bool, "Include private channels and direct messages.")),
             .optional("username", .described(.text, "Include only this user's messages and files.")),
+            .optional("hold_id", .described(.id(HoldID.self), "Export what this legal hold covers.")),
+            .optional("since", .described(.time, "Leave out what is older.")),
+            .optional("until", .described(.time, "Leave out what happened at this time or later.")),
         ]),
         answers: [
             .ok(
                 .object([
                     .init("token", .text), .init("expires_at", .time), .init("cluster_id", .text),
-                    .init("user_id", .nullable(.id(UserID.self))),
+                    .init("user_id", .nullable(.id(UserID.self))), .init("hold_id", .nullable(.id(HoldID.self))),
+                    .init("since", .nullable(.time)), .init("until", .nullable(.time)),
                 ]))
-        ], refusals: [.unsupportedVersion])
+        ], refusals: [.unsupportedVersion, .conflict])
 
     static let exportUsers = RouteDoc(
         "exportUsers", .administration, "List all users for an export.", [Self.export, .cursor],
@@ -25,7 +29,18 @@ extension RouteDoc {
 
     static let exportChannels = RouteDoc(
         "exportChannels", .administration, "List an export's channels.", [Self.export, .cursor],
-        answers: [.ok(.list(.channel))])
+        answers: [
+            .ok(
+                .object([
+                    .init("items", .array(.ref(.channel))), .init("next_cursor", .nullable(.text)),
+                    .sometimes("erased_users", .described(.array(Self.erasedUser), "Names that a hold has kept.")),
+                ]))
+        ])
+
+    private static let erasedUser = Schema.object([
+        .init("id", .id(UserID.self)), .init("username", .text), .init("display_name", .text),
+        .init("email", .nullable(.text)),
+    ])
 
     static let exportMembers = RouteDoc(
         "exportMembers", .administration, "List the members of an export's channel.", [.channel, Self.export, .cursor],
@@ -46,6 +61,23 @@ extension RouteDoc {
                                 .init("mrkdwn", .described(.text, "The text as it is in a Slack export.")),
                             ]))),
                     .init("next_cursor", .nullable(.text)),
+                ]))
+        ],
+        details: .init(subject: "channel"))
+
+    private static let exportedEvent = Schema.object([
+        .init("event", .described(.map(.any), "As the socket sent it.")),
+        .sometimes("mrkdwn", .described(.text, "Its message's text as it is in a Slack export.")),
+    ])
+
+    static let exportEvents = RouteDoc(
+        "exportEvents", .administration, "List the events of a held channel as they were written, oldest first.",
+        [.channel, Self.export, .cursor],
+        answers: [
+            .ok(
+                .object([
+                    .init("items", .array(Self.exportedEvent)), .init("next_cursor", .nullable(.text)),
+                    .init("missing", .described(.array(.count), "The seqs of events that are damaged.")),
                 ]))
         ],
         details: .init(subject: "channel"))

@@ -93,7 +93,8 @@ struct CtlCommand: AsyncParsableCommand {
         case .export: _ = try self.exportCommand()
         }
         guard !self.exporting.isGiven || self.verb == .export else {
-            throw ValidationError("--out, --private and --only-user are valid only with 'export'.")
+            throw ValidationError(
+                "--out, --private, --only-user, --hold, --since and --until are valid only with 'export'.")
         }
         guard !self.importing.isGiven || self.verb == .import else {
             throw ValidationError(
@@ -143,7 +144,7 @@ struct CtlCommand: AsyncParsableCommand {
         guard self.object == nil, let path = self.exporting.out, !path.isEmpty else {
             throw ValidationError("Use 'export --out FILE.zip'.")
         }
-        return ExportCommand(path: path, options: self.exporting, ctl: self.options)
+        return ExportCommand(path: path, request: try self.exporting.request(), ctl: self.options)
     }
 
     private func upgrade(_ session: CtlSession) async throws {

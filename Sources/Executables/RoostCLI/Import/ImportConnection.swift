@@ -8,7 +8,7 @@ import RoostNode
 /// An administrator's session that outlasts its access token, busy nodes and the death of a node.
 actor ImportConnection: ImportServer {
     /// How long one request is repeated. Long enough for a node to restart.
-    private static let outageMax = Duration.seconds(300)
+    static let outageMax = Duration.seconds(300)
 
     private var session: CtlSession
     private let api: APIClient
@@ -24,6 +24,10 @@ actor ImportConnection: ImportServer {
     }
 
     func request(_ path: String, body: [UInt8]?) async throws -> Data {
+        try await self.request(path, body: body, repeatingFor: Self.outageMax)
+    }
+
+    func request(_ path: String, body: [UInt8]?, repeatingFor limit: Duration) async throws -> Data {
         let start = ContinuousClock.now
         var pause = Duration.milliseconds(100)
         var (isExpired, isRenewed) = (false, false)
@@ -44,7 +48,7 @@ actor ImportConnection: ImportServer {
             } catch let failure as ClientFailure {
                 try Task.checkCancellation()
                 let waited = ContinuousClock.now - start
-                guard self.isWorthRepeating(failure), waited < Self.outageMax else { throw Self.final(failure) }
+                guard self.isWorthRepeating(failure), waited < limit else { throw Self.final(failure) }
                 if waited > .seconds(5), !self.isWaiting {
                     self.isWaiting = true
                     self.notify("waiting for the cluster: \(failure)")

@@ -1,0 +1,77 @@
+"""Legal holds in Administration."""
+
+import shlex
+
+import pytest
+from roostkit import held
+from roostkit.accessibility import violations
+from roostkit.browser import Browser
+from roostkit.lived_in import lived_in
+from roostkit.nodes import Cluster
+from roostkit.rest import login
+from roostkit.rights import ok
+
+pytestmark = pytest.mark.usefixtures("chromium")
+
+ROWS = ".data-table tbody tr"
+ITEM = "[role^=menuitem]"
+
+
+def test_a_hold_is_created_extended_exported_released_and_kept():
+    with Cluster(1) as cluster:
+        workspace = lived_in(cluster.start(), people=12, channels=6, messages=100)
+        ada, users = login(cluster.nodes[0], "ada"), workspace.user_ids
+
+        def hold():
+            [only] = ok(ada.get(held.HOLDS))["items"]
+            return only
+
+        with Browser(ada.node.http, size=(1280, 720)) as page:
+            page.driver.execute_cdp_cmd(
+                "Browser.setPermission", {"permission": {"name": "notifications"}, "setting": "denied"}
+            )
+            page.sign_in("ada")
+            page.go("#/admin/holds")
+            page.click("New hold", ".empty-state button")
+            page.fill("name", "Northwind")
+            page.click("Start hold")
+            page.sees("Choose people or channels", "dialog .refusal")
+            # Marta is deactivated. A name that is only similar is never taken.
+            page.fill("user_ids", "marta, @ben, car")
+            page.click("Start hold")
+            page.sees("Not found: car", "dialog .refusal")
+            assert violations(page) == []
+            page.fill("user_ids", "")
+            page.click("Start hold")
+            page.sees("Active", ROWS)
+            assert set(hold()["user_ids"]) == {users["marta"], users["ben"]}
+
+            page.click("Northwind")
+            page.fill("channel_ids", "engin")
+            page.find("dialog [role=option]", "engineering").click()
+            assert len(page.all("dialog .chip")) == 3 and len(page.all("dialog .chip button")) == 1
+            page.click("Save")
+            page.sees("2 people · 1 channel", ROWS)
+            page.sees("Active", ROWS)
+            assert hold()["channel_ids"] == [workspace.channel_ids["engineering"]]
+            assert violations(page) == []
+
+            page.click("Actions for Northwind")
+            page.click("Export…", ITEM)
+            command = shlex.split(page.find("dialog code").text)
+            assert command[:5] == ["roost", "ctl", "export", "--hold", hold()["id"]]
+            assert command[-4:] == ["--server", ada.node.http, "--user", "ada"]
+            page.click("Close")
+
+            page.click("Actions for Northwind")
+            page.click("Release…", ITEM)
+            page.click("Release", "dialog button")
+            page.sees("Ends on", ROWS)
+            page.click("Actions for Northwind")
+            page.click("Undo the release", ITEM)
+            page.sees("Active", ROWS)
+
+            page.click("Actions for Northwind")
+            page.click("Show in the audit log", ITEM)
+            for words in ("started", "changed", "released", "undid the release of"):
+                page.sees(f"{words} the legal hold Northwind.", ".audit")
