@@ -232,7 +232,7 @@ let package = Package(
         module("Integrations", "HookPayloads", ["ChatModel", "JSON", "Markdown", "SlackFormat"]),
         module(
             "Integrations", "Export",
-            ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "SlackFormat"]),
+            ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "SlackFormat", crypto]),
         module(
             "Integrations", "Import",
             ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "Markdown", "SlackFormat", heap]),

@@ -26,14 +26,18 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "Syste
 from company_crowd import Bystanders, Crowd
 from company_data import Company, company_of, in_parallel, person, say
 from company_storm import Storm
+from roostkit.load import until
 
 from sample.filling import account
 from sample.history import texts
+from sample.people import ADMIN
 from sample.traffic import Traffic
 from sample.web_client import FIRST_VIEW
+from sample.workspace import PASSWORD
 
 MESSAGES_A_SECOND = 20
 BULK_JOINS, IMPORTED_PEOPLE, IMPORTED_MESSAGES = 1000, 2000, 20_000
+HELD_PEOPLE = 1000
 
 Figures = Iterator[tuple[str, float]]
 
@@ -199,6 +203,20 @@ class Run:
 
         yield from self.beside("an import", work)
 
+    def hold(self) -> Figures:
+        """A legal hold on connected people and all their channels, until it is active."""
+        people = self.company.active_ids[:HELD_PEOPLE]
+        # A provider's token may not place a hold.
+        token = self.company.api.call("POST", "/auth/login", {"username": ADMIN, "password": PASSWORD})["access_token"]
+        api = self.company.api_of(0)
+
+        def place() -> None:
+            body = {"name": "Benchmark", "user_ids": people, "public_channels": True}
+            path = "/v1/admin/holds/" + api.call(token, "POST", "/v1/admin/holds", body)["id"]
+            until(lambda: api.call(token, "GET", path)["state"] == "active", 600, "an active hold")
+
+        yield from self.beside(f"a hold on {len(people):,} people", place)
+
     def storm(self) -> Figures:
         """Every socket breaks in the same moment, as when a load balancer restarts."""
         times = []
@@ -237,7 +255,7 @@ class Run:
 
 # In the order in which they run. People are connected from `connect` to `storm`.
 ROWS = ["history", "lists", "join", "signup", "connect", "frames", "chat", "mention", "memory"]
-ROWS += ["bulk", "imports", "storm", "restart"]
+ROWS += ["bulk", "imports", "hold", "storm", "restart"]
 
 
 def measure(size: int, folder: Path, options: argparse.Namespace) -> dict[str, float]:

@@ -144,8 +144,8 @@ VIEWS = {
     "keys": (CHANNEL, ("body", Keys.CONTROL + "/")),
     "nowhere": ("nowhere",),
     **{f"admin-{part}": (f"admin/{part}",) for part in
-       ("overview", "people", "invites", "channels", "integrations", "emoji", "reports", "sign-on", "audit", "settings", "mail",
-        "backup", "cluster", "manual")},
+       ("overview", "people", "invites", "channels", "integrations", "emoji", "reports", "sign-on", "holds", "audit", "settings",
+        "mail", "backup", "cluster", "manual")},
     "setup": ("setup",),
     "invite-new": ("", ".workspace", ".menu button"),
     "invite-created": ("admin/invites", ".admin-actions .primary", "dialog .primary"),
@@ -154,6 +154,9 @@ VIEWS = {
     "admin-person-menu": ("admin/people?role=member", ".row-menu button"),
     "admin-deactivate": ("admin/people?role=member", ".row-menu button", ".menu .grave"),
     "admin-audit-person": ("admin/audit", ".chosen-filter button"),
+    "admin-hold-new": ("admin/holds", ".admin-actions .primary", ("dialog [name=user_ids]", "e")),
+    "admin-hold": ("admin/holds", ".hold-name"),
+    "admin-hold-export": ("admin/holds", ".row-menu button", item(2)),
     "offline": ("c/{notes}", OFFLINE, (FIELD, ANEW + "Is anybody there?"), SEND),
 }
 CLOSE = """

@@ -16,6 +16,7 @@ import { auditPart } from "./audit-table.js"
 import { backupPart } from "./backup.js"
 import { channelsPart } from "./channels.js"
 import { clusterPart } from "./cluster.js"
+import { holdsPart } from "./holds.js"
 import { integrationsPart } from "./integrations.js"
 import { invitesPart } from "./invites.js"
 import { mailPart } from "./mail.js"
@@ -41,6 +42,7 @@ const parts = {
   emoji: { group: "manage", icon: "smile", title: phrases.emoji, make: emojiSection, isForModerators: true },
   reports: { group: "security", icon: "flag", title: phrases.reports, make: reportsPart, isForModerators: true },
   "sign-on": { group: "security", icon: "lock", title: phrases.signOnAdmin.title, make: signOnPart },
+  holds: { group: "security", icon: "scales", title: phrases.holds.title, make: holdsPart, width: "full" },
   audit: { group: "security", icon: "bullets", title: phrases.auditLog, make: auditPart, width: "full" },
   settings: { group: "system", icon: "sliders", title: phrases.settings, make: workspacePart },
   mail: { group: "system", icon: "mail", title: phrases.mail.title, make: mailPart },

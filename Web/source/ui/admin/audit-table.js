@@ -67,17 +67,18 @@ export function auditPart(filters, keep) {
     return input
   }
   const isAboutChannel = filters.target?.startsWith("chn_")
-  const clearChannel = () => {
+  const isAboutHold = filters.target?.startsWith("hld_")
+  const clearTarget = () => {
     about.replaceWith(person("target", texts.aboutPerson))
     table.change({ target: "" })
   }
   /** @type {HTMLElement} */
-  const about = isAboutChannel
+  const about = isAboutChannel || isAboutHold
     ? element(
       "span.chosen-filter",
       {},
-      channelName(filters.target),
-      iconButton("close", texts.clearFilters, clearChannel),
+      isAboutHold ? element("span", {}, phrases.holds.one) : channelName(filters.target),
+      iconButton("close", texts.clearFilters, clearTarget),
     )
     : person("target", texts.aboutPerson)
   const days = element("div.days-filter", {}, day("from", texts.from), "–", day("to", texts.to))

@@ -23,6 +23,7 @@ export function knowSubjects(entries) {
 /** Actions whose sentence depends on a detail, such as `flag.resolve.deleted`. */
 const variants = {
   "flag.resolve": "action",
+  "hold.update": "state",
   "channel.type": "type",
   "integration.approve": "type",
   "integration.block": "type",
