@@ -1,4 +1,3 @@
-import Archives
 import Foundation
 import JSON
 import SlackFormat
@@ -10,12 +9,14 @@ package final class SlackExport {
         package var channels = 0
         package var messages = 0
         package var files = 0
-        /// Files whose bytes are missing, each with the cause.
+        /// What could not be read, each with the cause.
         package var errors: [String] = []
     }
 
-    private let zip: ZipWriter
+    private let zip: ExportZip
     private let spool: PageSpool
+    /// Only in a hold's export.
+    private let tables: HoldTables?
     private var summary = Summary()
     /// The entries of `channels.json` and its siblings, as JSON.
     private var lists: [String: [[UInt8]]] = ["channels": []]
@@ -23,20 +24,26 @@ package final class SlackExport {
     private var people: Set<String> = []
 
     /// Fails at once if `path` cannot be written.
-    package init(to path: String) throws {
-        self.zip = try ZipWriter(path: path)
+    package init(to path: String, isOfHold: Bool) throws {
+        self.zip = try ExportZip(path: path, withChecksums: isOfHold)
         self.spool = try PageSpool(beside: path)
+        self.tables = isOfHold ? try HoldTables(beside: path) : nil
+        guard isOfHold else { return }
+        self.folders.formUnion(HoldTables.Table.allCases.map(\.rawValue))
+        self.folders.formUnion([ExportedHold.fileName, ExportZip.checksumsName.lowercased()])
     }
 
     /// - Parameter onlyUser: the id of the person to whom the source limits the messages.
     package func write(
-        from source: any ExportSource, cluster: String, onlyUser: String?,
+        from source: any ExportSource, cluster: String, onlyUser: String?, hold: ExportedHold?,
         progress: (Summary, _ done: Int, _ total: Int) -> Void
     ) async throws -> Summary {
         let person = onlyUser.map(SlackID.form)
         let channels = try await source.items(of: "channels").sorted { $0.text("id") < $1.text("id") }
         for (done, channel) in channels.enumerated() {
-            try await self.write(channel, from: source, for: person) { progress(self.summary, done, channels.count) }
+            try await self.write(channel, from: source, for: person, until: hold?.end) {
+                progress(self.summary, done, channels.count)
+            }
         }
         for (name, entries) in self.lists.sorted(by: { $0.key < $1.key }) {
             var list = ListFile("\(name).json")
@@ -46,6 +53,8 @@ package final class SlackExport {
         // Last, so that it has everybody who wrote during the export.
         try await self.writeUsers(
             from: source, team: "T" + cluster.filter { $0.isLetter || $0.isNumber }.uppercased(), for: person)
+        try await self.tables?.write(to: self.zip)
+        try hold?.write(cluster: cluster, self.summary, to: self.zip)
         try self.zip.finish()
         return self.summary
     }
@@ -60,22 +69,32 @@ package final class SlackExport {
         return .fields(["owners_only": .strings(restricted), "posters": .strings(posters)])
     }
 
-    private func write(_ channel: JSONObject, from source: any ExportSource, for person: String?, progress: () -> Void)
-        async throws
-    {
+    private func write(
+        _ channel: JSONObject, from source: any ExportSource, for person: String?, until end: Int64?,
+        progress: () -> Void
+    ) async throws {
         let path = "channels/\(channel.text("id"))"
         let list = ["public": "channels", "private": "groups", "direct": "dms"][channel.text("type")] ?? "mpims"
         let isDirect = list == "dms" || list == "mpims"
         let slackID = SlackID.form(of: channel.text("id"))
         let id = list == "dms" ? "D" + slackID.dropFirst() : slackID
-        var members = try await source.items(of: "\(path)/members").map { SlackID.form(of: $0.text("user_id")) }
+        let present = try await source.items(of: "\(path)/members")
+        var members = present.map { SlackID.form(of: $0.text("user_id")) }
         // The server withholds all but the id and the type of a channel that the person cannot see.
         let isHidden = person != nil && channel["seq"]?.asInteger == 0
         let name = isDirect ? "mpdm-\(id.lowercased())" : isHidden ? "channel-\(id.lowercased())" : channel.text("name")
         let folder = list == "dms" ? id : self.folder(name)
         let before = self.summary.messages
-        let pins = try await self.writeMessages(
-            from: source, at: "\(path)/messages", in: id, folder: folder, progress: progress)
+        let held = self.tables.map { HeldHistory(of: id, $0) }
+        let history: any ChannelHistory = held ?? PresentHistory(of: id)
+        let pins = try await self.write(history, from: source, at: path, folder: folder, progress: progress)
+        if let held {
+            try held.addJoins(of: present, in: channel.text("id"), until: end)
+            self.people.formUnion(held.people)
+            // An erased person is no member any more, but the conversation was with them.
+            if isDirect { members = held.members.union(members).sorted() }
+            self.tables?.name(channel: channel.text("id"), name, people: isDirect ? members : [])
+        }
         if let person {
             guard !isHidden && members.contains(person) || self.summary.messages > before else { return }
             if !isDirect { members.removeAll { $0 != person } }
@@ -99,7 +118,7 @@ package final class SlackExport {
             self.people.insert(creator)
         }
         self.people.formUnion(members)
-        self.lists[list, default: []].append(Self.bytes(entry))
+        self.lists[list, default: []].append(entry.bytes)
         self.summary.channels += 1
     }
 
@@ -115,54 +134,64 @@ package final class SlackExport {
     }
 
     /// Writes one file for each day, and the uploads. Returns the channel's pins.
-    private func writeMessages(
-        from source: any ExportSource, at path: String, in channel: String, folder: String, progress: () -> Void
+    private func write(
+        _ history: any ChannelHistory, from source: any ExportSource, at path: String, folder: String,
+        progress: () -> Void
     ) async throws -> [JSONValue] {
-        var threads = SlackThreads()
-        try await source.forEachPage(of: path) { page in
-            for item in page.items { threads.add(item["message"]?.asObject ?? JSONObject()) }
-            try self.spool.add(page)
+        var missing: [Int64] = []
+        try await source.forEachPage(of: "\(path)/\(history.route)") { page in
+            for item in page.items { history.preview(item) }
+            missing += page.missing
+            try self.spool.add(page.data)
             progress()
         }
-        var clock = SlackClock()
+        self.report(missing, in: folder)
         var day: ListFile?
-        var (pins, uploads): ([JSONValue], [SlackRecord.Upload]) = ([], [])
+        var (pins, uploads, files): ([JSONValue], [SlackRecord.Upload], Set<String>) = ([], [], [])
         try await self.spool.drain { page in
             for item in page.items {
-                let message = item["message"]?.asObject ?? JSONObject()
-                let time = clock.next(for: message)
-                let record = SlackRecord(message, mrkdwn: item.text("mrkdwn"), at: time, in: channel, threads: threads)
-                guard let record else { continue }
-                let name = "\(folder)/\(SlackClock.day(time)).json"
+                guard let record = try history.record(of: item) else { continue }
+                let name = "\(folder)/\(SlackClock.day(record.time)).json"
                 if day?.name != name {
                     try day?.end(in: self.zip)
                     day = ListFile(name)
                 }
-                try day?.add(Self.bytes(record.json), to: self.zip)
-                if let at = message.time("pinned_at") {
-                    pins.append(
-                        .fields(["id": SlackClock.text(time), "type": .string("C"), "created": .integer(at / 1_000)]))
+                try day?.add(record.json.bytes, to: self.zip)
+                if let at = record.pinnedAt {
+                    let id = SlackClock.text(record.time)
+                    pins.append(.fields(["id": id, "type": .string("C"), "created": .integer(at / 1_000)]))
                 }
-                uploads += record.uploads
+                uploads += record.uploads.filter { files.insert($0.id).inserted }
                 self.people.formUnion(record.people)
-                self.summary.messages += 1
+                if !record.isRevision { self.summary.messages += 1 }
             }
             progress()
         }
         try day?.end(in: self.zip)
         for upload in uploads {
-            try await self.write(upload, from: source)
+            try await self.write(upload, from: source, at: path)
             progress()
         }
         return pins
     }
 
+    /// - Parameter missing: seqs, in rising order.
+    private func report(_ missing: [Int64], in folder: String) {
+        var rest = missing[...]
+        while let first = rest.popFirst() {
+            var last = first
+            while rest.first == last + 1 { last = rest.removeFirst() }
+            self.summary.errors.append(
+                "events \(first) to \(last) of \(folder) are missing: the stored data is damaged")
+        }
+    }
+
     /// Uploads are stored as they are. Most are compressed already, and an import refuses a ZIP that expands too much.
-    private func write(_ upload: SlackRecord.Upload, from source: any ExportSource) async throws {
+    private func write(_ upload: SlackRecord.Upload, from source: any ExportSource, at path: String) async throws {
         do {
             var offset = 0
             while offset < upload.size {
-                let part = try await source.file(upload.id, from: offset)
+                let part = try await source.file(upload.id, from: offset, in: path)
                 guard !part.isEmpty else { throw UnavailableFile(reason: "it ends after \(offset) bytes") }
                 try self.zip.write(part)
                 offset += part.count
@@ -177,14 +206,32 @@ package final class SlackExport {
 
     // MARK: People
 
-    /// An export for one person has only the names of the others whom it refers to.
+    /// The names that a hold has kept, by id. The channels are listed again, because a person may have been erased since.
+    private func erasedUsers(from source: any ExportSource) async throws -> [String: JSONObject] {
+        guard self.tables != nil else { return [:] }
+        var users: [String: JSONObject] = [:]
+        try await source.forEachPage(of: "channels") { page in
+            for user in page.erasedUsers { users[user.text("id")] = user }
+        }
+        return users
+    }
+
+    /// An export for one person has only the names of the others whom it refers to. A hold's has only those whom it
+    /// refers to, but with their details.
     private func writeUsers(from source: any ExportSource, team: String, for person: String?) async throws {
+        let erased = try await self.erasedUsers(from: source)
         var list = ListFile("users.json")
         try await source.forEachPage(of: "users") { page in
-            for user in page.items {
+            for var user in page.items {
                 let id = SlackID.form(of: user.text("id"))
                 let isComplete = person == nil || person == id
-                guard isComplete || self.people.contains(id) else { continue }
+                guard isComplete && self.tables == nil || self.people.contains(id) else { continue }
+                if let held = erased[user.text("id")] {
+                    user.replace([
+                        "username": held["username"], "display_name": held["display_name"], "email": held["email"],
+                    ])
+                }
+                self.tables?.name(user)
                 func detail(_ name: String) -> JSONValue? {
                     isComplete ? user[name]?.asString.map(JSONValue.string) : nil
                 }
@@ -200,34 +247,10 @@ package final class SlackExport {
                         "email": detail("email"), "title": detail("title"),
                     ]),
                 ])
-                try list.add(Self.bytes(entry), to: self.zip)
+                try list.add(entry.bytes, to: self.zip)
                 self.summary.users += 1
             }
         }
         try list.end(in: self.zip)
-    }
-
-    private static func bytes(_ object: JSONObject) -> [UInt8] {
-        var writer = JSONWriter()
-        writer.value(JSONValue.object(object))
-        return writer.bytes
-    }
-}
-
-/// A JSON array in the ZIP, with one entry on each line.
-private struct ListFile {
-    let name: String
-    private var isEmpty = true
-
-    init(_ name: String) { self.name = name }
-
-    mutating func add(_ entry: [UInt8], to zip: ZipWriter) throws {
-        try zip.write(Array((self.isEmpty ? "[\n" : ",\n").utf8) + entry)
-        self.isEmpty = false
-    }
-
-    func end(in zip: ZipWriter) throws {
-        try zip.write(Array((self.isEmpty ? "[]\n" : "\n]\n").utf8))
-        try zip.endFile(named: self.name)
     }
 }
