@@ -34,6 +34,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     case registrationClosed = "registration_closed"
     case setupCodeRequired = "setup_code_required"
     case userDeactivated = "user_deactivated"
+    case userErased = "user_erased"
     case quota
     case notFound = "not_found"
     case methodNotAllowed = "method_not_allowed"
@@ -79,7 +80,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .postingRestricted, .approvalRequired: 403
         case .signOnInvalid: 400
         case .passwordLoginDisabled, .signOnRefused, .setupCodeRequired: 403
-        case .linkRequired, .identityTaken, .lastSignInMethod: 409
+        case .linkRequired, .identityTaken, .lastSignInMethod, .userErased: 409
         case .providerUnavailable: 503
         case .forbidden, .inviteRequired, .inviteInvalid, .registrationClosed, .userDeactivated, .quota,
             .editWindowOver, .infected:
@@ -139,6 +140,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .registrationClosed: "Registration is closed."
         case .setupCodeRequired: "The first account needs the setup code from the server."
         case .userDeactivated: "The account is deactivated."
+        case .userErased: "The account was erased and cannot be changed."
         case .quota: "Limit reached."
         case .notFound: "Not found."
         case .methodNotAllowed: "Method not allowed."
@@ -218,6 +220,7 @@ extension ProblemCode {
             case .invalid, .unusableFile: .invalid
             case .quota: .quota
             case .userDeactivated: .userDeactivated
+            case .userErased: .userErased
             case .aborted: .aborted
             case .lastOwner: .lastOwner
             case .onHold: .onHold

@@ -12,6 +12,8 @@ struct ChannelEntry: Sendable, Equatable {
     var bookmarks: [Bookmark] = []
     /// nil unless an import created the channel.
     var imported: ChannelImport?
+    /// A tombstone, which nobody sees.
+    var isDeleted = false
 
     init(record: ChannelRecord, extra: ChannelExtra? = nil, pageLength: UInt64) {
         let layout = PageLayout(channel: record.id, length: pageLength)
@@ -28,7 +30,9 @@ struct ChannelEntry: Sendable, Equatable {
 
     /// Members see it, and everybody but guests and confined apps sees a public one. To others it is not there.
     func isVisible(to actor: Principal) -> Bool {
-        self.member(actor.user) != nil || (self.record.type == .public && actor.role > .guest && !actor.isConfined)
+        guard !self.isDeleted else { return false }
+        return self.member(actor.user) != nil
+            || (self.record.type == .public && actor.role > .guest && !actor.isConfined)
     }
 
     /// The place of the channel's next event.

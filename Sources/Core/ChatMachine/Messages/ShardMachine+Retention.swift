@@ -65,24 +65,33 @@ extension ShardMachine {
         guard let channel: ChannelID = RecordKey.id(key), let index = self.channels.index(forKey: channel),
             let days = self.retentionDays(in: index)
         else { return 0 }
-        let marks = self.channels.values[index].index
         let horizon = self.retentionClock.advanced(byMilliseconds: -Int64(days) * Self.dayMilliseconds)
         // The last event too: where none is left, the floor is the head.
-        let through = min(marks.lastSeq(before: horizon), marks.floor + Self.trimmedADecisionMax)
-        let floor = marks.floor
-        if through > floor {
-            if let last = marks[through] { self.forgetKeys(through: min(last.at, horizon), &effects) }
-            self.forgetKeysAhead(of: marks, through: through, in: channel)
-            var writer = ByteWriter()
-            writer.writeVariable(through)
-            self.record(.put(kind: .floor, key: RecordKey.of(channel), value: writer.bytes), &effects)
-            self.trimContent(through: through, in: index, &effects)
-            self.removeFiles(in: channel, of: 0...through, &effects)
-            self.channels.values[index].index.trim(through: through)
-            self.record(.trim(channel, through: through), &effects)
-        }
+        let last = self.channels.values[index].index.lastSeq(before: horizon)
+        let count = self.trim(through: last, olderThan: horizon, in: index, &effects)
         self.moveRetention(in: index, from: nil)
-        return through > floor ? through - floor : 0
+        return count
+    }
+
+    /// Takes out the events through `last`, or as many as one command may. The caller moves the retention timer.
+    ///
+    /// - Returns: how many have gone.
+    mutating func trim(
+        through last: UInt64, olderThan horizon: Timestamp, in index: ChannelPlace, _ effects: inout ApplyEffects
+    ) -> UInt64 {
+        let (channel, marks) = (self.channels.values[index].record.id, self.channels.values[index].index)
+        let (floor, through) = (marks.floor, min(last, marks.floor + Self.trimmedADecisionMax))
+        guard through > floor else { return 0 }
+        if let last = marks[through] { self.forgetKeys(through: min(last.at, horizon), &effects) }
+        self.forgetKeysAhead(of: marks, through: through, in: channel)
+        var writer = ByteWriter()
+        writer.writeVariable(through)
+        self.record(.put(kind: .floor, key: RecordKey.of(channel), value: writer.bytes), &effects)
+        self.trimContent(through: through, in: index, &effects)
+        self.removeFiles(in: channel, of: 0...through, &effects)
+        self.channels.values[index].index.trim(through: through)
+        self.record(.trim(channel, through: through), &effects)
+        return through - floor
     }
 }
 

@@ -61,7 +61,7 @@ extension RouteDoc {
 
     static let setRole = RouteDoc(
         "setRole", .administration, "Set a user's role.", [.user], body: .json([.init("role", .role)]),
-        answers: [.ok(.ref(.user), "The updated user.")], refusals: [.conflict],
+        answers: [.ok(.ref(.user), "The updated user.")], refusals: [.conflict, .userErased],
         details: .init(subject: "user"))
 
     static let deactivateUser = RouteDoc(
@@ -82,7 +82,7 @@ extension RouteDoc {
 
     static let reactivateUser = RouteDoc(
         "reactivateUser", .administration, "Reactivate a user.", [.user], answers: [.noContent],
-        refusals: [.conflict],
+        refusals: [.conflict, .userErased],
         details: .init(subject: "user"))
 
     static let getVersion = RouteDoc(

@@ -142,6 +142,7 @@ extension ClusterNode {
             .postingRestricted, .onHold,
             .notFound, .forbidden, .nameTaken, .inviteRequired, .registrationClosed, .channelArchived,
             .idempotencyKeyReused, .sessionEnded, .alreadyExists, .invalid, .quota, .userDeactivated, .aborted,
+            .userErased,
             .lastOwner, .conflict, .inviteInvalid, .editWindowOver, .tooFarBehind, .congested,
             .unusableFile:
             try await Task.sleep(for: .milliseconds(500))
