@@ -25,6 +25,8 @@ package enum Refusal: UInt16, Error, Sendable, Hashable, CaseIterable {
     case invalid = 10
     case quota = 11
     case userDeactivated = 12
+    /// An erased account stays as it is. Since data version 5.
+    case userErased = 29
     /// An id that carried a tombstone, an aborted creation.
     case aborted = 13
     /// The last owner can not leave a private channel that others are in.
