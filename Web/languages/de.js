@@ -1317,7 +1317,7 @@ export default {
       "Es wurde nichts exportiert, weil einige Shards nicht erreichbar sind. Versuche es erneut, wenn sie wieder da sind.",
     status: "Status",
     statuses: {
-      active: "Alle",
+      active: "Aktuell",
       inactive: "30 Tage inaktiv",
       never_signed_in: "Nie angemeldet",
       deactivated: "Deaktiviert",
@@ -1334,7 +1334,7 @@ export default {
     showInAuditLog: "Im Audit-Log zeigen",
     searchChannels: "Name oder Thema",
     channelStatuses: {
-      active: "Alle",
+      active: "Aktiv",
       public: "Öffentlich",
       private: "Privat",
       archived: "Archiviert",

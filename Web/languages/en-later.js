@@ -919,7 +919,7 @@ export default {
     exportIncomplete: "Nothing was exported, because some shards are unavailable. Try again when they are back.",
     status: "Status",
     statuses: {
-      active: "All",
+      active: "Current",
       inactive: "Inactive 30 days",
       never_signed_in: "Never signed in",
       deactivated: "Deactivated",
@@ -936,7 +936,7 @@ export default {
     showInAuditLog: "Show in the audit log",
     searchChannels: "Name or topic",
     channelStatuses: {
-      active: "All",
+      active: "Active",
       public: "Public",
       private: "Private",
       archived: "Archived",

@@ -1281,7 +1281,7 @@ export default {
     exportIncomplete: "一部のシャードが利用できないため、出力しませんでした。復旧後にもう一度お試しください。",
     status: "状態",
     statuses: {
-      active: "すべて",
+      active: "有効",
       inactive: "30 日間利用なし",
       never_signed_in: "未サインイン",
       deactivated: "無効",
@@ -1298,7 +1298,7 @@ export default {
     showInAuditLog: "監査ログで表示",
     searchChannels: "名前またはトピック",
     channelStatuses: {
-      active: "すべて",
+      active: "有効",
       public: "公開",
       private: "非公開",
       archived: "アーカイブ済み",

@@ -1006,231 +1006,234 @@ static const unsigned char file_333[] = {
 #embed "../../../Web/source/ui/widgets/dialog.js"
 };
 static const unsigned char file_334[] = {
-#embed "../../../Web/source/ui/widgets/element.js"
+#embed "../../../Web/source/ui/widgets/double-click.js"
 };
 static const unsigned char file_335[] = {
-#embed "../../../Web/source/ui/widgets/empty-state.js"
+#embed "../../../Web/source/ui/widgets/element.js"
 };
 static const unsigned char file_336[] = {
-#embed "../../../Web/source/ui/widgets/filters.js"
+#embed "../../../Web/source/ui/widgets/empty-state.js"
 };
 static const unsigned char file_337[] = {
-#embed "../../../Web/source/ui/widgets/form-dialog.js"
+#embed "../../../Web/source/ui/widgets/filters.js"
 };
 static const unsigned char file_338[] = {
-#embed "../../../Web/source/ui/widgets/form.js"
+#embed "../../../Web/source/ui/widgets/form-dialog.js"
 };
 static const unsigned char file_339[] = {
-#embed "../../../Web/source/ui/widgets/icons.js"
+#embed "../../../Web/source/ui/widgets/form.js"
 };
 static const unsigned char file_340[] = {
-#embed "../../../Web/source/ui/widgets/keep-focus.js"
+#embed "../../../Web/source/ui/widgets/icons.js"
 };
 static const unsigned char file_341[] = {
-#embed "../../../Web/source/ui/widgets/key-names.js"
+#embed "../../../Web/source/ui/widgets/keep-focus.js"
 };
 static const unsigned char file_342[] = {
-#embed "../../../Web/source/ui/widgets/keys.js"
+#embed "../../../Web/source/ui/widgets/key-names.js"
 };
 static const unsigned char file_343[] = {
-#embed "../../../Web/source/ui/widgets/list-position.js"
+#embed "../../../Web/source/ui/widgets/keys.js"
 };
 static const unsigned char file_344[] = {
-#embed "../../../Web/source/ui/widgets/live-list.js"
+#embed "../../../Web/source/ui/widgets/list-position.js"
 };
 static const unsigned char file_345[] = {
-#embed "../../../Web/source/ui/widgets/long-press.js"
+#embed "../../../Web/source/ui/widgets/live-list.js"
 };
 static const unsigned char file_346[] = {
-#embed "../../../Web/source/ui/widgets/notice.js"
+#embed "../../../Web/source/ui/widgets/long-press.js"
 };
 static const unsigned char file_347[] = {
-#embed "../../../Web/source/ui/widgets/on-demand.js"
+#embed "../../../Web/source/ui/widgets/notice.js"
 };
 static const unsigned char file_348[] = {
-#embed "../../../Web/source/ui/widgets/once.js"
+#embed "../../../Web/source/ui/widgets/on-demand.js"
 };
 static const unsigned char file_349[] = {
-#embed "../../../Web/source/ui/widgets/option-list.js"
+#embed "../../../Web/source/ui/widgets/once.js"
 };
 static const unsigned char file_350[] = {
-#embed "../../../Web/source/ui/widgets/outage.js"
+#embed "../../../Web/source/ui/widgets/option-list.js"
 };
 static const unsigned char file_351[] = {
-#embed "../../../Web/source/ui/widgets/popover.js"
+#embed "../../../Web/source/ui/widgets/outage.js"
 };
 static const unsigned char file_352[] = {
-#embed "../../../Web/source/ui/widgets/swipe-down.js"
+#embed "../../../Web/source/ui/widgets/popover.js"
 };
 static const unsigned char file_353[] = {
-#embed "../../../Web/source/ui/widgets/times.js"
+#embed "../../../Web/source/ui/widgets/swipe-down.js"
 };
 static const unsigned char file_354[] = {
-#embed "../../../Web/source/ui/widgets/type-ahead.js"
+#embed "../../../Web/source/ui/widgets/times.js"
 };
 static const unsigned char file_355[] = {
-#embed "../../../Web/source/ui/writing/broadcast.js"
+#embed "../../../Web/source/ui/widgets/type-ahead.js"
 };
 static const unsigned char file_356[] = {
-#embed "../../../Web/source/ui/writing/built-in-commands.js"
+#embed "../../../Web/source/ui/writing/broadcast.js"
 };
 static const unsigned char file_357[] = {
-#embed "../../../Web/source/ui/writing/clipboard-markdown.js"
+#embed "../../../Web/source/ui/writing/built-in-commands.js"
 };
 static const unsigned char file_358[] = {
-#embed "../../../Web/source/ui/writing/closed-composer.js"
+#embed "../../../Web/source/ui/writing/clipboard-markdown.js"
 };
 static const unsigned char file_359[] = {
-#embed "../../../Web/source/ui/writing/completion.js"
+#embed "../../../Web/source/ui/writing/closed-composer.js"
 };
 static const unsigned char file_360[] = {
-#embed "../../../Web/source/ui/writing/composer.js"
+#embed "../../../Web/source/ui/writing/completion.js"
 };
 static const unsigned char file_361[] = {
-#embed "../../../Web/source/ui/writing/composing.js"
+#embed "../../../Web/source/ui/writing/composer.js"
 };
 static const unsigned char file_362[] = {
-#embed "../../../Web/source/ui/writing/editor.js"
+#embed "../../../Web/source/ui/writing/composing.js"
 };
 static const unsigned char file_363[] = {
-#embed "../../../Web/source/ui/writing/emphasis-hint.js"
+#embed "../../../Web/source/ui/writing/editor.js"
 };
 static const unsigned char file_364[] = {
-#embed "../../../Web/source/ui/writing/formats.js"
+#embed "../../../Web/source/ui/writing/emphasis-hint.js"
 };
 static const unsigned char file_365[] = {
-#embed "../../../Web/source/ui/writing/full-names.js"
+#embed "../../../Web/source/ui/writing/formats.js"
 };
 static const unsigned char file_366[] = {
-#embed "../../../Web/source/ui/writing/lists.js"
+#embed "../../../Web/source/ui/writing/full-names.js"
 };
 static const unsigned char file_367[] = {
-#embed "../../../Web/source/ui/writing/outsiders.js"
+#embed "../../../Web/source/ui/writing/lists.js"
 };
 static const unsigned char file_368[] = {
-#embed "../../../Web/source/ui/writing/pasting.js"
+#embed "../../../Web/source/ui/writing/outsiders.js"
 };
 static const unsigned char file_369[] = {
-#embed "../../../Web/source/ui/writing/preview.js"
+#embed "../../../Web/source/ui/writing/pasting.js"
 };
 static const unsigned char file_370[] = {
-#embed "../../../Web/source/ui/writing/suggestions.js"
+#embed "../../../Web/source/ui/writing/preview.js"
 };
 static const unsigned char file_371[] = {
-#embed "../../../Web/source/ui/writing/text.js"
+#embed "../../../Web/source/ui/writing/suggestions.js"
 };
 static const unsigned char file_372[] = {
-#embed "../../../Web/source/ui/writing/toolbar.js"
+#embed "../../../Web/source/ui/writing/text.js"
 };
 static const unsigned char file_373[] = {
-#embed "../../../Web/source/ui/writing/writing.js"
+#embed "../../../Web/source/ui/writing/toolbar.js"
 };
 static const unsigned char file_374[] = {
-#embed "../../../Web/source/warm-up.js"
+#embed "../../../Web/source/ui/writing/writing.js"
 };
 static const unsigned char file_375[] = {
-#embed "../../../Web/style/admin-pages.css"
+#embed "../../../Web/source/warm-up.js"
 };
 static const unsigned char file_376[] = {
-#embed "../../../Web/style/admin.css"
+#embed "../../../Web/style/admin-pages.css"
 };
 static const unsigned char file_377[] = {
-#embed "../../../Web/style/app-settings.css"
+#embed "../../../Web/style/admin.css"
 };
 static const unsigned char file_378[] = {
-#embed "../../../Web/style/backup.css"
+#embed "../../../Web/style/app-settings.css"
 };
 static const unsigned char file_379[] = {
-#embed "../../../Web/style/base.css"
+#embed "../../../Web/style/backup.css"
 };
 static const unsigned char file_380[] = {
-#embed "../../../Web/style/blocks.css"
+#embed "../../../Web/style/base.css"
 };
 static const unsigned char file_381[] = {
-#embed "../../../Web/style/cards.css"
+#embed "../../../Web/style/blocks.css"
 };
 static const unsigned char file_382[] = {
-#embed "../../../Web/style/channel.css"
+#embed "../../../Web/style/cards.css"
 };
 static const unsigned char file_383[] = {
-#embed "../../../Web/style/cluster.css"
+#embed "../../../Web/style/channel.css"
 };
 static const unsigned char file_384[] = {
-#embed "../../../Web/style/code.css"
+#embed "../../../Web/style/cluster.css"
 };
 static const unsigned char file_385[] = {
-#embed "../../../Web/style/emoji.css"
+#embed "../../../Web/style/code.css"
 };
 static const unsigned char file_386[] = {
-#embed "../../../Web/style/factors.css"
+#embed "../../../Web/style/emoji.css"
 };
 static const unsigned char file_387[] = {
-#embed "../../../Web/style/files.css"
+#embed "../../../Web/style/factors.css"
 };
 static const unsigned char file_388[] = {
-#embed "../../../Web/style/forms.css"
+#embed "../../../Web/style/files.css"
 };
 static const unsigned char file_389[] = {
-#embed "../../../Web/style/frame.css"
+#embed "../../../Web/style/forms.css"
 };
 static const unsigned char file_390[] = {
-#embed "../../../Web/style/holds.css"
+#embed "../../../Web/style/frame.css"
 };
 static const unsigned char file_391[] = {
-#embed "../../../Web/style/hooks.css"
+#embed "../../../Web/style/holds.css"
 };
 static const unsigned char file_392[] = {
-#embed "../../../Web/style/links.css"
+#embed "../../../Web/style/hooks.css"
 };
 static const unsigned char file_393[] = {
-#embed "../../../Web/style/list-detail.css"
+#embed "../../../Web/style/links.css"
 };
 static const unsigned char file_394[] = {
-#embed "../../../Web/style/mail.css"
+#embed "../../../Web/style/list-detail.css"
 };
 static const unsigned char file_395[] = {
-#embed "../../../Web/style/messages.css"
+#embed "../../../Web/style/mail.css"
 };
 static const unsigned char file_396[] = {
-#embed "../../../Web/style/notifications.css"
+#embed "../../../Web/style/messages.css"
 };
 static const unsigned char file_397[] = {
-#embed "../../../Web/style/overlays.css"
+#embed "../../../Web/style/notifications.css"
 };
 static const unsigned char file_398[] = {
-#embed "../../../Web/style/pages.css"
+#embed "../../../Web/style/overlays.css"
 };
 static const unsigned char file_399[] = {
-#embed "../../../Web/style/people.css"
+#embed "../../../Web/style/pages.css"
 };
 static const unsigned char file_400[] = {
-#embed "../../../Web/style/search.css"
+#embed "../../../Web/style/people.css"
 };
 static const unsigned char file_401[] = {
-#embed "../../../Web/style/settings.css"
+#embed "../../../Web/style/search.css"
 };
 static const unsigned char file_402[] = {
-#embed "../../../Web/style/setup.css"
+#embed "../../../Web/style/settings.css"
 };
 static const unsigned char file_403[] = {
-#embed "../../../Web/style/sidebar.css"
+#embed "../../../Web/style/setup.css"
 };
 static const unsigned char file_404[] = {
-#embed "../../../Web/style/sign-on.css"
+#embed "../../../Web/style/sidebar.css"
 };
 static const unsigned char file_405[] = {
-#embed "../../../Web/style/text.css"
+#embed "../../../Web/style/sign-on.css"
 };
 static const unsigned char file_406[] = {
-#embed "../../../Web/style/tokens.css"
+#embed "../../../Web/style/text.css"
 };
 static const unsigned char file_407[] = {
-#embed "../../../Web/style/viewer.css"
+#embed "../../../Web/style/tokens.css"
 };
 static const unsigned char file_408[] = {
-#embed "../../../Web/style/writing.css"
+#embed "../../../Web/style/viewer.css"
 };
 static const unsigned char file_409[] = {
+#embed "../../../Web/style/writing.css"
+};
+static const unsigned char file_410[] = {
 #embed "../../../Web/worker.js"
 };
 static const unsigned char manual_backup[] = {
@@ -1634,82 +1637,83 @@ const struct page_file page_files[] = {
     {"source/ui/widgets/clipboard.js", file_331, sizeof file_331},
     {"source/ui/widgets/confirm.js", file_332, sizeof file_332},
     {"source/ui/widgets/dialog.js", file_333, sizeof file_333},
-    {"source/ui/widgets/element.js", file_334, sizeof file_334},
-    {"source/ui/widgets/empty-state.js", file_335, sizeof file_335},
-    {"source/ui/widgets/filters.js", file_336, sizeof file_336},
-    {"source/ui/widgets/form-dialog.js", file_337, sizeof file_337},
-    {"source/ui/widgets/form.js", file_338, sizeof file_338},
-    {"source/ui/widgets/icons.js", file_339, sizeof file_339},
-    {"source/ui/widgets/keep-focus.js", file_340, sizeof file_340},
-    {"source/ui/widgets/key-names.js", file_341, sizeof file_341},
-    {"source/ui/widgets/keys.js", file_342, sizeof file_342},
-    {"source/ui/widgets/list-position.js", file_343, sizeof file_343},
-    {"source/ui/widgets/live-list.js", file_344, sizeof file_344},
-    {"source/ui/widgets/long-press.js", file_345, sizeof file_345},
-    {"source/ui/widgets/notice.js", file_346, sizeof file_346},
-    {"source/ui/widgets/on-demand.js", file_347, sizeof file_347},
-    {"source/ui/widgets/once.js", file_348, sizeof file_348},
-    {"source/ui/widgets/option-list.js", file_349, sizeof file_349},
-    {"source/ui/widgets/outage.js", file_350, sizeof file_350},
-    {"source/ui/widgets/popover.js", file_351, sizeof file_351},
-    {"source/ui/widgets/swipe-down.js", file_352, sizeof file_352},
-    {"source/ui/widgets/times.js", file_353, sizeof file_353},
-    {"source/ui/widgets/type-ahead.js", file_354, sizeof file_354},
-    {"source/ui/writing/broadcast.js", file_355, sizeof file_355},
-    {"source/ui/writing/built-in-commands.js", file_356, sizeof file_356},
-    {"source/ui/writing/clipboard-markdown.js", file_357, sizeof file_357},
-    {"source/ui/writing/closed-composer.js", file_358, sizeof file_358},
-    {"source/ui/writing/completion.js", file_359, sizeof file_359},
-    {"source/ui/writing/composer.js", file_360, sizeof file_360},
-    {"source/ui/writing/composing.js", file_361, sizeof file_361},
-    {"source/ui/writing/editor.js", file_362, sizeof file_362},
-    {"source/ui/writing/emphasis-hint.js", file_363, sizeof file_363},
-    {"source/ui/writing/formats.js", file_364, sizeof file_364},
-    {"source/ui/writing/full-names.js", file_365, sizeof file_365},
-    {"source/ui/writing/lists.js", file_366, sizeof file_366},
-    {"source/ui/writing/outsiders.js", file_367, sizeof file_367},
-    {"source/ui/writing/pasting.js", file_368, sizeof file_368},
-    {"source/ui/writing/preview.js", file_369, sizeof file_369},
-    {"source/ui/writing/suggestions.js", file_370, sizeof file_370},
-    {"source/ui/writing/text.js", file_371, sizeof file_371},
-    {"source/ui/writing/toolbar.js", file_372, sizeof file_372},
-    {"source/ui/writing/writing.js", file_373, sizeof file_373},
-    {"source/warm-up.js", file_374, sizeof file_374},
-    {"style/admin-pages.css", file_375, sizeof file_375},
-    {"style/admin.css", file_376, sizeof file_376},
-    {"style/app-settings.css", file_377, sizeof file_377},
-    {"style/backup.css", file_378, sizeof file_378},
-    {"style/base.css", file_379, sizeof file_379},
-    {"style/blocks.css", file_380, sizeof file_380},
-    {"style/cards.css", file_381, sizeof file_381},
-    {"style/channel.css", file_382, sizeof file_382},
-    {"style/cluster.css", file_383, sizeof file_383},
-    {"style/code.css", file_384, sizeof file_384},
-    {"style/emoji.css", file_385, sizeof file_385},
-    {"style/factors.css", file_386, sizeof file_386},
-    {"style/files.css", file_387, sizeof file_387},
-    {"style/forms.css", file_388, sizeof file_388},
-    {"style/frame.css", file_389, sizeof file_389},
-    {"style/holds.css", file_390, sizeof file_390},
-    {"style/hooks.css", file_391, sizeof file_391},
-    {"style/links.css", file_392, sizeof file_392},
-    {"style/list-detail.css", file_393, sizeof file_393},
-    {"style/mail.css", file_394, sizeof file_394},
-    {"style/messages.css", file_395, sizeof file_395},
-    {"style/notifications.css", file_396, sizeof file_396},
-    {"style/overlays.css", file_397, sizeof file_397},
-    {"style/pages.css", file_398, sizeof file_398},
-    {"style/people.css", file_399, sizeof file_399},
-    {"style/search.css", file_400, sizeof file_400},
-    {"style/settings.css", file_401, sizeof file_401},
-    {"style/setup.css", file_402, sizeof file_402},
-    {"style/sidebar.css", file_403, sizeof file_403},
-    {"style/sign-on.css", file_404, sizeof file_404},
-    {"style/text.css", file_405, sizeof file_405},
-    {"style/tokens.css", file_406, sizeof file_406},
-    {"style/viewer.css", file_407, sizeof file_407},
-    {"style/writing.css", file_408, sizeof file_408},
-    {"worker.js", file_409, sizeof file_409},
+    {"source/ui/widgets/double-click.js", file_334, sizeof file_334},
+    {"source/ui/widgets/element.js", file_335, sizeof file_335},
+    {"source/ui/widgets/empty-state.js", file_336, sizeof file_336},
+    {"source/ui/widgets/filters.js", file_337, sizeof file_337},
+    {"source/ui/widgets/form-dialog.js", file_338, sizeof file_338},
+    {"source/ui/widgets/form.js", file_339, sizeof file_339},
+    {"source/ui/widgets/icons.js", file_340, sizeof file_340},
+    {"source/ui/widgets/keep-focus.js", file_341, sizeof file_341},
+    {"source/ui/widgets/key-names.js", file_342, sizeof file_342},
+    {"source/ui/widgets/keys.js", file_343, sizeof file_343},
+    {"source/ui/widgets/list-position.js", file_344, sizeof file_344},
+    {"source/ui/widgets/live-list.js", file_345, sizeof file_345},
+    {"source/ui/widgets/long-press.js", file_346, sizeof file_346},
+    {"source/ui/widgets/notice.js", file_347, sizeof file_347},
+    {"source/ui/widgets/on-demand.js", file_348, sizeof file_348},
+    {"source/ui/widgets/once.js", file_349, sizeof file_349},
+    {"source/ui/widgets/option-list.js", file_350, sizeof file_350},
+    {"source/ui/widgets/outage.js", file_351, sizeof file_351},
+    {"source/ui/widgets/popover.js", file_352, sizeof file_352},
+    {"source/ui/widgets/swipe-down.js", file_353, sizeof file_353},
+    {"source/ui/widgets/times.js", file_354, sizeof file_354},
+    {"source/ui/widgets/type-ahead.js", file_355, sizeof file_355},
+    {"source/ui/writing/broadcast.js", file_356, sizeof file_356},
+    {"source/ui/writing/built-in-commands.js", file_357, sizeof file_357},
+    {"source/ui/writing/clipboard-markdown.js", file_358, sizeof file_358},
+    {"source/ui/writing/closed-composer.js", file_359, sizeof file_359},
+    {"source/ui/writing/completion.js", file_360, sizeof file_360},
+    {"source/ui/writing/composer.js", file_361, sizeof file_361},
+    {"source/ui/writing/composing.js", file_362, sizeof file_362},
+    {"source/ui/writing/editor.js", file_363, sizeof file_363},
+    {"source/ui/writing/emphasis-hint.js", file_364, sizeof file_364},
+    {"source/ui/writing/formats.js", file_365, sizeof file_365},
+    {"source/ui/writing/full-names.js", file_366, sizeof file_366},
+    {"source/ui/writing/lists.js", file_367, sizeof file_367},
+    {"source/ui/writing/outsiders.js", file_368, sizeof file_368},
+    {"source/ui/writing/pasting.js", file_369, sizeof file_369},
+    {"source/ui/writing/preview.js", file_370, sizeof file_370},
+    {"source/ui/writing/suggestions.js", file_371, sizeof file_371},
+    {"source/ui/writing/text.js", file_372, sizeof file_372},
+    {"source/ui/writing/toolbar.js", file_373, sizeof file_373},
+    {"source/ui/writing/writing.js", file_374, sizeof file_374},
+    {"source/warm-up.js", file_375, sizeof file_375},
+    {"style/admin-pages.css", file_376, sizeof file_376},
+    {"style/admin.css", file_377, sizeof file_377},
+    {"style/app-settings.css", file_378, sizeof file_378},
+    {"style/backup.css", file_379, sizeof file_379},
+    {"style/base.css", file_380, sizeof file_380},
+    {"style/blocks.css", file_381, sizeof file_381},
+    {"style/cards.css", file_382, sizeof file_382},
+    {"style/channel.css", file_383, sizeof file_383},
+    {"style/cluster.css", file_384, sizeof file_384},
+    {"style/code.css", file_385, sizeof file_385},
+    {"style/emoji.css", file_386, sizeof file_386},
+    {"style/factors.css", file_387, sizeof file_387},
+    {"style/files.css", file_388, sizeof file_388},
+    {"style/forms.css", file_389, sizeof file_389},
+    {"style/frame.css", file_390, sizeof file_390},
+    {"style/holds.css", file_391, sizeof file_391},
+    {"style/hooks.css", file_392, sizeof file_392},
+    {"style/links.css", file_393, sizeof file_393},
+    {"style/list-detail.css", file_394, sizeof file_394},
+    {"style/mail.css", file_395, sizeof file_395},
+    {"style/messages.css", file_396, sizeof file_396},
+    {"style/notifications.css", file_397, sizeof file_397},
+    {"style/overlays.css", file_398, sizeof file_398},
+    {"style/pages.css", file_399, sizeof file_399},
+    {"style/people.css", file_400, sizeof file_400},
+    {"style/search.css", file_401, sizeof file_401},
+    {"style/settings.css", file_402, sizeof file_402},
+    {"style/setup.css", file_403, sizeof file_403},
+    {"style/sidebar.css", file_404, sizeof file_404},
+    {"style/sign-on.css", file_405, sizeof file_405},
+    {"style/text.css", file_406, sizeof file_406},
+    {"style/tokens.css", file_407, sizeof file_407},
+    {"style/viewer.css", file_408, sizeof file_408},
+    {"style/writing.css", file_409, sizeof file_409},
+    {"worker.js", file_410, sizeof file_410},
     {"manual/backup.md", manual_backup, sizeof manual_backup},
     {"manual/holds.md", manual_holds, sizeof manual_holds},
     {"manual/import.md", manual_import, sizeof manual_import},

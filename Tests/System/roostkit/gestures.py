@@ -10,13 +10,15 @@ def middle(page, element):
         "return { x: x + width / 2, y: y + height / 2 }", element)
 
 
-def touch(page, phase, *points):
-    page.driver.execute_cdp_cmd("Input.dispatchTouchEvent", {"type": phase, "touchPoints": list(points)})
+def touch(page, phase, *points, at=None):
+    """`at` is the event's time, for a test that must not depend on the machine's speed."""
+    event = {"type": phase, "touchPoints": list(points)} | ({"timestamp": at} if at else {})
+    page.driver.execute_cdp_cmd("Input.dispatchTouchEvent", event)
 
 
-def tap(page, point):
-    touch(page, "touchStart", point)
-    touch(page, "touchEnd")
+def tap(page, point, at=None):
+    touch(page, "touchStart", point, at=at)
+    touch(page, "touchEnd", at=at)
 
 
 def long_press(page, element):

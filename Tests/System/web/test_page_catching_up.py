@@ -229,3 +229,17 @@ def test_a_reminder_in_the_inbox_leaves_its_direct_conversation_unread(quiet_sce
     assert counts(ada, direct)[0] == 1
     page.find(".inbox a", "something else").click()
     page.until(lambda: counts(ada, direct)[0] == 0)
+
+
+def test_what_is_skipped_by_sending_a_message_can_be_made_unread_again(quiet_scene):
+    page, ada, ben, room = quiet_scene
+    page.go("#/saved")
+    assert page.find(".empty-state .primary").value_of_css_property("display") != "grid"
+    for number in range(30):
+        ben.say(room, f"report {number}\nsecond line\nthird line")
+    page.go(f"#/c/{room}")
+    page.sees("report 0", ".channel")
+    page.write("back from lunch")
+    page.until(lambda: counts(ada, room) == (0, 0))
+    page.click("Undo", ".notice button")
+    page.until(lambda: counts(ada, room)[0] > 15)

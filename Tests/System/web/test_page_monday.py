@@ -1,4 +1,6 @@
 """A Monday in the lived-in workspace: from 300 unread messages to none, by keyboard alone and by touch."""
+import time
+
 import pytest
 from roostkit import gestures
 from roostkit.accessibility import violations
@@ -74,9 +76,11 @@ def jump(page, name):
     page.find(f"main[aria-label={name}] .list-scroller:focus")
 
 
-def tap(page, selector, text=""):
+def tap(page, selector, text="", times=1):
     point = page.until(lambda: page.execute_script(CENTRE, page.find(selector, text)), f"{selector} can be touched")
-    gestures.tap(page, point)
+    began = time.time()
+    for number in range(times):
+        gestures.tap(page, point, at=began + number * 0.15)
 
 
 def at_rest(page):
@@ -141,11 +145,12 @@ def test_a_monday_by_touch(monday):
     tap(page, ".bottom-bar [href='#/unreads']")
     page.find(".unread-group .message")
     assert violations(at_rest(page)) == []
-    tap(page, ".unread-group header .secondary")
+    tap(page, ".unread-group header .secondary", times=2)  # The second tap meets the next conversation's button.
     page.until(lambda: len(unread(ada)) == len(before) - 1)
     tap(page, ".notice button", "Undo")
     page.until(lambda: unread(ada) == before and page.all(".unread-group"))
     for left in reversed(range(len(before))):
+        time.sleep(0.4)  # No double tap.
         tap(page, ".unread-group header .secondary")
         page.until(lambda left=left: len(unread(ada)) == left)
     page.find(".unreads .empty-state")

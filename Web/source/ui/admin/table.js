@@ -70,7 +70,7 @@ export function dataTable({ label, columns, filters, keep, read, onpage, menu, e
   keepFocus(made, (lost) => {
     const successor = body.children[focusedIndex] ?? body.lastElementChild
     const target = body.querySelector(`[data-key="${lost.getAttribute("data-key")}"]`) ??
-      successor?.querySelector("[data-key], a, button")
+      successor?.querySelector("[data-key]") ?? successor?.querySelector("a, button")
     ;(target && !table.hidden ? target : made).focus({ preventScroll: true })
   })
 

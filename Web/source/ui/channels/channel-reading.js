@@ -8,6 +8,9 @@ import { inbox } from "../../state/inbox.js"
 import { me } from "../../state/people.js"
 import { isHeld, markRead, readTo, release, reopen } from "../../state/reading.js"
 import { route } from "../shell/route.js"
+import { onDemand } from "../widgets/on-demand.js"
+
+const markAsRead = onDemand(() => import("../messages/mark-read.js"), "markAsRead")
 
 export const threadOverlays = matchMedia("(width < 75rem)")
 
@@ -26,6 +29,9 @@ export class ChannelReading {
   #seen = new Set()
   #seenMentions = new Set()
   #firstScreenEnd = null
+  /** From sending a message until the list has reached its end. */
+  #hasSent = false
+  #isMarking = false
   /** False while the channel is only the background of a thread that a link led to. */
   #isWanted = false
   /** Beside Unreads, what the user has seen is read only once they reply. */
@@ -106,10 +112,20 @@ export class ChannelReading {
     const last = isAtEnd ? channel.seq : messages.at(-1).seq
     if (above <= Math.max(this.#seenTo, channel.read_seq)) this.#seenTo = Math.max(this.#seenTo, last)
     else if (isAtEnd) this.#skippedTo = last
-    if (this.#skippedTo > this.#seenTo && inbox.knows(channel.id) && !this.#unseenCalls) this.#seenTo = this.#skippedTo
+    if (this.#skippedTo > this.#seenTo && inbox.knows(channel.id) && !this.#unseenCalls) this.#readSkipped()
+    if (isAtEnd) this.#hasSent = false
     // Until the user scrolls or leaves, the count still says how many were new.
     this.#firstScreenEnd ??= last
     if (isAtEnd || this.#seenTo > this.#firstScreenEnd) this.save()
+  }
+
+  /** Whoever sends a message has not asked to skip the rest, so they can undo that. */
+  async #readSkipped() {
+    if (this.#isMarking) return
+    if (!this.#hasSent) return void (this.#seenTo = this.#skippedTo)
+    this.#isMarking = true
+    await markAsRead([this.channel])
+    this.#isMarking = false
   }
 
   save() {
@@ -118,6 +134,7 @@ export class ChannelReading {
 
   replied() {
     release(this.channel.id)
+    this.#hasSent = true
     if (!this.#awaitsReply) return
     this.#awaitsReply = false
     this.save()

@@ -3,6 +3,7 @@
 
 import { watch } from "../../state/changes.js"
 import { phrases } from "../../all-phrases.js"
+import { ignoreDoubleClicks } from "../widgets/double-click.js"
 import { element } from "../widgets/element.js"
 import { keepFocus } from "../widgets/keep-focus.js"
 import { keyOf } from "../widgets/keys.js"
@@ -171,8 +172,10 @@ function isOpen(link) {
  * @param {any[]} tools
  * @param {any[]} parts
  */
-export const listPane = (title, tools, ...parts) =>
-  element("div.list-pane", {}, element("header.head", {}, backButton(), element("h1", {}, title), tools), parts)
+export function listPane(title, tools, ...parts) {
+  const head = element("header.head", {}, backButton(), element("h1", {}, title), tools)
+  return ignoreDoubleClicks(element("div.list-pane", {}, head, parts))
+}
 
 /** @param {string[][]} hints pairs of keys and what they do */
 export const keyHints = (hints) =>
