@@ -65,7 +65,7 @@ def test_namesakes_are_told_apart_in_suggestions_and_the_audit_log(admin_scene):
 
 def test_the_audit_log_asks_for_a_few_channels_at_a_time(admin_scene):
     page, _, ben, _ = admin_scene
-    made = [ben.channel(type="private") for _ in range(9)]
+    made = [ben.channel(kind="private") for _ in range(9)]
     for channel in made:
         assert ben.patch(f"/v1/channels/{channel['id']}", {"type": "public"}).is_success
     page.execute_script(COUNT_CHANNEL_REQUESTS)
