@@ -107,9 +107,7 @@ extension ValueGenerator {
         case .reserveManagedAccount: return SignOnSamples.reserve
         case .linkIdentity: return SignOnSamples.link
         case .unlinkIdentity: return SignOnSamples.unlink
-        case .createHold: return HoldSamples.create
-        case .extendHold: return HoldSamples.extend
-        case .setHoldReleased: return HoldSamples.release
+        case .createHold, .extendHold, .setHoldReleased: return self.holdCommand(kind)
         case .assignIdentity: return AccountToolSamples.assign
         case .removeIdentity: return AccountToolSamples.remove
         case .changeUsername: return AccountToolSamples.rename

@@ -39,3 +39,22 @@ enum HoldSamples {
         ] + effects.map { Sample("hold", ShardEffect.hold($0)) }
     }
 }
+
+extension ValueGenerator {
+    /// In a running test it names that test's people and channels.
+    mutating func holdCommand(_ kind: CommandKind) -> any Command {
+        guard self.live != nil else {
+            if kind == .createHold { return HoldSamples.create }
+            if kind == .extendHold { return HoldSamples.extend }
+            return HoldSamples.release
+        }
+        let scope = HoldScope(
+            users: self.chance() ? [self.id()] : [], channels: self.chance() ? [self.id()] : [],
+            coversEverything: self.pick([true, false, false, false]), coversPublicChannels: self.chance())
+        switch kind {
+        case .createHold: return CreateHold(self.id(), name: self.text(), scope, by: self.actor())
+        case .extendHold: return ExtendHold(self.id(), name: self.text(), adding: scope, by: self.actor())
+        default: return SetHoldReleased(self.id(), self.chance(), by: self.actor())
+        }
+    }
+}

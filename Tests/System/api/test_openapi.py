@@ -76,9 +76,11 @@ def things(node, push_service):
         assert reply.status_code == 202
     bot = ada.post("/v1/bots", {"username": "barometer"}).json()["user"]["id"]
     phone = Phone(push_service, ada)
+    hold = ada.post("/v1/admin/holds", {"name": "Flood", "channel_ids": [channels[0]["id"]]}).json()
     group = ada.post("/v1/groups", {"name": "Weather", "handle": "weather"}).json()
     return ada, {"users": [ben.id], "channels": [c["id"] for c in channels], "messages": [m["id"] for m in messages],
-                 "flags": flags, "bots": [bot], "groups": [group["id"]], "devices": [phone.id],
+                 "flags": flags, "holds": [hold["id"]],
+                 "bots": [bot], "groups": [group["id"]], "devices": [phone.id],
                  "defaults": [ada.channel("lobby")["id"]], "subscription": phone.body["subscription"]}
 
 
@@ -208,6 +210,11 @@ checks.negative_data_rejection.expected-statuses = ["2xx", 400, 401, 403, 404, 4
 # No schema says which node ids or subjects are well-formed.
 [[operations]]
 include-path-regex = "^/v1/(cluster/can-stop|admin/users/.*/identities/)"
+checks.positive_data_acceptance.expected-statuses = ["2xx", 401, 403, 404, 409, 422, 429, "5xx"]
+
+# No schema says that a hold must name something that exists, or that a change must add to it.
+[[operations]]
+include-path-regex = "^/v1/admin/holds"
 checks.positive_data_acceptance.expected-statuses = ["2xx", 401, 403, 404, 409, 422, 429, "5xx"]
 
 # No schema says which export tokens are valid.

@@ -20,7 +20,7 @@ _chance = random.Random(1)
 # What each part of a path names, by the operation's tag or the end of its path.
 _BEHIND = (("/v1/channels/{id}", "channels"), ("/v1/messages/{id}", "messages"), ("/v1/threads/{id}", "messages"),
            ("/v1/admin/messages/{id}", "messages"), ("/v1/users/{id}", "users"), ("/v1/admin/users/{id}", "users"),
-           ("/v1/admin/integrations/{id}", "bots"),
+           ("/v1/admin/integrations/{id}", "bots"), ("/v1/admin/holds/{id}", "holds"),
            ("/v1/admin/flags/{id}", "flags"), ("/v1/saved/{id}", "messages"), ("/v1/groups/{id}", "groups"),
            ("/v1/push/devices/{id}/test", "devices"))
 _POSTS = ("/v1/messages", "/v1/threads/{id}/replies", "/v1/scheduled")
@@ -119,6 +119,9 @@ def _fix_body(case, names_things):
     # No schema says that posters must be members.
     if body.get("poster_ids"):
         body["poster_ids"] = []
+    if case.operation.path.startswith("/v1/admin/holds"):
+        # The recent sign-in is enough.
+        body.pop("password", None)
     if "/bookmarks/" in case.operation.path:
         body["url"] = "https://wiki.example/runbook"
     if case.operation.path == "/v1/emoji":

@@ -232,6 +232,18 @@ def fill(node):
     done(carl.post("/v1/bots", {"username": "sprinkler"}))
     done(ada.put("/v1/admin/settings", {"integrations": "open"}))
 
+    # A hold with a link, a deleted message, a deleted file and an erased name. It is not released, since that would end it.
+    ivy = register(node, "ivy")
+    compost = ivy.channel("compost", "private")["id"]
+    hold = done(ada.post("/v1/admin/holds", {"name": "Hedge dispute", "user_ids": [ivy.id], "password": PASSWORD}))["id"]
+    load.until(lambda: done(ada.get(f"/v1/admin/holds/{hold}"))["state"] == "active", 30)
+    begun = done(ivy.post("/v1/files", {"name": "hedge.txt", "size": 5, "channel_id": compost}))
+    cleartext.request("PUT", begun["upload"]["url"], content=b"yews!").raise_for_status()
+    done(ivy.post(f"/v1/files/{begun['file']['id']}/complete"))
+    regretted = done(ivy.post("/v1/messages", {"channel_id": compost, "text": "cut it", "file_ids": [begun["file"]["id"]]}))
+    done(ivy.delete(f"/v1/messages/{regretted['id']}"))
+    done(ada.post(f"/v1/admin/users/{ivy.id}/deactivate", {"policy": "anonymise"}))
+
     # What falls due one day is Eve's, and nobody else sees that it does.
     due = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 110 * 86_400))
     shed = eve.channel("shed", "private")["id"]
@@ -256,7 +268,7 @@ def fill(node):
         *(f"ben /v1/search/messages?q={quote(word)}" for word in ("corrected", "füße", "seeds", "雨")),
         *(f"ben /v1/{path}" for path in ("users/me", "emoji", "notifications", f"threads/{said[0]}", f"messages/{said[0]}")),
         f"ada /v1/webhooks/incoming?channel_id={room}", "ben /v1/threads",
-        "ada /v1/admin/integrations", f"ben /v1/channels/{notices}/permissions",
+        "ada /v1/admin/holds", "ada /v1/admin/integrations", f"ben /v1/channels/{notices}/permissions",
         "ada /v1/bots", "ada /v1/commands", "ada /v1/webhooks/outgoing", f"ben /v1/files/{file}",
         f"ben /v1/messages/{said[1]}/reactions", f"ada /v1/messages/{said[2]}/history",
         f"ben /v1/channels/{room}/pins", f"ben /v1/channels/{cellar}/members",
