@@ -48,8 +48,8 @@ def test_guessing_a_password_ends_at_the_sixth_try(limited):
     assert eve.get("/v1/users/me").status_code == 200
     notes = admin.get("/v1/admin/audit", params={"action": "session.lock", "target": eve.name}).json()["items"]
     assert [(n["actor_id"], n["target"], n["details"]) for n in notes] == [
-        (None, eve.name, {"address": "127.0.0.1"})]
-    # The entry has only the name, and is still found by the person after a rename.
+        (None, eve.id, {"address": "127.0.0.1"})]
+    # The entry has only the id, so that it outlasts a rename and tells nothing after an erasure.
     admin.put(f"/v1/admin/users/{eve.id}/username", {"username": unique("eva")}).raise_for_status()
     assert admin.get("/v1/admin/audit", params={"action": "session.lock", "target": eve.id}).json()["items"] == notes
 

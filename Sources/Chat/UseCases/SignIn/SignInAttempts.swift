@@ -1,5 +1,6 @@
 import ChatMachine
 import ChatModel
+import ChatService
 import ClientProtocol
 import ClusterModel
 import Identity
@@ -55,8 +56,10 @@ final class SignInAttempts: Sendable {
     /// twenty entries per window.
     private func recordLockout(of account: String, _ client: SignInClient) async {
         guard TextRule.username.complaint(about: account) == nil else { return }
+        // The audit log cannot be erased, so it gets an account's id instead of its name.
+        let known = self.actions.chat.directory.accounts.account(mentionedAs: account)
         let note = AuditNote(
-            actor: nil, action: "session.lock", target: account,
+            actor: nil, action: "session.lock", target: known?.id.description ?? account,
             details: [AuditDetail(name: "address", value: client.address.description)], at: self.actions.now())
         do {
             try await self.actions.performRepeatedly(RecordAudit(note))

@@ -11,6 +11,7 @@ extension ShardMachine {
     ) throws(Refusal) -> (user: UserRecord, profile: ProfileExtra) {
         guard let index = self.users.index(forKey: user) else { throw .notFound }
         guard actor.user == user || actor.role == .admin else { throw .forbidden }
+        guard self.erasures.people[user] == nil else { throw .userErased }
         let entry = self.users.values[index]
         guard entry.record.deactivatedAt == nil || actor.user != user else { throw .userDeactivated }
         var record = entry.record

@@ -31,9 +31,8 @@ extension ShardMachine {
         if standing.policy == .redact { self.redactEverywhere(user, &effects) }
     }
 
-    private mutating func anonymise(
-        _ record: inout UserRecord, _ profile: inout ProfileExtra, _ effects: inout ApplyEffects
-    ) {
+    mutating func anonymise(_ record: inout UserRecord, _ profile: inout ProfileExtra, _ effects: inout ApplyEffects) {
+        self.holdName(of: record.id, &effects)
         record.displayName = ""
         record.email = nil
         profile = ProfileExtra(statusText: "", statusUntil: nil, avatar: nil)
@@ -81,7 +80,7 @@ extension ShardMachine {
     }
 
     /// Drafts, scheduled messages, reminders, and how it wanted to be seen.
-    private mutating func dropWaiting(of user: UserID, _ effects: inout ApplyEffects) {
+    mutating func dropWaiting(of user: UserID, _ effects: inout ApplyEffects) {
         guard let extras = self.users[user]?.extras else { return }
         for draft in extras.drafts { self.dropDraft(of: user, at: draft.place, &effects) }
         for message in extras.scheduled {

@@ -2,8 +2,8 @@ import ChatModel
 import ClusterModel
 import HashTreeCollections
 
-// Renaming an account. Old messages keep their text, so a former name stays with its account permanently: `@name` never
-// comes to mean somebody else.
+// Renaming an account. Old messages keep their text, so a former name stays with its account until that is erased: `@name`
+// does not come to mean somebody else.
 
 extension ShardMachine {
     func isFormerUsername(_ name: String, of user: UserID) -> Bool {
@@ -15,6 +15,7 @@ extension ShardMachine {
     ) throws(Refusal) {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
         guard var account = self.directory.accounts[user] else { throw .notFound }
+        guard !self.isErased(account: user) else { throw .userErased }
         let old = account.username
         guard !old.utf8.elementsEqual(name.utf8) else { return }
         let own = (self.directory.formerUsernames[user] ?? []) + [old]
@@ -33,12 +34,13 @@ extension ShardMachine {
         self.record(.put(kind: .formerUsernames, key: RecordKey.of(user), value: writer.bytes), &effects)
         account.username = name
         self.put(account, &effects)
-        self.audit("user.rename", user.description, [("from", old), ("to", name)], by: actor.user, &effects)
+        // The audit log cannot be erased, so it gets no names.
+        self.audit("user.rename", user.description, by: actor.user, &effects)
         self.offerAccountEvent(.accountChanged, of: user, &effects)
         self.send(.setUsername(user, name), to: .user(user), &effects)
     }
 
-    private mutating func hold(_ name: String, for user: UserID, as role: Role?, _ effects: inout ApplyEffects) {
+    mutating func hold(_ name: String, for user: UserID, as role: Role?, _ effects: inout ApplyEffects) {
         let record = NameRecord(owner: .user(user), isConfirmed: true, isListed: false, at: self.clock, role: role)
         self.set(record, for: RecordKey.of(UniqueName(kind: .user, name: name)), &effects)
     }

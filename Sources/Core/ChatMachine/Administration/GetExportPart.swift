@@ -72,7 +72,7 @@ package enum GetExportPart: Query {
 
     package func answer(from machine: ShardMachine) throws(Refusal) -> QueryOutcome<QueryAnswer> {
         func entry(_ id: ChannelID) throws(Refusal) -> ChannelEntry {
-            guard let entry = machine.channels[id] else { throw .notFound }
+            guard let entry = machine.channels[id], !entry.isDeleted else { throw .notFound }
             return entry
         }
         func view(_ entry: ChannelEntry) -> ChannelView {
@@ -80,7 +80,8 @@ package enum GetExportPart: Query {
         }
         switch self {
         case .channels(_, let after, let limit):
-            let ids = machine.channels.keys.filter { id in after.map { id > $0 } ?? true }.sorted()
+            let existing = machine.channels.compactMap { $0.value.isDeleted ? nil : $0.key }
+            let ids = existing.filter { id in after.map { id > $0 } ?? true }.sorted()
             let entries = ids.prefix(ShardMachine.page(limit)).compactMap { machine.channels[$0] }
             return .answer(.channelViews(entries.map(view)))
         case .channel(let id):

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import HashTreeCollections
 
 // The chain of what people with power did. Each entry holds the digest of the one before it, and the last digest is
 // part of the state that all replicas agree on: what is taken out or changed later breaks the chain.
@@ -47,8 +48,10 @@ extension ShardMachine {
         let page = ItemPage(
             kind: .audit, from: ItemKey.of(start), to: ItemKey.of(end), limit: Int(Self.auditScanMax),
             isDescending: true)
-        let person = auditFilter.target.flatMap { UserID($0) }.flatMap { self.account($0) }
-        let usernames = person.map { [$0.username] + (self.directory.formerUsernames[$0.id] ?? []) } ?? []
+        let id = auditFilter.target.flatMap { UserID($0) ?? self.directory.usernames[Array($0.utf8)] }
+        let usernames =
+            id.flatMap { self.account($0) }
+            .map { [$0.id.description, $0.username] + (self.directory.formerUsernames[$0.id] ?? []) } ?? []
         return .needsHistory(.items(page, as: .audit(auditFilter, limit: Self.page(limit), usernames: usernames)))
     }
 }

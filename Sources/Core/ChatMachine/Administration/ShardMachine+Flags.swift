@@ -25,6 +25,7 @@ extension ShardMachine {
     /// A flag arrives from the shard of its channel. While it is open the same one again changes nothing.
     mutating func fileFlag(_ flag: FlagRecord, _ effects: inout ApplyEffects) throws(Refusal) {
         guard !self.directory.flags.place(of: flag.id, by: \.id).isPresent else { return }
+        guard self.directory.erasedAccounts[flag.author] != .delete else { return }
         if self.directory.flags.count >= Self.flagsMax { self.closeOldestFlag(&effects) }
         var flag = flag
         flag.resolution = nil

@@ -11,6 +11,7 @@ extension ShardMachine {
     func importedChannel(_ channel: ChannelID, _ actor: Principal) throws(Refusal) -> ChannelPlace {
         guard actor.role == .admin else { throw .forbidden }
         guard let index = self.channels.index(forKey: channel) else { throw .notFound }
+        guard !self.channels.values[index].isDeleted else { throw .aborted }
         guard self.channels.values[index].imported != nil else { throw .alreadyExists }
         return index
     }
@@ -146,6 +147,7 @@ extension ShardMachine {
         let index = try self.importedChannel(channel, actor)
         guard !self.isTooBusyToImport else { throw .congested }
         try self.checkRoom(for: members.count + removed.count, in: index)
+        let members = members.filter { self.erasures.people[$0.user] == nil }
         let isDirect = self.channels.values[index].isDirectOrGroup
         let hasNewcomer = members.contains { self.channels.values[index].member($0.user) == nil }
         let admits = !isDirect && !self.isUsed(index)

@@ -87,6 +87,8 @@ extension ShardMachine {
         guard let index = self.channels.index(forKey: channel) else { return }
         self.dropMentions(of: user, through: .max, in: index, &effects)
         self.setWatch(nil, of: user, in: channel, &effects)
+        // The follows of a deleted channel go with its history, which is not read for each member.
+        guard !self.channels.values[index].isDeleted else { return }
         for root in self.channels.values[index].content.roots(followedBy: user) {
             self.channels.values[index].content.removeFollow(of: user, of: root)
             self.record(.delete(kind: .follow, key: MessageRecordKey.of(channel, root, user)), &effects)

@@ -26,7 +26,7 @@ extension ShardMachine {
                 !self.hasUserGroup(like: name.name)
             else { throw .nameTaken }
             self.reserve(name, for: user, resource.title, invite: nil, as: role, &effects)
-        } else if isNew, self.account(user) == nil || self.directory.bots[user] != nil {
+        } else if isNew, self.account(user) == nil || self.directory.bots[user] != nil || self.isErased(account: user) {
             throw .notFound
         }
         if isNew { self.noteEarlierDeactivation(of: user, &effects) }
@@ -36,7 +36,9 @@ extension ShardMachine {
         if self.rules >= .fifth, self.isClaimedBySCIM(user) { self.markClaimed(user, &effects) }
         guard isNew else { return }
         let action = resource.isAdopted ? "scim.user_adopt" : "scim.user_create"
-        self.audit(action, user.description, [("username", resource.handle)], by: nil, &effects)
+        // The audit log cannot be erased, so it gets no names any more.
+        let details = self.rules >= .fifth ? [] : [("username", resource.handle)]
+        self.audit(action, user.description, details, by: nil, &effects)
     }
 
     mutating func deleteSCIMUser(_ command: DeleteSCIMUser, _ effects: inout ApplyEffects) throws(Refusal) {

@@ -34,6 +34,7 @@ extension ShardMachine {
         guard let index = self.users.index(forKey: user) else { throw .notFound }
         var record = self.users.values[index].record
         guard record.passwordHash != hash else { return }
+        guard self.erasures.people[user] == nil else { throw .userErased }
         guard record.deactivatedAt == nil || replaced == nil else { throw .userDeactivated }
         guard replaced == nil || replaced == record.passwordHash else { throw .conflict }
         try self.endSessions(user, session, &effects)

@@ -45,7 +45,9 @@ package struct ListPeopleTable: Query {
         let page = selection.page(counts: counts) { position -> PersonRow? in
             let user: UserID = position.rowID()
             guard let (record, profile) = machine.profile(of: user) else { return nil }
-            return PersonRow(user: record, profile: profile, lastActiveAt: machine.users[user]?.lastActiveAt)
+            return PersonRow(
+                user: record, profile: profile, lastActiveAt: machine.users[user]?.lastActiveAt,
+                isErased: machine.erasures.people[user] != nil)
         }
         return .answer(page)
     }
@@ -133,6 +135,7 @@ package struct PersonRow: Hashable, Sendable {
     package let user: UserRecord
     package let profile: ProfileExtra
     package let lastActiveAt: Timestamp?
+    package let isErased: Bool
 }
 
 extension PersonRow: Wire {
@@ -140,9 +143,12 @@ extension PersonRow: Wire {
         writer.write(self.user)
         writer.write(self.profile)
         writer.write(self.lastActiveAt)
+        writer.write(self.isErased)
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        self.init(user: try reader.read(), profile: try reader.read(), lastActiveAt: try reader.readOptional())
+        self.init(
+            user: try reader.read(), profile: try reader.read(), lastActiveAt: try reader.readOptional(),
+            isErased: try reader.read())
     }
 }
 

@@ -8,7 +8,7 @@ extension RouteDoc {
         "changeUsername", .administration,
         "Change a username. The former name still mentions the account, and nobody else can take it.", [.user],
         body: .json([.init("username", TextRule.username.schema)]), answers: [.ok(.ref(.user), "The updated user.")],
-        refusals: [.nameTaken, .quota, .unsupportedVersion],
+        refusals: [.nameTaken, .quota, .userErased, .unsupportedVersion],
         details: .init(subject: "user"))
 
     static let vouchForEmail = RouteDoc(

@@ -47,5 +47,5 @@ extension RouteDoc {
         "resetPassword", .administration,
         "Reset another user's password and end all their sessions.", [.user],
         body: .json([.init("new_password", TextRule.password.schema)]), answers: [.noContent],
-        details: .init(subject: "user"))
+        refusals: [.userErased], details: .init(subject: "user"))
 }

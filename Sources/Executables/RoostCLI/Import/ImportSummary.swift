@@ -37,6 +37,7 @@ struct ImportSummary {
         "channel_made_public": "channels of an earlier import made public",
         "channel_not_made_public": "channels of an earlier import that stay private",
         "channel_owned_by_you": "private channels that you own, because nobody else could manage them",
+        "channel_deleted": "channels left out, because they were deleted in Roost",
         "email_not_verified": "people whose email address is not verified",
         "channel_continued_in_private": "channels that have become private, continued in a new private channel",
         "direct_channels_merged": "direct channels merged with another of the same people",

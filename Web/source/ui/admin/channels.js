@@ -5,6 +5,7 @@ import { people } from "../../state/people.js"
 import { get, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { numeral } from "../../phrases.js"
+import { deleteChannel } from "../channels/deleting.js"
 import { attempt, copy } from "../messages/actions.js"
 import { signed } from "../people/signed.js"
 import { go } from "../shell/route.js"
@@ -153,6 +154,7 @@ function menuOf({ id, name, archived_at }, reload) {
       act: () => post(`/v1/channels/${id}/archive`).then(reload),
     })
   const unarchive = () => attempt(post(`/v1/channels/${id}/unarchive`).then(reload))
+  const remove = async () => (await deleteChannel({ id, name })) && reload()
   const link = new URL(`#/c/${id}`, location.href).href
   return [
     { text: texts.openChannel, icon: "hash", act: () => go(`c/${id}`) },
@@ -163,5 +165,6 @@ function menuOf({ id, name, archived_at }, reload) {
     archived_at
       ? { text: phrases.unarchive, icon: "archive", act: unarchive }
       : { text: phrases.askToArchive, icon: "archive", isGrave: true, act: archive },
+    { text: phrases.deletingChannel.ask, icon: "trash", isGrave: true, act: remove },
   ]
 }

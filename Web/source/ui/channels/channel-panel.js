@@ -2,6 +2,7 @@
 // Everything about a channel in one panel: topic and bookmarks, members, pins, files, integrations and settings.
 
 import { watch } from "../../state/changes.js"
+import { channels } from "../../state/channel.js"
 import { people } from "../../state/people.js"
 import { channelPermissions } from "../../state/rights.js"
 import { phrases } from "../../all-phrases.js"
@@ -15,6 +16,7 @@ import { element, iconButton } from "../widgets/element.js"
 import { aboutPart } from "./channel-about.js"
 import { settingsPart } from "./channel-settings.js"
 import { channelSign } from "./channel-sign.js"
+import { deletingPart } from "./deleting.js"
 import { membersPart } from "./members.js"
 import { pinsPart } from "./pins.js"
 
@@ -35,7 +37,7 @@ export function openChannelPanel(channel, first = "about") {
       phrases.panelIntegrations,
       () => element("div", {}, incomingSection(channel.id), outgoingSection(channel.id)),
     ],
-    settings: [phrases.settings, () => settingsPart(channel, close)],
+    settings: [phrases.settings, () => element("div", {}, settingsPart(channel, close), deletingPart(channel, close))],
   }
   const tabs = element("div.panel-tabs", {
     role: "tablist",
@@ -88,6 +90,8 @@ export function openChannelPanel(channel, first = "about") {
   dialog.addEventListener("close", () => removeEventListener("hashchange", onhashchange))
   if (document.activeElement === dialog) tabs.querySelector("[aria-selected=true]").focus()
   if (channel.isDirect) return
+  // It was deleted, or the user was removed from it.
+  if (channels.has(channel.id)) watch(channels, dialog, () => channels.has(channel.id) || close())
   attempt(channelPermissions(channel)).then((permissions) => {
     if (permissions?.can_manage) addTabs(["integrations", "settings"])
   })

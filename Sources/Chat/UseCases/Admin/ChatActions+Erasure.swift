@@ -1,0 +1,94 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+
+/// An erasure over all shards.
+package struct ErasureStatus: Sendable {
+    package var progress: ErasureProgress
+    /// False also while a shard is unavailable, since it may have work left.
+    package var isDone: Bool
+}
+
+// The caller has checked the administrator's password.
+
+extension ChatActions {
+    /// The shards go on by themselves. A repeated request finishes what one that was cut off has left.
+    package func erase(_ user: UserID, messages: ErasedMessages, by actor: Principal) async throws {
+        try self.requireFifthVersion(to: "erase a person")
+        // Before, because an administrator who erases their own account cannot read them afterwards.
+        let flags = messages == .delete ? try await self.flags(by: actor) { $0.author == user } : []
+        do {
+            try await self.restrictingBots(of: [user]) {
+                try await self.performRepeatedly(ErasePerson(user, messages: messages, by: actor))
+            }
+        } catch let problem as Problem where problem.code == .conflict {
+            throw Problem(
+                .conflict, detail: "This is the last active administrator. Make another user an administrator first.")
+        } catch let problem as Problem where problem.code == .onHold {
+            throw Problem(.onHold, detail: "A legal hold names this person. They can be erased when it has ended.")
+        }
+        try await self.delete(flags, by: actor)
+    }
+
+    /// - Throws: `.notFound` unless the person was erased.
+    package func erasure(of user: UserID) async throws -> ErasureStatus {
+        guard self.hasFifthVersion, let asked = try await self.answer(GetErasure(of: user, in: .directory)) else {
+            throw Problem(.notFound, detail: "No such user was erased.")
+        }
+        var reads = ReadSet()
+        let pending = self.chat.channelShards.map { reads.add(GetErasure(of: user, in: $0)) }
+        let results = await self.chat.results(of: reads)
+        var status = ErasureStatus(progress: asked, isDone: true)
+        for read in pending {
+            switch results[read] {
+            case .success(let part?):
+                status.progress.channelsLeft += part.channelsLeft
+                status.progress.heldChannels += part.heldChannels
+                if part.channelsLeft > 0 || part.messages != asked.messages { status.isDone = false }
+            case .success(nil), .failure(.unavailable): status.isDone = false
+            case .failure(let error): throw error
+            }
+        }
+        return status
+    }
+
+    package func deleteChannel(_ channel: ChannelID, by actor: Principal) async throws {
+        try self.requireFifthVersion(to: "delete a channel")
+        // The command accepts a channel that is deleted already, because it may be sent twice.
+        _ = try await self.channel(channel, viewer: actor)
+        do {
+            try await self.performRepeatedly(DeleteChannel(channel, by: actor))
+        } catch let problem as Problem where problem.code == .onHold {
+            throw Problem(.onHold, detail: "A legal hold covers this channel, or a new hold is still pending.")
+        }
+        let flags = try await self.flags(by: actor) { $0.message.channel == channel }
+        try await self.delete(flags, by: actor)
+    }
+
+    // MARK: Reports
+
+    /// A report quotes its message, so it goes with it.
+    private func flags(by actor: Principal, where isGone: (FlagRecord) -> Bool) async throws -> [FlagID] {
+        var found: [FlagID] = []
+        // Open ones first, so that none is missed by being resolved meanwhile.
+        for isOpen in [true, false] {
+            var after: FlagID?
+            repeat {
+                let page = try await self.answer(
+                    ListFlags(isOpen: isOpen, after: after, limit: UInt32(ShardMachine.pageMax), by: actor))
+                found += page.filter(isGone).map(\.id)
+                after = page.count < ShardMachine.pageMax ? nil : page.last?.id
+            } while after != nil
+        }
+        return found
+    }
+
+    private func delete(_ flags: [FlagID], by actor: Principal) async throws {
+        for start in stride(from: 0, to: flags.count, by: ShardMachine.pageMax) {
+            try await self.performRepeatedly(
+                DeleteFlags(Array(flags[start...].prefix(ShardMachine.pageMax)), by: actor))
+        }
+    }
+}

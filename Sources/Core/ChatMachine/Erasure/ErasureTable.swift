@@ -1,0 +1,83 @@
+import ChatModel
+import ClusterModel
+
+/// What a shard knows of erased people and deleted channels.
+struct ErasureTable: Sendable, Equatable {
+    /// Everybody who was erased. Finished ones stay, so that no import or late join brings them back.
+    private(set) var people: [UserID: PersonErasure] = [:]
+    /// Those with channels left, sorted.
+    private(set) var running: [UserID] = []
+    /// Deleted channels that still have members or events, sorted.
+    private(set) var purging: [ChannelID] = []
+
+    mutating func set(_ erasure: PersonErasure, of user: UserID) {
+        self.people[user] = erasure
+        self.running.set(user, isPresent: !erasure.channels.isEmpty)
+    }
+
+    mutating func set(_ channel: ChannelID, isPurging: Bool) { self.purging.set(channel, isPresent: isPurging) }
+}
+
+/// How far a shard has come with a person: the value of the record `.erasure`.
+struct PersonErasure: Sendable, Equatable {
+    var messages: ErasedMessages
+    /// What is left to do, sorted. The first is in work.
+    var channels: [ChannelID] = []
+    /// The last event of the first channel that was examined.
+    var through: UInt64 = 0
+    /// The person's channels that a hold covered during the erasure, sorted.
+    var held: [ChannelID] = []
+}
+
+extension PersonErasure: Wire {
+    func encode(into writer: inout ByteWriter) {
+        writer.write(self.messages)
+        writer.write(self.channels)
+        writer.writeVariable(self.through)
+        writer.write(self.held)
+    }
+    init(from reader: inout ByteReader) throws(WireError) {
+        self.init(
+            messages: try reader.read(), channels: try reader.readArray(bytesEach: 16),
+            through: try reader.readVariable(), held: try reader.readArray(bytesEach: 16))
+    }
+}
+
+extension Array where Element: PrefixedID {
+    fileprivate mutating func set(_ id: Element, isPresent: Bool) {
+        let (place, wasPresent) = self.place(of: id, by: \.self)
+        if isPresent, !wasPresent { self.insert(id, at: place) }
+        if !isPresent, wasPresent { self.remove(at: place) }
+    }
+}
+
+extension ShardMachine {
+    /// Whether `TimersDue` would go on with an erasure. It has no timer: a step comes after all that is due, so that
+    /// it delays no scheduled message. It pauses while effects pile up, as an import does.
+    var hasErasureWork: Bool {
+        (!self.erasures.running.isEmpty || self.channelToPurge != nil) && !self.isTooBusyToImport
+    }
+
+    func isBeingErased(_ channel: ChannelID) -> Bool {
+        self.erasures.running.contains {
+            self.erasures.people[$0]?.channels.place(of: channel, by: \.self).isPresent == true
+        }
+    }
+
+    /// One bounded step. A channel goes first, because its members are waiting for it to disappear.
+    mutating func continueErasures(_ effects: inout ApplyEffects) {
+        guard self.hasErasureWork else { return }
+        if let channel = self.channelToPurge {
+            self.purge(channel, &effects)
+        } else if let user = self.erasures.running.first {
+            self.continueErasure(of: user, &effects)
+        }
+    }
+
+    /// - Returns: false for a key that does not fit its kind.
+    mutating func restoreErasure(_ key: [UInt8], _ value: [UInt8]) throws(WireError) -> Bool {
+        guard key.count == 16, let user: UserID = RecordKey.id(key) else { return false }
+        self.erasures.set(try PersonErasure(encoded: value), of: user)
+        return true
+    }
+}

@@ -1,0 +1,143 @@
+import ChatModel
+import ClusterModel
+import HashTreeCollections
+import Placement
+
+// Erasing a person has three parts: the account in the directory, the user in their shard, and their place in the channels
+// of every shard. The first two are here, and each sends the order on to the next. The id stays everywhere.
+
+extension ShardMachine {
+    // MARK: In the directory
+
+    func isErased(account user: UserID) -> Bool { self.directory.erasedAccounts[user] != nil }
+
+    mutating func eraseAccount(_ command: ErasePerson, _ effects: inout ApplyEffects) throws(Refusal) {
+        let (user, actor) = (command.user, command.actor)
+        let earlier = self.directory.erasedAccounts[user]
+        let isRepeat = earlier == command.messages || earlier == .delete
+        if let refusal = self.refusal(of: actor, below: .admin) {
+            // Someone who has erased their own account may ask again after an answer that was lost.
+            guard actor.user == user, isRepeat else { throw refusal }
+        }
+        guard let known = self.account(user) else { throw .notFound }
+        guard self.directory.bots[user] == nil else { throw .forbidden }
+        guard !isRepeat else { return }
+        guard !self.isNamedInHold(user) else { throw .onHold }
+        guard !self.isCongested else { throw .congested }
+        if earlier == nil {
+            if known.deactivatedAt == nil { _ = try self.setStanding(user, nil, true, .keep, actor, &effects) }
+            self.forgetWaysIn(of: user, &effects)
+            self.replaceNames(of: user, &effects)
+        }
+        self.directory.erasedAccounts[user] = command.messages
+        self.record(.put(kind: .erasedAccount, key: RecordKey.of(user), value: command.messages.encoded), &effects)
+        self.audit("user.erase", user.description, [("messages", command.messages.name)], by: actor.user, &effects)
+        self.sendErasure(of: user, &effects)
+    }
+
+    /// Whoever comes through a provider or SCIM from now on is a stranger. `importedPeople` stays: its key is a hash, and
+    /// it leads a repeated import to the erased account.
+    private mutating func forgetWaysIn(of user: UserID, _ effects: inout ApplyEffects) {
+        self.forgetSCIMUser(SCIMID(user), &effects)
+        self.releaseIdentities(of: user, &effects)
+        self.markClaimed(user, &effects)
+        self.putAccountEnd(nil, of: user, &effects)
+        let addresses = self.directory.addresses.claims.filter { $0.value.user == user }.keys
+        for address in addresses.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {
+            self.releaseAddress(address, of: user, epoch: .max, &effects)
+        }
+    }
+
+    /// Frees the username and all former ones.
+    private mutating func replaceNames(of user: UserID, _ effects: inout ApplyEffects) {
+        guard var account = self.account(user) else { return }
+        let names = (self.directory.formerUsernames[user] ?? []) + [account.username]
+        var number = self.directory.erasedAccounts.count + 1
+        while self.names.hasLookalike(ofUser: "deleted-\(number)") || self.hasUserGroup(like: "deleted-\(number)") {
+            number += 1
+        }
+        for name in names {
+            let key = RecordKey.of(UniqueName(kind: .user, name: name))
+            self.names.set(nil, for: key)
+            self.record(.delete(kind: .name, key: key), &effects)
+        }
+        self.directory.forget(names, of: user)
+        self.record(.delete(kind: .formerUsernames, key: RecordKey.of(user)), &effects)
+        (account.username, account.displayName, account.avatar) = ("deleted-\(number)", "", nil)
+        self.hold(account.username, for: user, as: account.role, &effects)
+        self.put(account, &effects)
+        self.offerAccountEvent(.accountChanged, of: user, &effects)
+    }
+
+    private mutating func sendErasure(of user: UserID, _ effects: inout ApplyEffects) {
+        guard let messages = self.directory.erasedAccounts[user], let account = self.account(user) else { return }
+        let wasImported = self.directory.importedPeople.values.contains { $0.account == user }
+        let order = ErasureOrder(user, messages: messages, wasImported: wasImported)
+        self.send(.erasePerson(order, username: account.username), to: .user(user), &effects)
+    }
+
+    /// A shard that has lost its data must know who is erased, and pass on what it may not have passed on.
+    mutating func resendErasures(to lost: ShardID, _ effects: inout ApplyEffects) {
+        for (user, messages) in self.directory.erasedAccounts.sorted(by: { $0.key < $1.key }) {
+            if self.map.owner(of: .user(user)) == lost {
+                self.sendErasure(of: user, &effects)
+            } else {
+                let order = ErasureOrder(user, messages: messages, wasImported: false)
+                self.send(.eraseFromChannels(order, former: []), to: .shard(lost), &effects)
+            }
+        }
+    }
+
+    /// - Returns: false for a key that names no user.
+    mutating func restoreErasedAccount(_ key: [UInt8], _ value: [UInt8]) throws(WireError) -> Bool {
+        guard key.count == 16, let user: UserID = RecordKey.id(key) else { return false }
+        self.directory.erasedAccounts[user] = try ErasedMessages(encoded: value)
+        return true
+    }
+
+    // MARK: In the user's shard
+
+    /// The deactivation has come before, and has taken the sessions, devices, drafts and all else that waits.
+    mutating func erasePerson(_ order: ErasureOrder, username: String, _ effects: inout ApplyEffects) {
+        let user = order.user
+        if self.erasures.people[user] == nil { self.wipe(user, username: username, &effects) }
+        var former: [ShardID: [ChannelID]] = [:]
+        for membership in self.users[user]?.memberships ?? [] where !membership.isMember {
+            former[self.map.owner(of: .channel(membership.channel)), default: []].append(membership.channel)
+        }
+        for shard in self.map.shards {
+            let channels = former[shard] ?? []
+            for start in stride(from: 0, to: max(channels.count, 1), by: ErasureOrder.channelsMax) {
+                let part = Array(channels[start...].prefix(ErasureOrder.channelsMax))
+                self.send(.eraseFromChannels(order, former: part), to: .shard(shard), &effects)
+            }
+        }
+    }
+
+    /// The copies of memberships stay. They hold only ids, and keep a late change from being taken for a new one.
+    private mutating func wipe(_ user: UserID, username: String, _ effects: inout ApplyEffects) {
+        guard var record = self.users[user]?.record, var profile = self.users[user]?.extras.profile else { return }
+        self.anonymise(&record, &profile, &effects)
+        (record.username, record.passwordHash) = (username, "")
+        self.set(record, profile, of: user, &effects)
+        self.removeSecondFactors(of: user, &effects)
+        self.eraseLastActive(of: user, &effects)
+        self.dropWaiting(of: user, &effects)
+        let key = RecordKey.of(user)
+        while let claim = self.users[user]?.extras.keys.takeForgotten(through: Timestamp(milliseconds: .max)) {
+            self.record(.delete(kind: .requestKey, key: claim.recordKey(of: user)), &effects)
+        }
+        self.users[user]?.extras.settings = nil
+        self.users[user]?.extras.inbox = Inbox()
+        self.users[user]?.extras.mail = nil
+        self.signOns[user] = nil
+        for kind in [RecordKind.userSettings, .inbox, .mailState, .signOnState] {
+            self.record(.delete(kind: kind, key: key), &effects)
+        }
+        for kind in [ItemKind.notification, .notificationRead, .keyedAnswer] {
+            self.record(.clear(kind, prefix: key), &effects)
+        }
+        self.recountDeliveries(for: user)
+        self.send(.setProviderSessions(user, []), to: .directory, &effects)
+    }
+}

@@ -1,0 +1,56 @@
+// @ts-check
+// Deleting a channel, for administrators.
+
+import { me } from "../../state/people.js"
+import { remove } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { explainHold, understood } from "../admin/erasure.js"
+import { withPassword } from "../factors/with-password.js"
+import { go, route } from "../shell/route.js"
+import { confirm } from "../widgets/confirm.js"
+import { element } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
+
+const texts = phrases.deletingChannel
+
+/**
+ * Asks first. Resolves with whether the channel was deleted.
+ * @param {{ id: string, name: string }} channel
+ */
+export async function deleteChannel({ id, name }) {
+  const isOpen = route.channelId === id
+  let isDeleted = false
+  /** @param {object} body */
+  const send = async (body) => {
+    await remove(`/v1/admin/channels/${id}`, body).catch(explainHold(texts.onHold))
+    isDeleted = true
+  }
+  await confirm({
+    title: texts.title(`#${name}`),
+    text: texts.about,
+    content: understood(),
+    verb: texts.verb,
+    autofocus: false,
+    act: () => withPassword(send),
+  })
+  if (!isDeleted) return false
+  say(texts.done(`#${name}`))
+  if (isOpen) go("browse")
+  return true
+}
+
+/**
+ * The end of the settings in a channel's panel.
+ * @param {{ id: string, name: string }} channel
+ * @param {() => void} close
+ */
+export function deletingPart(channel, close) {
+  if (me.role !== "admin") return false
+  const onclick = async () => (await deleteChannel(channel)) && close()
+  return element(
+    "div.deleting-channel",
+    {},
+    element("p.quiet", {}, texts.hint),
+    element("button.secondary", { type: "button", onclick }, texts.ask),
+  )
+}
