@@ -152,6 +152,9 @@ extension ValueGenerator {
             let creation = CreateNamedChannel(self.newChannel(), by: self.actor(), self.optional(self.key()))
             return CreateChannelWithRights(creation, self.channelRights())
         case .importChannelRights: return ImportChannelRights(self.id(), self.channelRights(), by: self.actor())
+        case .erasePerson: return ErasePerson(self.id(), messages: self.pick(ErasedMessages.allCases), by: self.actor())
+        case .deleteChannel: return DeleteChannel(self.id(), by: self.actor())
+        case .deleteFlags: return DeleteFlags([self.id()], by: self.actor())
         case .followProvider: return ManagedAccountSamples.follow
         case .createSCIMUser: return ManagedAccountSamples.create
         case .noteSCIMRequest: return ManagedAccountSamples.request

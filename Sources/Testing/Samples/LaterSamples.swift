@@ -27,6 +27,7 @@ extension ValueGenerator {
         .setSCIMToken, .putSCIMUser, .putSCIMGroup, .deleteSCIMUser, .deleteSCIMGroup,
         .putCertificate,
         .createHold, .extendHold, .setHoldReleased,
+        .erasePerson, .deleteChannel, .deleteFlags,
         .followProvider, .createSCIMUser, .noteSCIMRequest,
         .reserveManagedAccount, .linkIdentity, .unlinkIdentity, .setManagedStanding, .acceptFlow, .startProviderSession,
         .assignIdentity, .removeIdentity, .changeUsername, .startLimitedSession,
@@ -48,6 +49,7 @@ extension ValueGenerator {
         .inviteTerms, .accountEnds,
         .backupLease, .exportPart, .peopleTable, .channelTable, .hookTable,
         .botApp, .integrations, .integrationStates,
+        .erasure,
         .planAccountImport, .importProgress, .unclaimedAccounts,
         .scimToken, .scimResources,
         .certificates, .challengeResponse,
@@ -302,6 +304,7 @@ extension ValueGenerator {
         samples += RightsSamples.all
         samples += ExportSamples.all
         samples += HoldSamples.all
+        samples += ErasureSamples.all
         samples += Self.secondFactorSamples
         samples += Self.botCommandSamples
         samples += Self.fileSamples

@@ -41,6 +41,7 @@ extension ValueGenerator {
             return ListAudit(
                 self.auditFilter(), before: self.optional(self.number()), limit: UInt32(self.number(200)),
                 by: self.actor())
+        case .erasure: return ErasureSamples.progress
         case .peopleTable: return TableSamples.people
         case .channelTable: return TableSamples.channels
         case .hookTable: return TableSamples.hooks

@@ -10,7 +10,7 @@ import pytest
 import schemathesis
 from openapi_spec_validator import validate
 
-from roostkit import cleartext
+from roostkit import cleartext, erasing
 from roostkit.factors import App
 from roostkit.nodes import Cluster
 from roostkit.push import Phone, PushService
@@ -28,6 +28,8 @@ LEFT_OUT = {
     "changePassword": "ends sessions that other requests are signed in with",
     "resetPassword": "may end the session of the checks and take the password from its account",
     "deactivateUser": "may name the account of the checks, once there is a second administrator",
+    "eraseUser": "may name the accounts of the checks",
+    "deleteChannel": "may name the channels of the checks",
     "setRole": "may take the administrator's role from the account of the checks",
     "openUnsubscribePage": "redirects to the web client, which the tool would take for the answer",
 }
@@ -140,6 +142,9 @@ def test_what_the_comparison_leaves_out_answers_as_the_contract_says(node, contr
         ("setRole", 409): ada.put(f"/v1/admin/users/{ada.id}/role", {"role": "member"}),
         ("deactivateUser", 204): ada.post(f"/v1/admin/users/{other.id}/deactivate", {"policy": "keep"}),
         ("deactivateUser", 409): ada.post(f"/v1/admin/users/{ada.id}/deactivate"),
+        ("eraseUser", 202): erasing.begin(ada, register(node).id, "keep"),
+        ("eraseUser", 409): erasing.begin(ada, ada.id, "keep"),
+        ("deleteChannel", 204): erasing.delete_channel(ada, ada.channel()["id"]),
         ("openUnsubscribePage", 303): cleartext.get(node.http + "/auth/unsubscribe/AAAA"),
         ("drainNode", 404): ada.post("/v1/cluster/nodes/nobody/drain"),
         ("removeNode", 409): ada.post(f"/v1/cluster/nodes/{node.ready_line()[1]}/remove"),

@@ -13,7 +13,7 @@ from urllib.parse import quote
 
 from websockets.sync.client import connect
 
-from roostkit import cleartext, factors, files, load, sample_fourth
+from roostkit import cleartext, erasing, factors, files, load, sample_fourth
 from roostkit.nodes import Node, binary, free_ports
 from roostkit.rest import PASSWORD, login, register
 
@@ -200,6 +200,12 @@ def fill(node):
     done(ada.post(f"/v1/messages/{ben.say(room, 'weeds')['id']}/flag", {"reason": "notifies Carl"}))
     # No question signs him in, so his last activity stays.
     done(register(node, "gustav").post("/auth/logout"))
+    erased, bonfire = register(node, "ingrid"), ada.channel("bonfire")["id"]
+    ada.say(bonfire, "ashes")
+    done(erased.post(f"/v1/channels/{room}/join"))
+    erased.say(room, "forget me")
+    erasing.erase(ada, erased.id)
+    done(erasing.delete_channel(ada, bonfire))
     done(ada.put("/v1/admin/settings", {"icon_file_id": files.upload_icon(ada)}))
     done(ada.put("/v1/admin/settings", {"name": "Allotment", "edit_window_seconds": 86_400}))
     done(ada.patch(f"/v1/channels/{room}", {"topic": "what grows", "mention_right": "owners"}))
@@ -275,4 +281,5 @@ def fill(node):
         f"ben /v1/channels/{room}/overview", f"ben /v1/channels/{cellar}/changes", f"ben /v1/channels/{pair}/seen",
         f"ada /v1/users/{dora.id}", "ada /v1/channels?limit=200",
         "ada /v1/admin/users?query=gustav", "ada /v1/admin/users?query=hanna", "carl /v1/notifications",
+        f"ada /v1/admin/users/{erased.id}/erase",
     ], until, kept

@@ -153,6 +153,8 @@ VIEWS = {
     "admin-review": ("admin/integrations", ".data-table .review"),
     "admin-person-menu": ("admin/people?role=member", ".row-menu button"),
     "admin-deactivate": ("admin/people?role=member", ".row-menu button", ".menu .grave"),
+    "admin-erase": ("admin/people?role=member", ".row-menu button", ".menu .grave:last-child"),
+    "admin-delete-channel": ("admin/channels", ".row-menu button", ".menu .grave:last-child"),
     "admin-audit-person": ("admin/audit", ".chosen-filter button"),
     "admin-hold-new": ("admin/holds", ".admin-actions .primary", ("dialog [name=user_ids]", "e")),
     "admin-hold": ("admin/holds", ".hold-name"),

@@ -108,6 +108,9 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case assignIdentity = 127
     case removeIdentity = 128
     case changeUsername = 129
+    case erasePerson = 143
+    case deleteChannel = 144
+    case deleteFlags = 145
     case startLimitedSession = 131
     case setManagedStanding = 243
     case acceptFlow = 244
@@ -292,6 +295,9 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .assignIdentity: AssignIdentity.self
         case .removeIdentity: RemoveIdentity.self
         case .changeUsername: ChangeUsername.self
+        case .erasePerson: ErasePerson.self
+        case .deleteChannel: DeleteChannel.self
+        case .deleteFlags: DeleteFlags.self
         case .startLimitedSession: StartLimitedSession.self
         case .setManagedStanding: SetManagedStanding.self
         case .acceptFlow: AcceptFlow.self

@@ -10,6 +10,7 @@ struct DirectoryState: Sendable, Equatable {
     private(set) var usernames: TreeDictionary<[UInt8], UserID> = [:]
     /// Only of accounts that were renamed. Oldest first.
     private(set) var formerUsernames: [UserID: [String]] = [:]
+    var erasedAccounts: [UserID: ErasedMessages] = [:]
     /// The version of an account's names where its owner has changed them.
     private(set) var listings: [UserID: UInt64] = [:]
     /// Accounts that may administrate now.
@@ -106,6 +107,11 @@ struct DirectoryState: Sendable, Equatable {
     mutating func setFormerUsernames(_ names: [String], of user: UserID) {
         self.formerUsernames[user] = names
         for name in names { self.usernames[Array(name.utf8)] = user }
+    }
+
+    mutating func forget(_ names: [String], of user: UserID) {
+        self.formerUsernames[user] = nil
+        for name in names { self.usernames[Array(name.utf8)] = nil }
     }
 }
 

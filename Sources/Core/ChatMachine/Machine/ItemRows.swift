@@ -153,7 +153,8 @@ extension AuditFilter {
 }
 
 extension AuditNote {
-    /// People and channels also stand in the details, alone or in lists. A lockout has only the name that was typed.
+    /// People and channels also stand in the details, alone or in lists. A lockout has an id, or only the name that was
+    /// typed, so `usernames` has both.
     fileprivate func isAbout(_ subject: String, usernames: [String]) -> Bool {
         if self.target.utf8.elementsEqual(subject.utf8) { return true }
         if self.action == "session.lock" { return usernames.contains(self.target) }

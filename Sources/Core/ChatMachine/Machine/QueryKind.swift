@@ -25,6 +25,7 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case scimResources = 250
     case flags = 8
     case audit = 9
+    case erasure = 30
     case peopleTable = 12
     case channelTable = 13
     case hookTable = 14
@@ -125,6 +126,7 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .scimResources: FindSCIMResources.self
         case .flags: ListFlags.self
         case .audit: ListAudit.self
+        case .erasure: GetErasure.self
         case .peopleTable: ListPeopleTable.self
         case .channelTable: ListChannelTable.self
         case .hookTable: ListHookTable.self

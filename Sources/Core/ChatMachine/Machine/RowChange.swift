@@ -26,6 +26,7 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     // The directory.
     case account = 18
     case formerUsernames = 69
+    case erasedAccount = 85
     case invite = 19
     case addressClaim = 183
     case inviteMail = 184
@@ -96,6 +97,9 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case bot = 40
     case floor = 42
     case redaction = 44
+    /// How far the shard has come with an erased person.
+    case erasure = 86
+    case deletedChannel = 87
     case workspaceCopy = 45
     case channelPolicy = 61
     case workspaceOptions = 130

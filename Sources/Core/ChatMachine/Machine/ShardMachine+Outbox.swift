@@ -111,6 +111,9 @@ extension ShardMachine {
         case .redactAuthor(let channel, let user): try self.redactAuthor(channel, user, &effects)
         case .eraseUser(let user, let policy): try self.eraseUser(user, policy, &effects)
         case .redactImported(let user): try self.redactImported(user, &effects)
+        case .erasePerson(let order, let username): self.erasePerson(order, username: username, &effects)
+        case .eraseFromChannels(let order, let former): self.eraseFromChannels(order, former: former, &effects)
+        case .channelDeleted(let channel, let actor): self.channelDeleted(channel, by: actor, &effects)
         case .beginPushClaims: self.beginPushClaims(&effects)
         case .claimPushAddresses(let claims): for claim in claims { self.claimPushAddress(claim, &effects) }
         case .releasePushAddress(let claim): self.releasePushAddress(claim, &effects)

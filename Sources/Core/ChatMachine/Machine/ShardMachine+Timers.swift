@@ -12,6 +12,7 @@ extension ShardMachine {
 
     /// When the leader should propose `timersDue`; nil when nothing waits.
     package var nextTimer: Timestamp? {
+        guard !self.hasErasureWork else { return .zero }
         let timer = self.timers.first?.due
         guard let kept = self.firstRetentionTimer?.due else { return timer }
         // While that clock lags, its due time is unknown. The hourly `timersDue` advances it.
@@ -23,9 +24,9 @@ extension ShardMachine {
     /// Retention pauses after a restore that has undone a change of the legal holds.
     private var firstRetentionTimer: TimerTable.Timer? { self.holds.keepsEverything ? nil : self.retentionTimers.first }
 
-    /// Whether `TimersDue` at this time would do nothing but delete old messages and files.
+    /// Whether `TimersDue` at this time would do nothing but delete messages and files.
     package func hasOnlyRetentionDue(at time: Timestamp) -> Bool {
-        guard let kept = self.firstRetentionTimer, kept.due <= time else { return false }
+        guard self.hasErasureWork || self.firstRetentionTimer.map({ $0.due <= time }) == true else { return false }
         return self.timers.first.map { $0.due > time } ?? true
     }
 
@@ -37,8 +38,9 @@ extension ShardMachine {
             // Trimming is far more work than anything else that comes of a timer, and is one SQLite transaction. Earlier
             // versions counted each channel alone, so a command could trim millions of events.
             trimmed = self.fire(timer, &effects) + (self.rules >= .fifth ? trimmed : 0)
-            guard trimmed < Self.trimmedADecisionMax else { break }
+            guard trimmed < Self.trimmedADecisionMax else { return }
         }
+        self.continueErasures(&effects)
     }
 
     /// The first of both tables that is due, each by its own clock.

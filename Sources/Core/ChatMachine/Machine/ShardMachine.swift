@@ -48,6 +48,7 @@ package struct ShardMachine: Sendable, Equatable {
     // Channels.
     var channels: [ChannelID: ChannelEntry] = [:]
     var abortedChannels: Set<ChannelID> = []
+    var erasures = ErasureTable()
     /// Nil keeps all history in memory.
     package let paging: HistoryPaging?
     /// While there are any, commands and queries must run in `PageFaults.collect`.

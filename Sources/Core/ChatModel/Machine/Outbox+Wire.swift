@@ -45,6 +45,9 @@ extension ShardEffect: Wire {
         case redactAuthor = 14
         case eraseUser = 28
         case redactImported = 29
+        case erasePerson = 37
+        case eraseFromChannels = 38
+        case channelDeleted = 39
         case beginPushClaims = 172
         case claimPushAddresses = 173
         case releasePushAddress = 174
@@ -180,6 +183,18 @@ extension ShardEffect: Wire {
         case .redactImported(let user):
             writer.write(Kind.redactImported)
             writer.write(user)
+        case .erasePerson(let order, let username):
+            writer.write(Kind.erasePerson)
+            writer.write(order)
+            writer.write(username)
+        case .eraseFromChannels(let order, let former):
+            writer.write(Kind.eraseFromChannels)
+            writer.write(order)
+            writer.write(former)
+        case .channelDeleted(let channel, let actor):
+            writer.write(Kind.channelDeleted)
+            writer.write(channel)
+            writer.write(actor)
         case .beginPushClaims: writer.write(Kind.beginPushClaims)
         case .claimPushAddresses(let claims):
             writer.write(Kind.claimPushAddresses)
@@ -276,6 +291,11 @@ extension ShardEffect: Wire {
         case .redactAuthor: self = .redactAuthor(try reader.read(), try reader.read())
         case .eraseUser: self = .eraseUser(try reader.read(), try reader.read())
         case .redactImported: self = .redactImported(try reader.read())
+        case .erasePerson:
+            self = .erasePerson(try reader.read(), username: try reader.read(String.self, max: WireLimits.name))
+        case .eraseFromChannels:
+            self = .eraseFromChannels(try reader.read(), former: try reader.readArray(bytesEach: 16))
+        case .channelDeleted: self = .channelDeleted(try reader.read(), by: try reader.read())
         case .beginPushClaims: self = .beginPushClaims
         case .claimPushAddresses: self = .claimPushAddresses(try reader.readArray(bytesEach: 65))
         case .releasePushAddress: self = .releasePushAddress(try reader.read())

@@ -68,10 +68,15 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case scheduledFailed(UserID, ScheduledMessage, Refusal)
     indirect case setNameListed(UniqueName, NameOwner, isListed: Bool)
     case redactAuthor(ChannelID, UserID)
-    /// Applies the policy to a user who is deactivated already. Since data version 5, as are the next five.
+    /// Applies the policy to a user who is deactivated already. Since data version 5, as are the next eight.
     case eraseUser(UserID, ContentPolicy)
     /// As `redactAuthor`, in every imported channel of the shard.
     case redactImported(UserID)
+    /// From the directory to the user's shard.
+    indirect case erasePerson(ErasureOrder, username: String)
+    /// From the user's shard to every shard, with those of its channels that the person has left.
+    indirect case eraseFromChannels(ErasureOrder, former: [ChannelID])
+    indirect case channelDeleted(ChannelID, by: Principal)
     /// Data version 5 is active: each shard claims the addresses of its push devices.
     case beginPushClaims
     indirect case claimPushAddresses([PushClaim])

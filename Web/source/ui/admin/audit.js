@@ -39,7 +39,8 @@ const appNotes = { read_email: phrases.appSettings.readEmail, paused: phrases.ho
 export function sentenceOf(entry) {
   const { actor_id, action, target, details } = entry
   const actor = element("strong", {}, actor_id ? signed(people.get(actor_id)) : "Roost")
-  const template = phrases.audit[`${action}.${details[variants[action]]}`] ?? phrases.audit[action]
+  const variant = details[variants[action]] ?? details.messages
+  const template = phrases.audit[`${action}.${variant}`] ?? phrases.audit[action]
   const valueOf = (name) =>
     name === "actor" ? actor : describe(action, name, name === "target" ? target : details[name])
   const sentence = template
