@@ -11,6 +11,8 @@ package enum ChannelImportOutcome: Sendable {
     case nameTaken
     /// A direct channel that people began in Roost.
     case inUse
+    /// An administrator has deleted it since an earlier import.
+    case deleted
 }
 
 extension ImportActions {
@@ -36,12 +38,18 @@ extension ImportActions {
             return .nameTaken
         } catch let problem as Problem where problem.code == .alreadyExists {
             return .inUse
+        } catch let problem as Problem where problem.code == .aborted {
+            return .deleted
         }
     }
 
     /// Makes a channel public that an earlier import left private. Does nothing for any other.
     package func publish(_ channel: ChannelID, evenIfUsed: Bool, isDryRun: Bool) async throws {
-        guard try await self.progress(of: channel)?.type == .private else { return }
+        do {
+            guard try await self.progress(of: channel)?.type == .private else { return }
+        } catch let problem as Problem where problem.code == .aborted {
+            return
+        }
         guard self.actions.hasFifthVersion else {
             throw Problem(
                 .unsupportedVersion, detail: "Making an imported channel public needs 'roost ctl upgrade finalize'.")
@@ -120,7 +128,7 @@ extension ImportActions {
                 var progress = try await self.perform(step)
                 progress.counts.add(total?.counts ?? ImportCounts())
                 total = progress
-            } catch let problem as Problem where problem.code == .alreadyExists {
+            } catch let problem as Problem where problem.code == .alreadyExists || problem.code == .aborted {
                 // As for a channel that is not there, because it may be private.
                 throw Problem(.notFound)
             }

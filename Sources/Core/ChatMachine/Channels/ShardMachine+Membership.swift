@@ -89,6 +89,7 @@ extension ShardMachine {
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         let before = self.channels.values[index].record
         if let member = self.channels.values[index].member(user) { return (before, seq: member.joinedSeq) }
+        guard self.erasures.people[user] == nil else { throw .userDeactivated }
         guard before.archivedAt == nil else { throw .channelArchived }
         guard !self.channels.values[index].isFull else { throw .quota }
         guard !self.isCongested else { throw .congested }

@@ -158,6 +158,7 @@ struct ImportRoutes: Sendable {
             case .exists(let progress): ("exists", progress)
             case .nameTaken: ("name_taken", nil)
             case .inUse: ("in_use", nil)
+            case .deleted: ("deleted", nil)
             }
         let members =
             listsMembers && status == "exists" ? try await importer.members(of: request.channel, after: after) : nil

@@ -64,7 +64,8 @@ extension RouteDoc {
         .init("user_ids", .array(Self.importedUser, count: 1...FormLimits.directPeopleMax)),
     ]
     private static let channelImportOutcome: [Schema.Field] = [
-        .init("id", .id(ChannelID.self)), .init("status", .choice(["created", "exists", "name_taken", "in_use"])),
+        .init("id", .id(ChannelID.self)),
+        .init("status", .choice(["created", "exists", "name_taken", "in_use", "deleted"])),
         .init("name", .text), .init("type", .channelType),
         .init("used", .described(.bool, "It has an event that no import caused.")),
         .sometimes(

@@ -27,6 +27,11 @@ struct ChannelImport: Sendable {
     func perform() async throws {
         let state = try await self.open()
         guard state.status != "in_use" || self.plan.records > 0 else { return }
+        guard state.status != "deleted" else {
+            var report = ImportReport()
+            report.change("channel_deleted", naming: self.plan.label)
+            return self.run.add(report)
+        }
         guard state.status == "created" || state.status == "exists" else {
             throw ImportFailure("somebody else has just created the channel for \(self.plan.keys[0])")
         }
