@@ -127,6 +127,7 @@ extension ShardMachine {
             throw refusal
         }
         guard let known = self.directory.accounts[user] else { throw .notFound }
+        guard !self.isErased(account: user) || (role == nil && isDeactivated == true) else { throw .userErased }
         // Whoever has a bot's token would have its power too.
         if let role, role > .member, self.directory.bots[user] != nil { throw .forbidden }
         var account = known

@@ -10,7 +10,7 @@ extension ShardMachine {
     ) throws(Refusal) -> ImportProgress {
         let index = try self.importedChannel(channel, actor)
         var counts = ImportCounts()
-        let new = messages.filter { self.isNew($0.position, in: index, &counts) }
+        let new = messages.filter { self.isNew($0.position, in: index, &counts) }.map(self.withoutErased)
         guard !new.isEmpty else { return self.importProgress(in: index, counts) }
         guard !self.isTooBusyToImport else { throw .congested }
         try self.checkRoom(for: new.reduce(0) { $1.reactions.reduce($0 + 3) { $0 + $1.users.count } }, in: index)

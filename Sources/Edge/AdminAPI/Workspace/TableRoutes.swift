@@ -43,6 +43,7 @@ struct TableRoutes: Sendable {
             writer.key("user")
             writer.user(row.user, row.profile, hasSecondFactor: accounts.hasSecondFactor(row.user.id), view: .full)
             writer.field("last_active_at", row.lastActiveAt)
+            writer.field("erased", row.isErased)
             writer.field("expires_at", ends[row.user.id])
             writer.endObject()
         }
@@ -137,6 +138,7 @@ extension RouteDoc {
                     .object([
                         .init("user", .ref(.user)),
                         .init("last_active_at", .nullable(.described(.time, "Null if no sign-in is on record."))),
+                        .init("erased", .bool),
                         .init("expires_at", .nullable(.described(.time, "When a guest's account ends."))),
                     ]), counts: TableRoutes.personStatuses.names + Role.allCases.map(\.name),
                     about: "What `total` would be with each other `status` or `role`."))

@@ -16,6 +16,7 @@ import { askToResetPassword } from "../settings/password.js"
 import { go } from "../shell/route.js"
 import { signed } from "../people/signed.js"
 import { openAccountDialog } from "./account-dialog.js"
+import { askToErase, showErasure } from "./erasure.js"
 import { exportButton } from "./export.js"
 import { askForEnd, endNote } from "./guest-end.js"
 import { openInviteDialog } from "./invite-dialog.js"
@@ -41,7 +42,8 @@ export function peoplePart(filters, keep) {
     menu: {
       key: ({ user }) => user.id,
       name: ({ user }) => `@${user.username}`,
-      items: ({ user, expires_at }) => menuOf(user, expires_at, table.reload),
+      items: ({ user, expires_at, erased }) =>
+        erased ? erasedMenuOf(user, table.reload) : menuOf(user, expires_at, table.reload),
     },
     empty: () => nothingMatches("people"),
   })
@@ -161,9 +163,14 @@ function menuOf(person, end, reload) {
     isOther &&
     { text: phrases.askToDeactivate, icon: "leave", isGrave: true, act: () => askToDeactivate(person, reload) },
     deactivated_at && { text: phrases.reactivate, icon: "personAdd", act: readmit },
-    deactivated_at && { text: phrases.askToErase, icon: "trash", isGrave: true, act: () => askToErase(person, reload) },
+    id !== me.id && { text: phrases.askToErase, icon: "trash", isGrave: true, act: () => askToErase(person, reload) },
   ]
 }
+
+const erasedMenuOf = ({ id }, reload) => [
+  { text: phrases.erasure.show, icon: "trash", act: () => showErasure(id, reload) },
+  { text: texts.showInAuditLog, icon: "bullets", act: () => go(`admin/audit?target=${id}`) },
+]
 
 const askToSetRole = (person, role, reload) =>
   confirm({
@@ -187,15 +194,4 @@ const askToDeactivate = ({ id, display_name }, reload) =>
     content: field(phrases.whatPersonWrote, select(policies, "", { name: "policy", autofocus: true })),
     verb: phrases.deactivate,
     act: ({ policy }) => post(`/v1/admin/users/${id}/deactivate`, policy ? { policy } : {}).then(reload),
-  })
-
-const erasures = { anonymise: policies.anonymise, redact: policies.redact }
-
-const askToErase = ({ id, display_name, username }, reload) =>
-  confirm({
-    title: phrases.erasePerson(display_name || `@${username}`),
-    text: phrases.erasure,
-    content: field(phrases.whatPersonWrote, select(erasures, "anonymise", { name: "policy", autofocus: true })),
-    verb: phrases.erase,
-    act: ({ policy }) => post(`/v1/admin/users/${id}/deactivate`, { policy }).then(reload),
   })
