@@ -37,7 +37,7 @@ from sample.workspace import PASSWORD
 
 MESSAGES_A_SECOND = 20
 BULK_JOINS, IMPORTED_PEOPLE, IMPORTED_MESSAGES = 1000, 2000, 20_000
-HELD_PEOPLE = 1000
+HELD_PEOPLE, ERASED_MESSAGES = 1000, 100_000
 
 Figures = Iterator[tuple[str, float]]
 
@@ -203,12 +203,41 @@ class Run:
 
         yield from self.beside("an import", work)
 
+    def session_token(self) -> str:
+        """Of the administrator. A provider's token may not erase or place a hold."""
+        grant = self.company.api.call("POST", "/auth/login", {"username": ADMIN, "password": PASSWORD})
+        return str(grant["access_token"])
+
+    def erasure(self) -> Figures:
+        """An author of many messages in one channel is erased with them."""
+        start, said = (
+            int(time.time() - 86_400 * 7) * 1000,
+            texts(self.company.plan, self.company.plan.channel("product")),
+        )
+
+        def send(path: str, body: object) -> Any:
+            return self.company.request(0, "POST", "/v1/admin/import" + path, body)
+
+        author = send("/users", {"users": [account(person(20_000_000))]})["items"][0]["id"]
+        fields = {"key": "erased", "type": "public", "name": "erased", "created_at": start}
+        channel = "/channels/" + send("/channels", fields)["id"]
+        for first in range(0, ERASED_MESSAGES, 1000):
+            old = [{"at": start + n, "user_id": author, "text": next(said)} for n in range(first, first + 1000)]
+            send(f"{channel}/messages", {"messages": old})
+        send(f"{channel}/finish", {})
+        self.company.wait_stored()
+        token, api, path = self.session_token(), self.company.api_of(0), f"/v1/admin/users/{author}/erase"
+
+        def erase() -> None:
+            api.call(token, "POST", path, {"messages": "delete"})
+            until(lambda: api.call(token, "GET", path)["state"] == "done", 800, "the erasure")
+
+        yield from self.beside(f"the erasure of {ERASED_MESSAGES:,} messages", erase)
+
     def hold(self) -> Figures:
         """A legal hold on connected people and all their channels, until it is active."""
         people = self.company.active_ids[:HELD_PEOPLE]
-        # A provider's token may not place a hold.
-        token = self.company.api.call("POST", "/auth/login", {"username": ADMIN, "password": PASSWORD})["access_token"]
-        api = self.company.api_of(0)
+        token, api = self.session_token(), self.company.api_of(0)
 
         def place() -> None:
             body = {"name": "Benchmark", "user_ids": people, "public_channels": True}
@@ -255,7 +284,7 @@ class Run:
 
 # In the order in which they run. People are connected from `connect` to `storm`.
 ROWS = ["history", "lists", "join", "signup", "connect", "frames", "chat", "mention", "memory"]
-ROWS += ["bulk", "imports", "hold", "storm", "restart"]
+ROWS += ["bulk", "imports", "erasure", "hold", "storm", "restart"]
 
 
 def measure(size: int, folder: Path, options: argparse.Namespace) -> dict[str, float]:
