@@ -264,7 +264,8 @@ package struct Restore: Sendable {
                 start: RestoredLog.Start(
                     shard: built.point.shard, index: replay.index, incarnation: replay.machine.incarnation),
                 undone: later.audit, regainedAccess: regained, names: names, warning: later.failure,
-                usernames: later.machine.accountNames, guests: replay.machine.guests.union(later.machine.guests))
+                usernames: replay.machine.accountNames(through: later.machine),
+                guests: replay.machine.guests.union(later.machine.guests))
         }
     }
 }

@@ -120,6 +120,9 @@ struct RowBatch {
                     continue
                 }
                 try self.noteSearchable(EventRow.id(number, message.seq), count: 1, db)
+            case .put(.erasedAccount, _, _), .put(.erasure, _, _), .put(.deletedChannel, _, _):
+                // Names were overwritten with them.
+                try SearchTodo.note(.logHoldsErased, db)
             case .trim(let channel, let through):
                 guard let number = self.channelNumbers[channel] else { continue }
                 try SearchTodo.noteTrimmed(number, through: through, db)

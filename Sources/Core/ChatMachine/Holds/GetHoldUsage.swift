@@ -28,7 +28,8 @@ package struct GetHoldUsage: Query {
             let named = copy.scope.channels.filter { machine.holds.links[$0] == nil }
             let count =
                 copy.scope.coversEverything
-                ? machine.channels.count : (named + machine.holds.links.keys).count { machine.covers(hold, $0) }
+                ? machine.channels.values.count { !$0.isDeleted }
+                : (named + machine.holds.links.keys).count { machine.covers(hold, $0) }
             usage.channels = UInt64(count)
             for (channel, content) in machine.holds.content where machine.covers(hold, channel) {
                 usage.keptBytes += content.fileBytes

@@ -9,16 +9,19 @@ extension ShardMachine {
     private static let channelsAnEffectMax = 1000
 
     func covers(_ hold: HoldID, _ channel: ChannelID) -> Bool {
-        guard let scope = self.holds.copies[hold]?.scope, self.head(of: channel) != nil else { return false }
+        guard let scope = self.holds.copies[hold]?.scope, self.exists(channel) else { return false }
         if scope.coversEverything || scope.names(channel) { return true }
         return self.holds.links[channel]?[hold].map { $0 || scope.coversPublicChannels } ?? false
     }
+
+    /// A deleted channel is neither covered nor held.
+    private func exists(_ channel: ChannelID) -> Bool { self.channels[channel]?.isDeleted == false }
 
     func isCovered(_ channel: ChannelID) -> Bool { self.holds.copies.keys.contains { self.covers($0, channel) } }
 
     /// Whether what the channel erases is kept. A pending hold may yet turn out to cover any channel.
     func isHeld(_ channel: ChannelID) -> Bool {
-        guard self.holds.mayKeep, self.head(of: channel) != nil else { return false }
+        guard self.holds.mayKeep, self.exists(channel) else { return false }
         return self.holds.keepsEverything || self.holds.copies.values.contains(where: \.isPending)
             || self.isCovered(channel)
     }
@@ -118,7 +121,8 @@ extension ShardMachine {
     }
 
     private mutating func link(_ channel: ChannelID, to hold: HoldID, _ effects: inout ApplyEffects) {
-        guard self.holds.copies[hold] != nil, let type = self.channels[channel]?.record.type else { return }
+        guard self.holds.copies[hold] != nil, self.exists(channel), let type = self.channels[channel]?.record.type
+        else { return }
         let known = self.holds.links[channel]?[hold]
         let wasPrivate = known == true || type != .public
         guard wasPrivate != known else { return }

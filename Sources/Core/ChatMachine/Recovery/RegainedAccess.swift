@@ -24,17 +24,19 @@ extension ShardMachine {
     /// What this state allows and `later`, a later state of the same shard, does not.
     package func accessRegained(from later: ShardMachine) -> [RegainedAccess] {
         var regained: [RegainedAccess] = []
+        // An erasure or a deletion is reported as a whole.
+        func isListed(_ user: UserID) -> Bool { later.erasures.people[user] == nil }
         for id in self.users.keys.sorted() {
-            guard let user = self.users[id], let newest = later.users[id]?.record else { continue }
+            guard let user = self.users[id], let newest = later.users[id]?.record, isListed(id) else { continue }
             if user.record.passwordHash != newest.passwordHash { regained.append(.password(id)) }
             if user.extras.profile.isEmailVerified, !user.record.hasAddress(of: newest) { regained.append(.email(id)) }
         }
         for id in self.channels.keys.sorted() {
-            guard let channel = self.channels[id], let newest = later.channels[id] else { continue }
+            guard let channel = self.channels[id], let newest = later.channels[id], !newest.isDeleted else { continue }
             for hook in self.hooks[id] ?? [] where later.hook(of: id, hook.secret) == nil {
                 regained.append(.incomingWebhook(id, hook.id))
             }
-            for member in channel.members {
+            for member in channel.members where isListed(member.user) {
                 let role = newest.member(member.user)?.role
                 if role == nil {
                     regained.append(
@@ -55,8 +57,12 @@ extension ShardMachine {
     /// The number of the last audit entry.
     package var auditCount: UInt64 { self.directory.auditHead.number }
 
-    package var accountNames: [UserID: String] {
-        Dictionary(uniqueKeysWithValues: self.directory.accounts.map { ($0.key, $0.value.username) })
+    /// The names in `later`, but for the erased: those are known here by what they are called in this state.
+    package func accountNames(through later: ShardMachine) -> [UserID: String] {
+        let names = later.directory.accounts.map { id, account in
+            (id, (later.isErased(account: id) ? self.account(id) ?? account : account).username)
+        }
+        return Dictionary(uniqueKeysWithValues: names)
     }
 
     /// Files that were still being uploaded or inspected. A backup has only the content of the others.

@@ -20,6 +20,7 @@ struct RestoreSummary {
             writer.field("cluster", self.report.cluster.description)
             writer.list("undone", self.report.undone) { $0.audit($1) }
             writer.list("access_regained", self.report.regainedAccess) { $0.access($1) }
+            writer.list("erasures_undone", self.erasedPeople) { $0.value($1) }
             writer.fileLosses(self.report.files)
             writer.field("keeps_everything", self.report.keepsEverything)
             writer.list("warnings", self.report.warnings + self.timeWarnings) { $0.value($1) }
@@ -45,6 +46,9 @@ struct RestoreSummary {
             + Self.section(
                 "This access was taken away after the point and is back", self.report.regainedAccess.map(self.line))
             + self.holdWarning
+            + Self.section(
+                "These people were erased after the point and are back. Erase them again",
+                self.erasedPeople.map(self.name))
             + Self.sections(of: self.report.files)
             + Self.section("Check that this is the point that you meant", self.timeWarnings)
             + Self.section(
@@ -61,6 +65,10 @@ struct RestoreSummary {
     }
 
     private var timeWarnings: [String] { self.timeWarning.map { [$0] } ?? [] }
+
+    private var erasedPeople: [UserID] {
+        Set(self.report.undone.filter { $0.note.action == "user.erase" }.compactMap { UserID($0.note.target) }).sorted()
+    }
 
     private var botsWithLaterTokens: [String] {
         let bots = self.report.undone.filter { $0.note.action == "bot.token" }.compactMap { UserID($0.note.target) }
