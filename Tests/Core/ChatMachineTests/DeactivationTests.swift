@@ -7,10 +7,12 @@ import Testing
         let dropped = ["drafts", "scheduled", "reminders", "saved", "surfaces", "presenceChoice"]
         let endedWithSessions = ["details", "devices"]
         let erasedByPolicy = ["profile", "sidebar"]
-        let kept = ["listingVersion", "standingVersion", "settings", "inbox", "mail", "keys"]
+        let keptUntilErasure = ["settings", "inbox", "mail", "keys"]
+        let kept = ["listingVersion", "standingVersion"] + keptUntilErasure
         let fields = Set(Mirror(reflecting: UserExtras()).children.compactMap(\.label))
         #expect(
             fields.symmetricDifference(dropped + endedWithSessions + erasedByPolicy + kept).isEmpty,
-            "Decide in ShardMachine+Standing.swift what deactivation does with the field, and list it here.")
+            "Decide in ShardMachine+Standing.swift what deactivation does with the field, and in `wipe` what erasure does."
+        )
     }
 }

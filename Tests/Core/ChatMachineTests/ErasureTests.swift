@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import MemoryProjection
 import Placement
 import Testing
 
