@@ -8,8 +8,10 @@ import Testing
 
 /// What administrators decide about legal holds, and which channels those cover.
 @Suite struct HoldTests {
-    private let (open, closed) = (HoldRig.open, HoldRig.closed)
-    private let (id, admin) = (HoldRig.first, HoldRig.admin)
+    private let open = HoldRig.open
+    private let closed = HoldRig.closed
+    private let id = HoldRig.first
+    private let admin = HoldRig.admin
     private let ofGrace = HoldScope(users: [user(grace)])
 
     @Test func `only administrators decide about holds or see them`() {
