@@ -1097,6 +1097,10 @@ export default {
   cluster: "Cluster",
   findPeople: "Personen suchen",
   openAppHome: "Start-Tab öffnen",
+  assistant: {
+    newChat: "Neuer Chat",
+    prompts: "Vorschläge",
+  },
   blocks: {
     unsupported: "Roost kann diesen Teil nicht anzeigen.",
     optional: "(optional)",

@@ -871,6 +871,10 @@ export default {
   deleteReportedAbout: "The message is deleted for everyone. This cannot be undone.",
   keep: "Keep",
   openAppHome: "Open home tab",
+  assistant: {
+    newChat: "New chat",
+    prompts: "Suggested prompts",
+  },
   blocks: {
     unsupported: "Roost cannot show this part.",
     optional: "(optional)",

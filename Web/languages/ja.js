@@ -1063,6 +1063,10 @@ export default {
   cluster: "クラスター",
   findPeople: "メンバーを探す",
   openAppHome: "ホームタブを開く",
+  assistant: {
+    newChat: "新しいチャット",
+    prompts: "おすすめの質問",
+  },
   blocks: {
     unsupported: "この部分は Roost では表示できません。",
     optional: "（任意）",

@@ -25,4 +25,5 @@ package protocol FeedSink: Sendable {
     func receive(presence states: [PresenceState])
     /// Somebody types, here or on another node.
     func receive(typing notes: [TypingNote])
+    func receive(signal: ChannelSignal)
 }

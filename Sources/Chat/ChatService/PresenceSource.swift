@@ -19,6 +19,8 @@ package protocol PresenceSource: Sendable {
     func tell(_ note: TypingNote)
     /// False when nobody has led any shard for a minute.
     var isAvailable: Bool { get }
+    /// nil until the node has joined its cluster.
+    var live: (any LiveSource)? { get }
 }
 
 /// What came of saying how one wants to be seen.

@@ -18,6 +18,7 @@ package enum Delivery: Sendable {
     case notice(UserID, UserNotice)
     case presence(PresenceState)
     case typing(TypingNote)
+    case signal(ChannelSignal)
 }
 
 /// One of the hub's lanes.
@@ -235,6 +236,10 @@ package final class FanoutHub: FeedSink {
             guard case .typing(let note) = delivery else { return 0 }
             return state.feeds[note.channel]?.lanes ?? 0
         }
+    }
+
+    package func receive(signal: ChannelSignal) {
+        self.hand([.signal(signal)]) { state, _ in state.feeds[signal.channel]?.lanes ?? 0 }
     }
 
     private func hand(_ deliveries: [Delivery], lanesOf: (borrowing State, Delivery) -> UInt64) {

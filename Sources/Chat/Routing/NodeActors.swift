@@ -69,6 +69,10 @@ package distributed actor PresenceActor {
     package distributed func watch(_ batch: PresenceWatchBatch) { self.presences.received(batch) }
     package distributed func update(_ batch: PresenceUpdateBatch) { self.presences.received(batch) }
     package distributed func typing(_ batch: TypingBatch) { self.presences.received(batch) }
+    package distributed func signal(_ mail: SignalMail) { self.presences.liveRelay.received(mail) }
+    package distributed func stream(_ request: StreamRequest) -> StreamReply {
+        self.presences.liveRelay.answer(request)
+    }
     /// How people are whose shards are led here.
     package distributed func ask(_ question: PresenceQuestion) async -> PresenceReply {
         await self.presences.answer(question)
@@ -210,6 +214,8 @@ package struct NodeActors: Sendable {
         system.register(.presenceWatch, on: PresenceActor.self, sender: { $0.from }) { try await $0.watch($1) }
         system.register(.presenceUpdate, on: PresenceActor.self, sender: { $0.from }) { try await $0.update($1) }
         system.register(.ephemeralTyping, on: PresenceActor.self, sender: { $0.from }) { try await $0.typing($1) }
+        system.register(.liveSignal, on: PresenceActor.self, sender: { $0.from }) { try await $0.signal($1) }
+        system.register(.liveStream, on: PresenceActor.self, sender: { $0.from }) { try await $0.stream($1) }
         system.register(.presenceAsk, on: PresenceActor.self, sender: { $0.from }) { try await $0.ask($1) }
         system.register(.hostGroups, on: HostActor.self) { try await $0.groups() }
         system.register(.hostUsage, on: HostActor.self) { try await $0.usage() }

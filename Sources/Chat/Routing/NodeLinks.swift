@@ -72,6 +72,14 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
     package func send(_ batch: PresenceWatchBatch, to node: NodeID) { self.post(.presenceWatch, batch, to: node) }
     package func send(_ batch: PresenceUpdateBatch, to node: NodeID) { self.post(.presenceUpdate, batch, to: node) }
     package func send(_ batch: TypingBatch, to node: NodeID) { self.post(.ephemeralTyping, batch, to: node) }
+    package func send(_ mail: SignalMail, to node: NodeID) { self.post(.liveSignal, mail, to: node) }
+
+    package func ask(_ request: StreamRequest, at node: NodeID, completion: @escaping @Sendable (StreamReply?) -> Void)
+    {
+        self.ask(PresenceActor.self, at: ActorAddress(node: node, kind: .presence), completion) {
+            try await $0.stream(request)
+        }
+    }
 
     private func post(_ target: CallTarget, _ batch: some Wire, to node: NodeID) {
         _ = self.system.post(target, to: ActorAddress(node: node, kind: .presence), bytes: batch.encoded)

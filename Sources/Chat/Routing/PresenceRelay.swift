@@ -35,13 +35,14 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
     private let links: any RouterLinks
     private let leaders: ShardLeaders
     private let feeds: FeedSubscriptions
+    let liveRelay: LiveRelay
     /// The wall clock.
     private let now: @Sendable () -> Timestamp
 
     private var board: PresenceBoard
     private var table: PresenceTable
     private var mail = PresenceMail()
-    private var connected: Set<NodeID> = []
+    private var connected: Set<NodeID> = [] { didSet { self.liveRelay.peersChanged(to: self.connected) } }
     /// When every shard that has a replica here was last known to have a leader: of the people of one without only the last
     /// word is known.
     private var ledAt: NIODeadline?
@@ -61,12 +62,14 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         self.links = links
         self.leaders = leaders
         self.feeds = feeds
+        self.liveRelay = LiveRelay(nodeID: host.node, links: links) { feeds.sink }
         self.now = settings.now
         self.board = PresenceBoard(shardMap: host.shardMap, settings: settings.presence)
         self.table = PresenceTable(shardMap: host.shardMap, settings: settings.presence)
     }
 
     package var isAvailable: Bool { self.available.withLock { $0 } }
+    package var live: (any LiveSource)? { self.liveRelay }
 
     // MARK: Any thread
 
@@ -311,6 +314,7 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         self.step(PresenceTable.Input.tick)
         guard isSecond else { return }
         self.step(PresenceBoard.Input.tick)
+        self.liveRelay.tick()
         let now = self.loop.now
         if self.host.shardsWithoutLeader == 0 { self.ledAt = now }
         let isAvailable = self.ledAt.map { now - $0 < .seconds(60) } ?? true

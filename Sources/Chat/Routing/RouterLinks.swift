@@ -47,6 +47,9 @@ package protocol RouterLinks: Sendable {
     /// `completion` runs once, on any thread; nil when the node does not answer in time.
     func ask(
         _ question: PresenceQuestion, at node: NodeID, completion: @escaping @Sendable (PresenceReply?) -> Void)
+    /// These two may be called on any thread.
+    func send(_ mail: SignalMail, to node: NodeID)
+    func ask(_ request: StreamRequest, at node: NodeID, completion: @escaping @Sendable (StreamReply?) -> Void)
 }
 
 /// Links that carry no presence: nobody is told anything, and nothing is sent on that account.
@@ -56,6 +59,11 @@ extension RouterLinks {
     package func send(_ batch: PresenceWatchBatch, to node: NodeID) {}
     package func send(_ batch: PresenceUpdateBatch, to node: NodeID) {}
     package func send(_ batch: TypingBatch, to node: NodeID) {}
+    package func send(_ mail: SignalMail, to node: NodeID) {}
+    package func ask(_ request: StreamRequest, at node: NodeID, completion: @escaping @Sendable (StreamReply?) -> Void)
+    {
+        completion(nil)
+    }
     package func ask(
         _ question: PresenceQuestion, at node: NodeID, completion: @escaping @Sendable (PresenceReply?) -> Void
     ) { completion(nil) }

@@ -138,6 +138,12 @@ extension CallTarget {
     /// How people are whose shards the receiver leads, after it has heard what the question says of them.
     package static let presenceAsk = CallTarget(
         number: 404, kind: .presence, name: "Routing.PresenceActor.ask(_:)", delivery: .concurrentCall)
+    /// A frame for a channel's sockets, to all nodes. From data version 5.
+    package static let liveSignal = CallTarget(
+        number: 410, kind: .presence, name: "Routing.PresenceActor.signal(_:)", delivery: .oneWay)
+    /// A part of a message that an app is writing, or a request for all of it. From data version 5.
+    package static let liveStream = CallTarget(
+        number: 411, kind: .presence, name: "Routing.PresenceActor.stream(_:)", delivery: .concurrentCall)
 
     // Files: over the connection of snapshots, so that neither heartbeats nor other calls wait for their bytes.
 
@@ -212,7 +218,7 @@ extension CallTable {
         .routingSubmit, .routingResults,
         .connectionDeliver, .connectionInterest,
         .gossip, .membershipJoin, .membershipDead, .runMark, .nodeStopping,
-        .presenceReport, .presenceWatch, .presenceUpdate, .ephemeralTyping, .presenceAsk,
+        .presenceReport, .presenceWatch, .presenceUpdate, .ephemeralTyping, .presenceAsk, .liveSignal, .liveStream,
         .filesKeep, .filesFetch, .filesHave, .filesLeft, .filesPlace,
         .webhookQueues, .webhookPing, .webhookRedeliver, .webhookThrottle,
         .hostRecover,

@@ -66,7 +66,7 @@ extension Scopes {
             (
                 self.contains(.write),
                 """
-                channels:join chat:write chat:write.public commands files:write im:write mpim:write pins:write \
+                assistant:write channels:join chat:write chat:write.public commands files:write im:write mpim:write pins:write \
                 reactions:write users:write
                 """
             ),

@@ -5,7 +5,7 @@ import Markdown
 enum SlackBlocks {
     private static let known: Set<String> = [
         "header", "section", "context", "actions", "context_actions", "input", "image", "video", "markdown", "divider",
-        "rich_text", "table",
+        "rich_text", "table", "plan", "task_card",
     ]
 
     static func isKnown(_ block: JSONValue) -> Bool { Self.known.contains(block["type"]?.asString ?? "") }
@@ -37,6 +37,8 @@ enum SlackBlocks {
             LaidOutText(HookText.trimmed(MrkdwnText.translated(block["text"]?.words ?? "", marks: .markdown, &context)))
         case "divider": LaidOutText("---")
         case "rich_text": LaidOutText(SlackRichText.text(elements, &context))
+        case "plan": SlackPlans.plan(block, &context)
+        case "task_card": SlackPlans.task(block, &context)
         case "table": Self.table(block, &context)
         // Blocks that Slack adds later mostly use these names for their texts.
         default:

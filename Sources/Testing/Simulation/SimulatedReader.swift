@@ -136,7 +136,7 @@ final class SimulatedReader: @unchecked Sendable {
         case .leapt(let channel, _): self.pull(channel)
         case .notice(let user, .channelJoined(let channel, _)):
             if user == self.actor.user, self.live[channel] == nil { self.enter(channel) }
-        case .notice, .presence, .typing: break
+        case .notice, .presence, .typing, .signal: break
         }
     }
 

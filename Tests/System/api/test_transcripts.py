@@ -40,6 +40,7 @@ ELSEWHERE = {
     ("GET", "/v1/apps"), ("GET", "/v1/bots/{id}/app/deliveries"), ("POST", "/api/respond/{token}"),
     *(("POST", f"/v1/{path}") for path in (
         "apps", "apps/manifest", "bots/{id}/app/rotate", "bots/{id}/home", "bots/{id}/shortcuts", "views/{id}/close",
+        "bots/{id}/conversation",
         "views/{id}/submit")),
     *(("POST", f"/v1/{host}/{{id}}/{part}")
       for host in ("messages", "ephemeral", "views") for part in ("actions", "options")),

@@ -148,7 +148,7 @@ UNNAMED = {
 }
 # These need a running app. test_slack_interactions.py tries them with another person's view and ephemeral message.
 UNNAMED |= {
-    "GET /v1/apps", "POST /v1/bots/{}/home", "POST /v1/bots/{}/shortcuts",
+    "GET /v1/apps", "POST /v1/bots/{}/home", "POST /v1/bots/{}/conversation", "POST /v1/bots/{}/shortcuts",
     *(f"POST /v1/views/{{}}/{verb}" for verb in ("actions", "options", "submit", "close")),
     *(f"POST /v1/ephemeral/{{}}/{verb}" for verb in ("actions", "options")),
 }

@@ -14,10 +14,25 @@ export const clientId = newKey()
 export const botRefusal = (problem, botId) =>
   phrases.botRefusals[problem.reason]?.(people.name(botId)) ?? problem.message
 
+/** What assistants have set, by the id of a thread, or of the app's bot for the conversation itself. */
+export const assistantItems = new Map()
+/** Thread id → `{ user_id, text, until }`: what an app is doing there. */
+export const assistantStatuses = new Map()
+export const statusLasts = 120_000
+
+/** `after` is the seq of the conversation at which the prompts were suggested. */
+export function learnAssistant(botId, item, after = 0) {
+  const key = item.thread_id ?? botId
+  const old = assistantItems.get(key)
+  const isSame = old && JSON.stringify(old.prompts) === JSON.stringify(item.prompts)
+  assistantItems.set(key, { ...item, after: isSame ? old.after : after })
+  changed(assistantItems)
+}
+
 const listLasts = 60_000
 
 class Apps {
-  /** `{ bot_id, home, shortcuts }` */
+  /** `{ bot_id, home, assistant, shortcuts }` */
   items = []
   #askedAt = -Infinity
   #reading = null

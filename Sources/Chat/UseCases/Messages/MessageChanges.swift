@@ -61,9 +61,14 @@ package struct MessageChanges: Sendable {
 
     /// As `edit`, for a text whose mentions are resolved. Its attachments and blocks describe the new text, so they replace
     /// the old.
-    package func replace(_ message: MessageID, by new: MessageContent, actor: Principal) async throws -> MessageView {
+    ///
+    /// - Parameter version: what the message's version must still be.
+    package func replace(
+        _ message: MessageID, by new: MessageContent, actor: Principal, ifVersion version: UInt64? = nil
+    ) async throws -> MessageView {
         let key = Self.key("edit", actor, message, new.text)
         return try await self.change(message, by: actor) { snapshot in
+            guard snapshot.version == version ?? snapshot.version else { throw Self.contested }
             // The edited message gets its attachments from the snapshot.
             var content = snapshot.content
             if actor.isApp || !new.attachments.isEmpty { content.attachments = new.attachments }
@@ -106,7 +111,8 @@ package struct MessageChanges: Sendable {
     /// Reads, decides, and begins again where somebody came in between: after a pause of chance, since those who met once
     /// would meet again. Of those who try at the same time one always gets through.
     private func change(
-        _ message: MessageID, by actor: Principal, _ command: @Sendable (MessageSnapshot) -> any Command<MessageView>
+        _ message: MessageID, by actor: Principal,
+        _ command: @Sendable (MessageSnapshot) throws -> any Command<MessageView>
     ) async throws -> MessageView {
         let end = ContinuousClock.now + Self.patience
         var pause = Self.pauseFirst
@@ -115,8 +121,9 @@ package struct MessageChanges: Sendable {
             var content = view.content
             content.root = nil
             let snapshot = MessageSnapshot(content: content, editedAt: view.editedAt, version: view.version)
+            let change = try command(snapshot)
             do throws(ServiceError) {
-                return try await self.perform(command(snapshot))
+                return try await self.perform(change)
             } catch .refused(.conflict) {
                 // Somebody came in between.
             }

@@ -51,6 +51,11 @@ struct InteractionRoutes: Sendable {
                 let view = try await self.interaction(call, with: try call.pathID(), clientID: nil).openHome()
                 return .json(.accepted, JSONObject(fields: ["view": view?.json ?? .null]).bytes)
             },
+            RestRoute(.post, "/v1/bots/:id/conversation", .bearer(.account), keying: .ignored, doc: .openAppMessages) {
+                call in
+                let items = try await self.interaction(call, with: try call.pathID(), clientID: nil).openMessages()
+                return .json(.accepted, JSONObject(fields: ["items": items]).bytes)
+            },
             RestRoute(.post, Interaction.responsePath + ":token", .open, doc: .respondAsApp) {
                 try await self.respondAsApp($0)
             },

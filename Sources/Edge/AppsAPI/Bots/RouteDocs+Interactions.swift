@@ -75,6 +75,7 @@ extension RouteDoc {
                         .array(
                             .object([
                                 .init("bot_id", .id(UserID.self)), .init("home", .bool),
+                                .init("assistant", .described(.bool, "Each direct message to it starts a thread.")),
                                 .init(
                                     "shortcuts",
                                     .array(
@@ -102,6 +103,25 @@ extension RouteDoc {
             .json(
                 202, .object([.init("view", .nullable(.map(.any)))]),
                 "The last published view. The app is sent `app_home_opened`, and may publish a new one.")
+        ],
+        refusals: [.conflict],
+        details: .init(subject: "bot"))
+
+    static let openAppMessages = RouteDoc(
+        "openAppMessages", .bots, "Open the direct conversation with an app.", [Self.appParameter],
+        answers: [
+            .json(
+                202,
+                .object([
+                    .init(
+                        "items",
+                        .array(
+                            .object([
+                                .init("thread_id", .nullable(.text)), .init("title", .nullable(.text)),
+                                .init("prompts_title", .nullable(.text)),
+                                .init("prompts", .array(.object([.init("title", .text), .init("message", .text)]))),
+                            ])))
+                ]), "The titles and suggested prompts. The app is sent `app_home_opened`, and may set new ones.")
         ],
         refusals: [.conflict],
         details: .init(subject: "bot"))

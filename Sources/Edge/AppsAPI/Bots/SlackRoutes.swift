@@ -22,6 +22,7 @@ struct SlackRoutes: Sendable {
         [
             SlackMethod.standard,
             InteractionMethods.all,
+            StreamMethods().all,
             UploadMethods(self.storage.files, self.actions) { try await self.storage.transfers.wait(for: $0) }.all,
         ].flatMap(\.self)
     }

@@ -166,13 +166,13 @@ extension SocketLoop {
     }
 
     /// Best effort: who does not read just now is not told later.
-    func take(_ note: TypingNote) {
-        guard let room = self.room(note.channel) else { return }
-        let frame = TextFrame.buffer(ServerFrame.typing(note))
+    func take(_ signal: ChannelSignal) {
+        guard let room = self.room(signal.channel) else { return }
+        let frame = TextFrame.buffer(signal.frame)
         // A failed write ends a socket on the spot and changes the room.
         let members = Array(room.members)
         guard members.count > Room.sliceMax else {
-            for member in members where member.socket.user != note.user && member.socket.takesEvents {
+            for member in members where member.socket.user != signal.sender && member.socket.takesEvents {
                 member.socket.deliver(frame)
             }
             return
@@ -183,7 +183,8 @@ extension SocketLoop {
         self.inSlices(members) { member in
             let socket = member.socket
             // A reader who has moved on may have the message already, or have left the channel.
-            guard socket.user != note.user, socket.takesEvents, socket.cursor(in: note.channel) == member.cursor else {
+            guard socket.user != signal.sender, socket.takesEvents, socket.cursor(in: signal.channel) == member.cursor
+            else {
                 return
             }
             socket.deliver(frame)

@@ -153,7 +153,9 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             guard let ids = self.users[user]?.sockets else { return }
             for id in ids { if let socket = self.sockets[id] { self.take(notice, for: socket) } }
         case .presence(let state): self.take(state)
-        case .typing(let note): self.take(note)
+        case .typing(let note):
+            self.take(ChannelSignal(channel: note.channel, sender: note.user, frame: ServerFrame.typing(note)))
+        case .signal(let signal): self.take(signal)
         }
     }
 

@@ -53,6 +53,7 @@ extension JSONWriter {
         self.beginObject()
         self.field("bot_id", app.bot)
         self.field("home", app.settings.hasHome)
+        self.field("assistant", app.settings.isAssistant)
         self.key("shortcuts")
         self.beginArray()
         for shortcut in app.settings.shortcuts {

@@ -171,6 +171,7 @@ extension NodeService: PresenceSource {
     func unwatchPresence(of user: UserID) { self.people.unwatchPresence(of: user) }
     func tell(_ note: TypingNote) { self.people.tell(note) }
     var isAvailable: Bool { self.people.isAvailable }
+    var live: (any LiveSource)? { self.people.live }
 }
 
 extension NodeService: WebhookOperations {

@@ -46,6 +46,13 @@ package struct BlockControl: Sendable {
         }
     }
 
+    static let feedbackNames = ["positive_button", "negative_button"]
+
+    /// The two buttons of `feedback_buttons`, which share one action id.
+    package var feedbackButtons: [JSONObject] {
+        self.type == "feedback_buttons" ? Self.feedbackNames.compactMap { self.element.childObject($0) } : []
+    }
+
     package var options: [JSONObject] {
         self.element.childObjects("options")
             + self.element.childObjects("option_groups").flatMap { $0.childObjects("options") }

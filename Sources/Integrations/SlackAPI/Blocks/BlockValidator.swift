@@ -157,6 +157,12 @@ package struct BlockValidator {
             }
         }
         switch kind.source {
+        case .button where type == "feedback_buttons":
+            for name in BlockControl.feedbackNames {
+                let button = element.childObject(name) ?? JSONObject()
+                try Self.text("text", of: button, max: 75, isPlain: true, at: "\(pointer)/\(name)")
+                _ = try Self.string("value", of: button, max: 2000, at: "\(pointer)/\(name)")
+            }
         case .button:
             try Self.text("text", of: element, max: 75, isPlain: true, at: pointer)
             _ = try Self.optionalString("value", of: element, max: 2000, at: pointer)

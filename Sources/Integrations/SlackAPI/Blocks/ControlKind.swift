@@ -29,7 +29,7 @@ package struct ControlKind: Hashable, Sendable {
     package init?(type: String) {
         let source: Source? =
             switch type {
-            case "button", "icon_button": .button
+            case "button", "icon_button", "feedback_buttons": .button
             case "static_select", "multi_static_select", "radio_buttons", "checkboxes", "overflow": .options
             case "external_select", "multi_external_select": .suggestions
             case "users_select", "multi_users_select": .users
@@ -43,7 +43,7 @@ package struct ControlKind: Hashable, Sendable {
             case "datepicker": .date
             case "timepicker": .time
             case "datetimepicker": .dateTime
-            case "file_input", "workflow_button", "feedback_buttons": .unsupported
+            case "file_input", "workflow_button": .unsupported
             default: nil
             }
         guard let source else { return nil }

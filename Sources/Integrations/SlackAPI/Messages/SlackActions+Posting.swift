@@ -85,12 +85,15 @@ extension SlackActions {
     }
 
     @discardableResult
-    package func update(_ message: MessageID, to draft: SlackDraft) async throws -> MessageView {
+    package func update(_ message: MessageID, to draft: SlackDraft, ifVersion version: UInt64? = nil) async throws
+        -> MessageView
+    {
         var draft = draft
         draft.post = draft.post.inOneMessage
         let content = await self.content(of: draft, in: message.channel, thread: nil)
         return try await SlackRefusal.translating([.notFound: "message_not_found", .forbidden: "cant_update_message"]) {
-            try await MessageChanges(self.actions.chat).replace(message, by: content, actor: self.actor)
+            try await MessageChanges(self.actions.chat).replace(
+                message, by: content, actor: self.actor, ifVersion: version)
         }
     }
 

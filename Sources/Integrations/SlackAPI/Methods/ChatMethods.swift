@@ -14,13 +14,7 @@ enum ChatMethods {
             try await call.slack.delete(message.id)
             return JSONObject(fields: ["channel": call.ids.channel(channel), "ts": call.ids.ts(message)])
         },
-        SlackMethod("assistant.threads.setStatus", .write) { call in
-            // Clients show the status as a typing indicator, without its text.
-            let channel = try await call.joinedChannel("channel_id")
-            call.slack.actions.chat.presence.tell(
-                TypingNote(channel: channel.id, user: call.actor.user, isOver: call.arguments.text("status") == nil))
-            return JSONObject()
-        },
+        AssistantStatus.method,
         SlackMethod("chat.getPermalink", .read) { call in
             let (channel, message) = try await call.message("message_ts")
             return JSONObject(fields: [

@@ -141,8 +141,8 @@ extension MessageView {
 
 extension SlackCall {
     /// As in Slack, an app reads and acts only in channels whose members can see that it is there.
-    func joinedChannel(_ argument: String = "channel") async throws -> ChannelRecord {
-        let view = try await self.channel(argument)
+    func joinedChannel() async throws -> ChannelRecord {
+        let view = try await self.channel()
         guard view.member != nil else { throw SlackRefusal.notInChannel }
         return view.channel
     }

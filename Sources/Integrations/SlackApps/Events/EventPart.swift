@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import SlackAPI
 
 /// One of Slack's events. A stored event can have several: a mention is both a `message` and an `app_mention`.
 struct EventPart: Hashable, Sendable {
@@ -14,6 +15,7 @@ struct EventPart: Hashable, Sendable {
         let suffix =
             switch self.type {
             case .appMention: "_mention"
+            case .assistantThreadStarted: "_assistant"
             case .fileShared: "_file\(self.file)"
             case .channelCreated: "_created"
             default: ""
@@ -31,7 +33,9 @@ extension AppEvent {
         switch self.event.body {
         case .messageCreated(let content):
             let files = content.files.indices.filter { !content.files[$0].isDeleted }
-            return self.part(.message) + self.part(.appMention, if: isMention(content))
+            let start = self.part(.assistantThreadStarted, if: self.startsAssistantThread)
+            guard start.isEmpty || !content.opensAssistantThread else { return start }
+            return start + self.part(.message) + self.part(.appMention, if: isMention(content))
                 + (self.isSubscribed(.fileShared) ? files.map { EventPart(type: .fileShared, file: $0) } : [])
         case .messageEdited(let view):
             guard !view.isErased else { return [] }

@@ -86,6 +86,13 @@ struct EventWriter: Sendable {
     }
 
     private func created(_ view: MessageView, as part: EventPart) -> JSONObject {
+        guard part.type != .assistantThreadStarted else {
+            let thread = JSONObject(fields: [
+                "user_id": self.actor, "context": JSONObject(), "channel_id": self.channel,
+                "thread_ts": self.ids.ts(view),
+            ])
+            return JSONObject(fields: ["assistant_thread": thread])
+        }
         guard part.type != .fileShared else {
             let file = self.ids.file(view.content.files[part.file].id)
             return JSONObject(fields: [
@@ -94,6 +101,7 @@ struct EventWriter: Sendable {
             ])
         }
         var object = self.placed(self.message(view))
+        if self.source.startsAssistantThread { object.add(["thread_ts": self.ids.ts(view)]) }
         guard !view.content.files.isEmpty else { return object }
         let isShare = part.type == .message && object["subtype"] == nil
         object.add(["subtype": isShare ? "file_share" : nil, "upload": false])

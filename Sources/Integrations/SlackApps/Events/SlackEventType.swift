@@ -6,6 +6,7 @@ enum SlackEventType: String, CaseIterable, Sendable {
     case message
     case appMention = "app_mention"
     case fileShared = "file_shared"
+    case assistantThreadStarted = "assistant_thread_started"
     case reactionAdded = "reaction_added"
     case reactionRemoved = "reaction_removed"
     case pinAdded = "pin_added"
@@ -31,7 +32,7 @@ enum SlackEventType: String, CaseIterable, Sendable {
             EventKinds(
                 [EventKind.messageCreated, .messageEdited, .messageDeleted, .channelUpdated].map(EventKinds.init))
         case .appMention: [EventKinds(.messageCreated), EventKinds(.messageEdited)]
-        case .fileShared: EventKinds(.messageCreated)
+        case .fileShared, .assistantThreadStarted: EventKinds(.messageCreated)
         case .reactionAdded: EventKinds(.reactionAdded)
         case .reactionRemoved: EventKinds(.reactionRemoved)
         case .pinAdded: EventKinds(.messagePinned)

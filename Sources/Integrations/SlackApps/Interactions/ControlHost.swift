@@ -83,6 +83,12 @@ package struct ControlHost: Sendable {
         var action = JSONObject(fields: ["action_id": actionID, "block_id": blockID, "type": control.type])
         let echoed = ["text", "value", "style", "url", "placeholder", "initial_" + control.kind.noun]
         action.add(contentsOf: JSONObject(control.element.members.filter { echoed.contains($0.name) }))
+        if !control.feedbackButtons.isEmpty {
+            guard let button = control.feedbackButtons.first(where: { $0["value"] == value }) else {
+                throw Problem([FieldError(field: "value", .notAllowedValue("must be the value of one of the buttons"))])
+            }
+            action.add(["text": button["text"], "value": button["value"]])
+        }
         if control.kind.source != .button { action.add(contentsOf: try values.state(of: control)) }
         if let fields = LegacyActions.fields(of: control, action: action) {
             return try await self.sendLegacyAction(fields, of: control)

@@ -119,16 +119,7 @@ extension Interaction {
             if self.person.role > .guest, try await !self.botSees(channel) {
                 _ = try await self.actions.openDirect(with: [self.app.bot], by: self.person)
             }
-            let event = JSONObject(fields: [
-                "type": "app_home_opened", "user": self.ids.user(self.person.user),
-                "channel": self.ids.channel(channel, .direct), "tab": "home",
-                "view": view.map { store.appForm(of: $0) },
-                "event_ts": self.timestamp,
-            ])
-            let body = self.slack.encoder.callback(
-                event, id: "Ev" + self.claim.nonce.paddedHex, at: self.claim.at, to: self.app.bot)
-            let (transport, bot) = (self.environment.transport, self.app.bot)
-            Task { _ = await transport.send(.event(body), to: bot) }
+            self.tellOpened(tab: "home", view: view.map { store.appForm(of: $0) })
         }
         return view.map(store.clientForm)
     }

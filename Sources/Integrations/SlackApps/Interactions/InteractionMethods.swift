@@ -7,20 +7,21 @@ import UseCases
 
 /// The methods of the Web API that show something to one person.
 package enum InteractionMethods {
-    package static let all = [
-        Self.method("views.open", Self.open), Self.method("views.push", Self.push),
-        Self.method("views.update", Self.update), Self.method("views.publish", Self.publish),
-        SlackMethod("dialog.open", .write) { call in
-            try call.checkIsApp()
-            let claim = try Self.trigger(of: call)
-            let store = ViewStore(call.slack)
-            _ = try await Self.open(
-                try Dialog.view(for: try call.arguments.json("dialog"), claim, store), for: claim, store,
-                at: call.slack.actions.now())
-            return JSONObject()
-        },
-        EphemeralMessages.method,
-    ]
+    package static let all =
+        [
+            Self.method("views.open", Self.open), Self.method("views.push", Self.push),
+            Self.method("views.update", Self.update), Self.method("views.publish", Self.publish),
+            SlackMethod("dialog.open", .write) { call in
+                try call.checkIsApp()
+                let claim = try Self.trigger(of: call)
+                let store = ViewStore(call.slack)
+                _ = try await Self.open(
+                    try Dialog.view(for: try call.arguments.json("dialog"), claim, store), for: claim, store,
+                    at: call.slack.actions.now())
+                return JSONObject()
+            },
+            EphemeralMessages.method,
+        ] + AssistantThreads.methods
 
     private static func method(
         _ name: String, _ handler: @escaping @Sendable (SlackCall, ViewStore) async throws -> JSONObject

@@ -27,7 +27,8 @@ package struct AppManifest: Sendable {
         "usergroups:read", "users.profile:read", "users:read", emailScope,
     ]
     private static let writingScopes: Set = [
-        "channels:join", "chat:write", "chat:write.customize", "chat:write.public", "commands", "files:write",
+        "assistant:write", "channels:join", "chat:write", "chat:write.customize", "chat:write.public", "commands",
+        "files:write",
         "im:write", "mpim:write", "pins:write", "reactions:write", "users:write",
     ]
 
@@ -42,7 +43,10 @@ package struct AppManifest: Sendable {
         try self.readHome(try features.section("app_home"))
         for command in try features.sections("slash_commands") { try self.readCommand(command) }
         for shortcut in try features.sections("shortcuts") { try self.readShortcut(shortcut) }
-        self.ignored += features.ignored(besides: "bot_user", "app_home", "slash_commands", "shortcuts")
+        // The app's events and calls make it an assistant.
+        for name in ["assistant_view", "agent_view"] { self.ignored += try features.section(name).ignored() }
+        self.ignored += features.ignored(
+            besides: "bot_user", "app_home", "slash_commands", "shortcuts", "assistant_view", "agent_view")
         try self.readScopes(try root.section("oauth_config"), mayReadEmail, botScopes)
         try self.readSettings(settings)
         self.completeScopes(botScopes)

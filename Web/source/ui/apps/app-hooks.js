@@ -56,6 +56,13 @@ export function appsButton() {
   return button
 }
 
+/** What an app offers above the message box of the conversation with it. */
+export function appSuggestions(channel, { isMain }) {
+  const place = element("div.assistant-place")
+  import("./assistant.js").then((module) => place.append(module.conversationBar(channel, isMain)), sayNotLoaded)
+  return place
+}
+
 /** Switches between an app's home tab and the conversation with it. */
 export function appTabs(botId, { isHome = false } = {}) {
   const toMessages = () => attempt(openConversation([botId]))

@@ -19,6 +19,7 @@ export function makeControl(spec, context) {
 const kinds = {
   button,
   icon_button: button,
+  feedback_buttons: feedback,
   overflow,
   checkboxes: (spec, context) => choices("checkbox", spec, context),
   radio_buttons: (spec, context) => choices("radio", spec, context),
@@ -51,6 +52,17 @@ function button({ text, style, url, value, confirm, accessibility_label }, { com
     link && element("span", { "aria-hidden": "true" }, " ↗"),
   )
   return { element: made, focus: () => made.focus() }
+}
+
+/** The app does not store the choice in the message, so it shows only until the page is loaded again. */
+function feedback({ positive_button, negative_button }, { commit }) {
+  const buttons = [["thumbUp", positive_button], ["thumbDown", negative_button]].map(([name, spec]) => {
+    const onconfirmed = () => buttons.forEach((each) => (each.ariaPressed = String(each === made)))
+    const made = iconButton(name, textString(spec.text), () => commit(spec.value, { onconfirmed }))
+    made.ariaPressed = "false"
+    return made
+  })
+  return { element: element("div.block-feedback", {}, buttons), focus: () => buttons[0].focus() }
 }
 
 function overflow({ options }, { commit }) {

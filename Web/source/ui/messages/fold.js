@@ -12,6 +12,9 @@ const rememberedMax = 200
 /** @type {Set<string>} */
 const unfolded = new Set()
 
+/** @param {string} key of a message that grows while the user reads it */
+export const keepUnfolded = (key) => unfolded.add(key)
+
 /**
  * `key` names the message, so that it stays open when its row is drawn again. `text` is its source.
  * @type {(content: HTMLElement, key: string, text: string) => HTMLElement}

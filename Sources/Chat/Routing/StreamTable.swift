@@ -1,0 +1,56 @@
+import ChatModel
+import ChatService
+import ClusterModel
+import NIOCore
+
+/// The streams that a node holds, in bounded memory.
+struct StreamTable: Sendable {
+    /// A stream that gets nothing for so long is forgotten.
+    static let life = TimeAmount.minutes(10)
+    /// So that one app cannot take the room of all others.
+    static let authorBytesMax = 8 << 20
+    static let bytesMax = 64 << 20
+    private static let entryOverhead = 256
+
+    private struct Entry: Sendable {
+        let stream: MessageStream
+        let size: Int
+        let end: NIODeadline
+    }
+
+    private var entries: [MessageID: Entry] = [:]
+    private var sizes: [UserID: Int] = [:]
+    private var size = 0
+
+    subscript(message: MessageID) -> MessageStream? { self.entries[message]?.stream }
+
+    /// - Returns: false, and changes nothing, if there is no room.
+    @discardableResult
+    mutating func merge(_ part: MessageStream, at now: NIODeadline) -> Bool {
+        let old = self.entries[part.message]
+        var stream = old?.stream ?? MessageStream(part.message, by: part.author)
+        stream.merge(part)
+        let size = stream.size + Self.entryOverhead
+        let growth = size - (old?.size ?? 0)
+        guard stream.size <= MessageStream.bytesMax, self.size + growth <= Self.bytesMax,
+            self.sizes[stream.author, default: 0] + growth <= Self.authorBytesMax
+        else { return false }
+        let end = old.flatMap { $0.stream == stream ? $0.end : nil } ?? now + Self.life
+        self.entries[part.message] = Entry(stream: stream, size: size, end: end)
+        self.count(growth, for: stream.author)
+        return true
+    }
+
+    mutating func expire(at now: NIODeadline) {
+        for (message, entry) in self.entries.filter({ $0.value.end <= now }) {
+            self.entries[message] = nil
+            self.count(-entry.size, for: entry.stream.author)
+        }
+    }
+
+    private mutating func count(_ growth: Int, for author: UserID) {
+        let size = self.sizes[author, default: 0] + growth
+        self.sizes[author] = size > 0 ? size : nil
+        self.size += growth
+    }
+}

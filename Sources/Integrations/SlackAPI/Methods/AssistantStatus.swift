@@ -1,0 +1,36 @@
+import ChatModel
+import ChatService
+import ClusterModel
+import JSON
+import UseCases
+
+/// What an app is doing while a person waits for its reply.
+enum AssistantStatus {
+    private static let textBytesMax = 256
+
+    static let method = SlackMethod("assistant.threads.setStatus", .write) { call in
+        let view = try await call.channel("channel_id")
+        guard view.member != nil else { throw SlackRefusal.notInChannel }
+        let (channel, text) = (view.channel.id, call.arguments.text("status"))
+        let presence = call.slack.actions.chat.presence
+        presence.tell(TypingNote(channel: channel, user: call.actor.user, isOver: text == nil))
+        guard call.encoder.directory.registry.activeVersion >= .fifth, view.channel.archivedAt == nil,
+            view.allows(.reply, by: call.actor),
+            let message = try await call.slack.find(call.arguments.text("thread_ts"), in: channel)
+        else { return JSONObject() }
+        let frame = JSONObject(fields: [
+            "type": "assistant.status", "channel_id": channel.description,
+            "thread_id": (message.content.thread ?? message.id).description, "user_id": call.actor.user.description,
+            "text": text?.prefix(bytes: Self.textBytesMax) ?? "",
+        ])
+        presence.live?.send(ChannelSignal(channel: channel, sender: call.actor.user, frame: frame.bytes))
+        return JSONObject()
+    }
+}
+
+extension MessageContent {
+    /// "New chat" posts a message with this attachment. It asks nothing, so that the assistant can greet.
+    package var opensAssistantThread: Bool {
+        self.thread == nil && self.attachments == #"[{"type":"assistant_thread"}]"#
+    }
+}
