@@ -36,9 +36,9 @@ class Model(ThreadingHTTPServer):
 
     def ask(self, conversation):
         """Yields the words as they arrive."""
-        with cleartext.Client() as client:
-            with client.stream("POST", f"http://127.0.0.1:{self.server_port}", json=conversation, timeout=120) as answer:
-                yield from (json.loads(line) for line in answer.iter_lines())
+        url = f"http://127.0.0.1:{self.server_port}"
+        with cleartext.Client() as client, client.stream("POST", url, json=conversation, timeout=120) as answer:
+            yield from (json.loads(line) for line in answer.iter_lines())
 
 
 class _Answering(BaseHTTPRequestHandler):

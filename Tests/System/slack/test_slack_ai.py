@@ -64,8 +64,8 @@ def test_tasks_change_in_place(room):
 
     stream = room.start(task_display_mode="plan", chunks=[{"type": "plan_update", "title": "Plan"}, task(1, "pending")])
     room.client.chat_appendStream(**stream, markdown_text="Working.", chunks=[task(2, "in_progress")])
-    assert error_of(room.client.api_call, api_method="chat.appendStream", json={**stream, "chunks": [{"type": "x"}]}) == (
-        "invalid_chunks")
+    unknown = {**stream, "chunks": [{"type": "x"}]}
+    assert error_of(room.client.api_call, api_method="chat.appendStream", json=unknown) == "invalid_chunks"
     source = {"type": "url", "url": "https://wiki.example/a", "text": "Wiki"}
     room.client.chat_stopStream(**stream, chunks=[task(1, "complete", output="Found it", sources=[source])])
     lines = [line for line in room.answer()["text"].splitlines() if line]
@@ -75,12 +75,14 @@ def test_tasks_change_in_place(room):
 def test_a_full_stream_refuses_more_and_keeps_what_it_accepted(room):
     stream = room.start(markdown_text="```\n")
     line = "print('wörd') # " + "x" * 60 + "\n"
-    for accepted in range(30):
+    accepted = 0
+    while accepted < 30:
         try:
             room.client.chat_appendStream(**stream, markdown_text=line * 40)
         except SlackApiError as error:
             assert error.response["error"] == "msg_too_long"
             break
+        accepted += 1
     assert 5 < accepted < 29
     room.client.chat_stopStream(**stream)
     texts = [block["text"] for block in room.answer()["blocks"]]
