@@ -107,7 +107,7 @@ import Testing
             self.here = here
             self.there = RestNode(service)
             self.nodes = [NodeID(high: 7, low: 1), NodeID(high: 7, low: 2)]
-            let versions = try #require(FeatureRange(.first, .fourth))
+            let versions = try #require(FeatureRange(.first, .fifth))
             for (number, id) in self.nodes.enumerated() {
                 let address = PeerAddress(host: "127.0.0.1", port: UInt16(7400 + number))
                 service.apply(

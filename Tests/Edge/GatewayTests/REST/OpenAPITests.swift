@@ -67,7 +67,8 @@ import Testing
     private static let idempotent: Set = [
         "/v1/markdown", "/v1/push/devices", "/v1/apps/manifest", "/v1/messages/:id/options", "/v1/views/:id/options",
         "/v1/ephemeral/:id/options", "/v1/views/:id/close", "/v1/admin/backup/accept", "/v1/admin/backup/scrub",
-        "/v1/cluster/scrub", "/v1/cluster/nodes/:id/undrain",
+        "/v1/cluster/scrub", "/v1/cluster/nodes/:id/undrain", "/v1/admin/holds/:id/release",
+        "/v1/admin/users/:id/erase",
     ]
 
     @Test func `a header that counts is declared where it counts`() async throws {
