@@ -8,10 +8,12 @@ extension ShardMachine {
     static let editsMax = 1000
 
     /// The author changes the text; the snapshot must be what the message is.
+    ///
+    /// - Parameter host: the member whose access to the channel counts, if the author is a bot that cannot join it.
     mutating func editMessage(
         _ message: MessageID, _ text: String, _ mentions: [Mention], _ broadcast: Broadcast?,
         _ snapshot: MessageSnapshot, _ actor: Principal, _ key: IdempotencyKey?, setsBlocks: Bool = false,
-        _ effects: inout ApplyEffects
+        host: Principal? = nil, _ effects: inout ApplyEffects
     ) throws(Refusal) -> MessageView {
         // Blocks describe one text, so an edit of the text alone removes them.
         let blocks = setsBlocks ? snapshot.content.blocks : ""
@@ -23,12 +25,12 @@ extension ShardMachine {
             if view.deletedAt == nil { view.version = earlier.seq }
             return view
         }
-        guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
+        guard let found = self.find(message, for: host ?? actor), !found.mark.isDeleted else { throw .notFound }
         guard found.author == actor.user else { throw .forbidden }
-        if let refusal = self.refusal(ofWritingTo: found.index, by: actor) { throw refusal }
+        if let refusal = self.refusal(ofWritingTo: found.index, by: host ?? actor) { throw refusal }
         // Otherwise an old message would be a way to post.
         let action = ChannelRights.Action(isReply: found.mark.root != nil, isAlsoInChannel: found.mark.isAlsoInChannel)
-        guard self.allows(action, by: actor, in: found.index) else { throw .postingRestricted }
+        guard self.allows(action, by: host ?? actor, in: found.index) else { throw .postingRestricted }
         guard setsBlocks || !self.isEditWindowOver(found.mark.at) else { throw .editWindowOver }
         var state = self.state(of: message.seq, in: found.index)
         guard snapshot.version == state.edits.last ?? 0 else { throw .conflict }
