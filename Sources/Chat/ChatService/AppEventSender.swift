@@ -59,3 +59,8 @@ package struct AppEventOutcome: Sendable {
         self.receipt = receipt
     }
 }
+
+extension AppSettings {
+    /// Such an app talks only in threads.
+    package var isAssistant: Bool { self.events.contains("assistant_thread_started") }
+}

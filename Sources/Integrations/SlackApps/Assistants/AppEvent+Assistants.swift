@@ -1,12 +1,5 @@
 import ChatModel
 import ChatService
-import JSON
-import SlackAPI
-
-extension AppSettings {
-    /// Such an app talks only in threads.
-    package var isAssistant: Bool { self.events.contains(SlackEventType.assistantThreadStarted.rawValue) }
-}
 
 extension AppEvent {
     /// Whether it is a new message to an assistant outside a thread. Each starts a thread of its own.
