@@ -226,7 +226,8 @@ def test_an_erased_author_and_a_webhook_keep_their_names():
         alerts = admin.channel("SHA256SUMS")["id"]
         hook = ok(admin.post("/v1/webhooks/incoming", {"channel_id": alerts, "name": "Alerts"}))
         hold = held.place(admin, channel_ids=[direct, alerts])
-        ok(cleartext.post(f"{node.http}/api/v1/hooks.incoming/{hook['token']}", json={"text": "Disk full"}))
+        url = f"{node.http}/api/v1/hooks.incoming/{hook['token']}"
+        cleartext.post(url, json={"text": "Disk full"}).raise_for_status()
         eve.say(direct, "Forget me")
         ok(eve.put(f"/v1/messages/{admin.say(direct, 'Sure?')['id']}/reactions/👍"))
         held.erase(admin, eve.id)

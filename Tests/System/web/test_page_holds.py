@@ -3,12 +3,13 @@
 import shlex
 
 import pytest
-from roostkit import held
+from roostkit import clock, held
 from roostkit.accessibility import violations
+from roostkit.archives import OPTIONS, Archive, take_point
 from roostkit.browser import Browser
 from roostkit.lived_in import lived_in
 from roostkit.nodes import Cluster
-from roostkit.rest import login
+from roostkit.rest import PASSWORD, login, register
 from roostkit.rights import ok
 
 pytestmark = pytest.mark.usefixtures("chromium")
@@ -75,3 +76,37 @@ def test_a_hold_is_created_extended_exported_released_and_kept():
             page.click("Show in the audit log", ITEM)
             for words in ("started", "changed", "released", "undid the release of"):
                 page.sees(f"{words} the legal hold Northwind.", ".audit")
+
+
+@pytest.mark.long
+def test_after_a_restore_the_hold_is_made_again_with_the_password_and_deleting_resumes(tmp_path):
+    archive = Archive(tmp_path)
+    with archive.cluster(1) as cluster:
+        ada = register(cluster.start().nodes[0], "ada")
+        point = take_point(ada)
+        held.place(ada, everything=True)
+        take_point(ada)
+    with Cluster(1, OPTIONS) as cluster:
+        node = cluster.nodes[0]
+        archive.restore(node, "--at", point)
+        with Browser(cluster.start().nodes[0].http, size=(1280, 720)) as page:
+            page.sign_in("ada")
+            # The sign-in is no longer recent after this.
+            node.terminate()
+            node.environment = clock.ahead(tmp_path, 1)
+            node.start().wait_ready()
+            page.go("#/admin/holds")
+            page.sees("A restore has undone", ".caution")
+            assert violations(page) == []
+            page.click("New hold")
+            page.fill("name", "Again")
+            page.find("[name=everything]").click()
+            page.click("Start hold")
+            page.fill("password", PASSWORD + "\n")
+            page.sees("Active", ROWS)
+            page.sees("All conversations", ROWS)
+
+            page.click("Resume deleting…")
+            page.click("Resume deleting", "dialog button")
+            page.until(lambda: not page.find(".hold-restored").is_displayed(), "the notice is gone")
+            assert ok(login(node, "ada").get(held.HOLDS))["keeps_everything"] is False

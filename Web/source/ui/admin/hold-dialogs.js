@@ -7,7 +7,7 @@ import { phrases } from "../../all-phrases.js"
 import { withPassword } from "../factors/with-password.js"
 import { channelName } from "../hooks/channel-name.js"
 import { avatar } from "../people/avatar.js"
-import { plainName, signed } from "../people/signed.js"
+import { signed } from "../people/signed.js"
 import { openDialog } from "../widgets/dialog.js"
 import { element } from "../widgets/element.js"
 import { openForm } from "../widgets/form-dialog.js"
@@ -38,12 +38,12 @@ const everyone = {
   async search(query) {
     /** @type {User[]} */
     const found = await people.search(query, { withDeactivated: true })
-    return found.map(({ id, username }) => ({
+    return found.map(({ id, username, deactivated_at }) => ({
       key: id,
       name: username,
       picture: avatar(id),
-      title: plainName(people.get(id)),
-      note: `@${username}`,
+      title: people.name(id),
+      note: [`@${username}`, deactivated_at && phrases.deactivated].filter(Boolean).join(" · "),
     }))
   },
   chip: (id) => signed(people.get(id)),
@@ -77,7 +77,8 @@ const anyChannel = {
  */
 export async function openHoldDialog(hold, onsaved) {
   await people.know(hold?.user_ids ?? [])
-  const users = holdPicker("user_ids", phrases.people, texts.peopleHint, everyone, hold?.user_ids)
+  const sorted = hold?.user_ids.toSorted((one, other) => people.name(one).localeCompare(people.name(other)))
+  const users = holdPicker("user_ids", phrases.people, texts.peopleHint, everyone, sorted)
   const rooms = holdPicker("channel_ids", phrases.channels, texts.channelsHint, anyChannel, hold?.channel_ids)
   /** @type {(name: "everything" | "public_channels") => HTMLInputElement} */
   const box = (name) => element("input", { type: "checkbox", name, checked: hold?.[name], disabled: hold?.[name] })

@@ -32,8 +32,19 @@ export function holdPicker(name, label, hint, source, fixed = []) {
   const added = new Map()
   const id = `hold-${name}`
   /** @type {HTMLInputElement} */
-  const input = element("input", { type: "text", id, name, "aria-describedby": `${id}-hint` })
-  const chips = element("span.chips", {}, fixed.map((each) => element("span.chip", {}, source.chip(each))))
+  const input = element("input", {
+    type: "text",
+    id,
+    name,
+    placeholder: phrases.typeName,
+    "aria-describedby": `${id}-hint`,
+  })
+  // Without a button in it, keys could not scroll a long list.
+  const chips = element(
+    "span.chips",
+    { tabindex: fixed.length > 3 && 0 },
+    fixed.map((each) => element("span.chip", {}, source.chip(each))),
+  )
   const status = element("p.field-hint", { id: `${id}-hint`, role: "status" }, hint)
   /** @type {OptionList} */
   const list = new OptionList(input, label, { onpick: pick, onenter: enter })
@@ -50,6 +61,7 @@ export function holdPicker(name, label, hint, source, fixed = []) {
     const chip = element("span.chip", {}, source.chip(key), iconButton("close", phrases.removeNamed(title), drop))
     added.set(key, chip)
     chips.append(chip)
+    chips.scrollTop = chips.scrollHeight
   }
 
   /** @param {Option} option */

@@ -4,7 +4,7 @@
 import { me, people } from "../../state/people.js"
 import { get, post, put, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { numeral } from "../../phrases.js"
+import { locale, numeral } from "../../phrases.js"
 import { withPassword } from "../factors/with-password.js"
 import { sizeOf } from "../files/naming.js"
 import { attempt } from "../messages/actions.js"
@@ -13,7 +13,7 @@ import { confirm } from "../widgets/confirm.js"
 import { element, named } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
 import { say } from "../widgets/notice.js"
-import { dateOf } from "../widgets/times.js"
+import { fullTime } from "../widgets/times.js"
 import { holdsPath, openHoldDialog, openHoldExport } from "./hold-dialogs.js"
 import { manualLink } from "./manual.js"
 import { dataTable, isTooNew, subject, tile, timeCell } from "./table.js"
@@ -23,6 +23,7 @@ import { dataTable, isTooNew, subject, tile, timeCell } from "./table.js"
 
 const texts = phrases.holds
 const pendingPause = 2_000
+const shortDay = new Intl.DateTimeFormat(locale, { month: "short", day: "numeric" })
 
 /**
  * @param {Filters} filters
@@ -126,8 +127,11 @@ function scopeOf({ everything, user_ids, channel_ids, public_channels }) {
 const stateOf = ({ state, ends_at }) =>
   element(
     "span.condition",
-    { "data-state": { pending: "note", active: "good", releasing: "warning" }[state] },
-    ends_at ? texts.endsOn(dateOf(ends_at)) : state === "active" ? texts.active : texts.pending,
+    {
+      "data-state": { pending: "note", active: "good", releasing: "warning" }[state],
+      title: ends_at && fullTime(ends_at),
+    },
+    ends_at ? texts.endsOn(shortDay.format(new Date(ends_at))) : state === "active" ? texts.active : texts.pending,
   )
 
 /**
