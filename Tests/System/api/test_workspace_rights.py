@@ -204,7 +204,7 @@ def test_a_guest_ends_under_the_next_leader():
 @pytest.mark.long
 def test_everything_waits_for_the_data_version(receiver):
     with one_node(receiver) as node:
-        with tarfile.open(samples.FOLDER / "format-4.tar.xz") as archive:
+        with tarfile.open(samples.FOLDER / "format-3.tar.xz") as archive:
             archive.extractall(node.folder, filter="data")
         node.data.chmod(0o700)
         node.key_file = node.folder / "cluster.key"

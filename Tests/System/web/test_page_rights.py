@@ -12,7 +12,7 @@ from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, login
 from roostkit.rights import ok
 
-pytestmark = pytest.mark.usefixtures("chromium")
+pytestmark = [pytest.mark.usefixtures("chromium"), pytest.mark.long]
 
 SETTINGS, INVITES = "/v1/admin/settings", "/v1/admin/invites"
 IS_STILL = "return document.getAnimations().every((each) => each.effect.getTiming().iterations === Infinity)"
@@ -81,12 +81,11 @@ def test_a_member_invites_a_guest_to_a_channel_and_sees_only_what_is_allowed(ada
 
         page.go(f"#/c/{room}")
         page.point_at(".message", "on the record")
-        page.click("More")
-        page.find(MENU, "Edit message")
+        page.find(".message .tools > button:last-child").click()
+        page.find(MENU, "Copy link")
         assert not [item for item in page.all(MENU) if "Delete" in item.text]
 
 
-@pytest.mark.long
 def test_an_administrator_sets_the_rules_and_a_guests_end(ada):
     ok(ada.put(SETTINGS, {"invite_right": "admins", "retention_days_min": 400}))
     invite = ok(ada.post(INVITES, {"role": "guest", "account_days": 30}))["invite"]

@@ -6,7 +6,7 @@ import { phrases } from "../../all-phrases.js"
 import { element } from "../widgets/element.js"
 import { openForm } from "../widgets/form-dialog.js"
 import { field } from "../widgets/form.js"
-import { dateOf, dayOf, exactTime } from "../widgets/times.js"
+import { briefTime, dayOf, exactTime } from "../widgets/times.js"
 
 /** @import { User } from "../../../types/api.js" */
 
@@ -14,7 +14,7 @@ const texts = phrases.rights
 
 /** @param {string | null | undefined} end */
 export const endNote = (end) =>
-  end && element("time.guest-end", { datetime: end, title: exactTime(end) }, phrases.until(dateOf(end)))
+  end && element("time.guest-end", { datetime: end, title: exactTime(end) }, phrases.until(briefTime(end)))
 
 /**
  * @param {User} guest

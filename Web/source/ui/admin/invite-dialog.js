@@ -55,7 +55,11 @@ export async function openInviteDialog(oncreated) {
       shown.querySelector("button").focus()
       oncreated?.()
     }
-    const onclick = () => openDialog(texts.ownInvites, inviteList, { className: "plain-dialog.own-invites" })
+    const onclick = ({ target }) => {
+      const heading = element("h3", { tabindex: -1 }, texts.ownInvites)
+      target.form.replaceWith(element("div.fields.own-invites", {}, heading, inviteList()))
+      heading.focus()
+    }
     const buttons = element(
       "div.buttons",
       {},
