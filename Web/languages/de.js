@@ -1551,7 +1551,7 @@ export default {
     noPasswords:
       "Einladungen funktionieren in diesem Workspace nicht. Neue Personen melden sich per Single Sign-on an.",
     typeChannel: "Kanalnamen eingeben",
-    channelsHint: "Das neue Konto tritt diesen Kanälen bei. Gäste sehen keine anderen.",
+    channelsHint: "Das neue Konto tritt diesen Kanälen bei.",
     channelLimit: (max) => `Eine Einladung kann höchstens ${max} Kanäle nennen.`,
     unknownChannel: (name) => `Du bist in keinem Kanal namens „${name}“.`,
     channelRefused: "Zu einem dieser Kanäle darfst du niemanden hinzufügen. Entferne ihn oder frage seine Inhaber.",

@@ -1154,7 +1154,7 @@ export default {
     ownInvites: "Your invites",
     noPasswords: "Invites do not work in this workspace. New people sign in with single sign-on.",
     typeChannel: "Type a channel’s name",
-    channelsHint: "The new account joins these channels. A guest sees no others.",
+    channelsHint: "The new account joins these channels.",
     channelLimit: (max) => `An invite can name at most ${max} channels.`,
     unknownChannel: (name) => `You are not in a channel named “${name}”.`,
     channelRefused: "You cannot add people to one of these channels. Remove it, or ask its owners.",

@@ -1490,7 +1490,7 @@ export default {
     ownInvites: "自分の招待",
     noPasswords: "このワークスペースでは招待を使えません。新しいユーザーはシングルサインオンでログインします。",
     typeChannel: "チャンネル名を入力",
-    channelsHint: "新しいアカウントはこれらのチャンネルに参加します。ゲストには他のチャンネルは表示されません。",
+    channelsHint: "新しいアカウントはこれらのチャンネルに参加します。",
     channelLimit: (max) => `1つの招待に指定できるチャンネルは${max}個までです。`,
     unknownChannel: (name) => `「${name}」という名前のチャンネルには参加していません。`,
     channelRefused:

@@ -73,7 +73,7 @@ function notes({ action, details }, template) {
     const { account_days, channel_ids } = details
     const terms = [
       account_days && phrases.rights.guestFor(Number(account_days)),
-      channel_ids && channelList(channel_ids),
+      channel_ids && [`${phrases.channels}: `, ...channelList(channel_ids)],
     ]
     return terms.filter(Boolean)
   }
