@@ -117,7 +117,7 @@ def test_an_apps_refused_responses_are_shown_only_to_the_caller(boss, member):
 @pytest.mark.long
 def test_the_rule_holds_when_the_leader_dies_after_a_change():
     """Every node is killed once, so one of them has led the channel's shard."""
-    with Cluster(3) as cluster:
+    with Cluster(3, ("--registration", "open", "--rate-limits", "off", "--shards", "16")) as cluster:
         boss = register(cluster.start().nodes[0], "boss")
         member = register(boss.node, "member")
         cluster.wait_replicated(boss.token)

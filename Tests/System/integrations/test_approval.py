@@ -74,7 +74,7 @@ def test_a_webhook_is_sent_nothing_while_it_waits(boss, member, receiver):
         member.say(channel, "Too early")
         decide(boss, hook["id"], "active")
         member.say(channel, "Approved")
-        assert [json.loads(post["body"])["message"]["text"] for post in receiver.of(name, 1)] == ["Approved"]
+        assert [json.loads(post["body"])["data"]["message"]["text"] for post in receiver.of(name, 1)] == ["Approved"]
 
 
 def test_an_app_is_sent_nothing_while_it_waits(boss, member, receiver):

@@ -66,7 +66,7 @@ def test_an_administrator_reviews_what_its_owner_sees_waiting(scene):
     with Browser(ben.node.http) as admin:
         admin.sign_in(ben.name)
         admin.go("#/inbox")
-        admin.click("An integration is waiting for approval", ".inbox a")
+        admin.find(".inbox a", "An integration is waiting for approval").click()
         admin.find(".data-table .review").click()
         admin.sees("Post and react", "dialog")
         ok(ada.post(f"/v1/bots/{bot.id}/app", {"events": []}))

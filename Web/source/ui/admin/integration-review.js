@@ -61,7 +61,7 @@ function facts({ type, owner_id, scopes, origins, channel_ids }) {
   const rows = [
     [phrases.adminPages.kind, [phrases.adminPages.kinds[type === "webhook" ? "outgoing" : type]]],
     [phrases.adminPages.owner, [signed(people.get(owner_id))]],
-    [texts.can, scopes.map((scope) => abilities[scope])],
+    [texts.can, [scopes.map((scope) => abilities[scope]).join(" · ")]],
     [phrases.channels, places],
     [texts.sendsTo, origins.length ? origins.map((origin) => element("code", {}, named(origin))) : [texts.noOrigin]],
   ]

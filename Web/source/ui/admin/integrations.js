@@ -146,7 +146,10 @@ async function readAll() {
   )
   const all = [...incoming.items.map(ofIncoming), ...outgoing.items.map(ofOutgoing), ...bots.items.map(ofBot)]
   const byId = new Map(reviews.items.map((review) => [review.id, review]))
-  for (const row of all) row.review = byId.get(row.id)
+  for (const row of all) {
+    row.review = byId.get(row.id)
+    if (isWaiting(row)) row.problem = phrases.approval.states.waiting
+  }
   await people.know(all.map(({ owner }) => owner))
   return { all, incoming }
 }
@@ -266,14 +269,11 @@ const columns = [
   {
     title: phrases.name,
     sort: "name",
-    cell: ({ picture, href, name, note, problem, review }) =>
+    cell: ({ picture, href, name, note, problem }) =>
       subject(
         picture(),
         element("a", { href }, named(name)),
-        problem ? element("span.refusal", { title: problem }, named(problem)) : [
-          review?.state === "waiting" && [element("span.refusal", {}, phrases.approval.states.waiting), " · "],
-          note(),
-        ].flat(2),
+        problem ? element("span.refusal", { title: problem }, named(problem)) : note(),
       ),
   },
   { title: texts.kind, kind: "extra medium", cell: ({ kind }) => texts.kinds[kind] },

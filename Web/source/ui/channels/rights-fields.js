@@ -1,8 +1,9 @@
 // @ts-check
 // Who may post, reply and add people: the fields of a channel's settings.
 
+import { channels } from "../../state/channel.js"
 import { people } from "../../state/people.js"
-import { get, put } from "../../state/rest.js"
+import { put } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { select } from "../admin/select.js"
 import { PeoplePicker } from "../people/people-picker.js"
@@ -66,7 +67,4 @@ export function rightsFields(channel) {
  * @param {{ id: string }} channel
  * @param {string} userId
  */
-function addMember({ id }, userId) {
-  const path = `/v1/channels/${id}/members/${userId}`
-  return get(path).catch((problem) => (problem.code === "not_found" ? put(path, {}) : Promise.reject(problem)))
-}
+const addMember = ({ id }, userId) => channels.has(id) && put(`/v1/channels/${id}/members/${userId}`, {})
