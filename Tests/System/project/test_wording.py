@@ -54,7 +54,7 @@ def strings_at(keys, value, key=None):
 def test_the_openapi_document_uses_standard_terms(cluster):
     document = cluster.admin.get("/openapi.json").json()
     texts = strings_at({"summary", "description", "tags"}, document)
-    assert "Revoke an invite." in texts and {"Account", "Webhooks", "Bots"} <= set(texts)
+    assert "Reactivate a user." in texts and {"Account", "Webhooks", "Bots"} <= set(texts)
     assert findings(set(texts)) == []
 
 

@@ -23,15 +23,16 @@ import { roles } from "./roles.js"
  */
 
 export function inviteList() {
-  /** @type {HTMLElement & { reload: () => unknown }} */
-  const list = pagedList("/v1/admin/invites", {
+  /** @type {any} */
+  const options = {
     /** @param {Invite} invite */
     row: (invite) => row(invite, () => list.reload()),
-    /** @type {(...invites: Invite[]) => any} */
+    /** @param {Invite} invite */
     peopleOf: (invite) => [invite.created_by],
     kind: "ul.rows.invites",
     empty: () => emptyState({ title: phrases.noInvite, text: phrases.adminPages.invitesAbout }),
-  })
+  }
+  const list = pagedList("/v1/admin/invites", options)
   return list
 }
 
