@@ -1558,7 +1558,7 @@ export default {
     accountDays: "Tage, bis das Gastkonto deaktiviert wird",
     noEnd: "Unbefristet",
     guestFor: (days) => count(days, { one: "Gast für # Tag", other: "Gast für # Tage" }),
-    askForEnd: "Enddatum festlegen…",
+    askForEnd: "Enddatum festlegen …",
     accessOf: (name) => `Enddatum für ${name}`,
     endAbout: "Nach diesem Tag wird das Konto deaktiviert. Seine Nachrichten bleiben.",
     lastDay: "Letzter Tag",
