@@ -60,6 +60,8 @@ package struct NodeRegistry: Hashable, Sendable {
     package var nodes: [NodeRecord]
     /// The version that leaders may propose in; see FeatureVersion.swift. Not part of the binary form.
     package var activeVersion = FeatureVersion.first
+    /// A whole second shortly after the upgrade to version 5; zero if the cluster began with it. Not part of the binary form.
+    package var fifthVersionSince = Timestamp.zero
 
     package init(epoch: RingEpoch, nodes: [NodeRecord]) {
         self.epoch = epoch
@@ -67,6 +69,11 @@ package struct NodeRegistry: Hashable, Sendable {
     }
 
     package static let empty = NodeRegistry(epoch: .zero, nodes: [])
+
+    /// Whether something of this time gets version 5's form. The result for a past time never changes.
+    package func isUnderFifthVersion(_ time: Timestamp) -> Bool {
+        self.activeVersion >= .fifth && time >= self.fifthVersionSince
+    }
 
     package subscript(id: NodeID) -> NodeRecord? { self.nodes.first { $0.id == id } }
     package var active: [NodeID] { self.nodes.filter { $0.state.holdsReplicas }.map(\.id) }

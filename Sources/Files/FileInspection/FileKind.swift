@@ -13,7 +13,8 @@ package struct FileKind: Hashable, Sendable {
         let head = HeadBytes(firstBytes[...])
         // Text comes before the signatures that are letters: a table may begin with "Sitewide" or "ID3".
         let type =
-            Self.unmistakable(head) ?? Self.text(head, name) ?? Self.picture(head) ?? Self.sound(head)
+            Self.unmistakable(head) ?? Self.container(head) ?? Self.text(head, name) ?? Self.picture(head)
+            ?? Self.sound(head)
             ?? Self.boxed(head) ?? Self.document(head, name) ?? Self.hiddenDocument(head) ?? Self.unknown
         return FileKind(contentType: type, picture: PictureSize(of: type, head))
     }
@@ -22,6 +23,24 @@ package struct FileKind: Hashable, Sendable {
         if head.big(4, at: 0) == 0x8950_4E47 { return "image/png" }
         if head.big(3, at: 0) == 0xFFD8FF { return "image/jpeg" }
         return head.has("%PDF-") ? "application/pdf" : nil
+    }
+
+    /// Archives that may hold a file uncompressed, near their start. They must not be taken for that file.
+    private static func container(_ head: HeadBytes) -> String? {
+        if Self.isTar(head) { return "application/x-tar" }
+        if head.has("!<arch>\n") { return "application/x-archive" }
+        if head.has("Rar!\u{1A}\u{7}") { return "application/vnd.rar" }
+        if head.big(4, at: 0) == 0x377A_BCAF { return "application/x-7z-compressed" }
+        let isCpio = head.has("070701") || head.has("070702") || head.has("070707")
+        return isCpio && head[0..<1024].bytes.contains(0) ? "application/x-cpio" : nil
+    }
+
+    /// By the header's checksum, since the oldest form has no signature. The sum counts its own field as spaces.
+    private static func isTar(_ head: HeadBytes) -> Bool {
+        let digits = head[148..<156].bytes.filter { $0 != 0 && $0 != 0x20 }
+        guard head.count >= 512, let sum = Int(String(decoding: digits, as: UTF8.self), radix: 8) else { return false }
+        let others = Array(head[0..<148].bytes) + Array(head[156..<512].bytes)
+        return sum == others.reduce(8 * 0x20) { $0 + Int($1) }
     }
 
     private static func picture(_ head: HeadBytes) -> String? {

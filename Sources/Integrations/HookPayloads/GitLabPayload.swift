@@ -8,8 +8,8 @@ enum GitLabPayload {
     static func text(_ payload: JSONObject) -> String? {
         switch payload["object_kind"]?.words ?? payload["event_name"]?.words ?? "event" {
         case "push", "tag_push": Self.push(payload)
-        case "merge_request": Self.mergeRequest(payload)
-        case "issue", "work_item": Self.item(payload)
+        case "merge_request": Self.changesNothing(payload) ? nil : Self.mergeRequest(payload)
+        case "issue", "work_item": Self.changesNothing(payload) ? nil : Self.item(payload)
         case "note": Self.note(payload)
         case "pipeline": Self.pipeline(payload)
         case let kind:
@@ -72,6 +72,21 @@ enum GitLabPayload {
     /// A test event has only a state.
     private static func action(_ item: JSONValue?) -> String? {
         item?["action"]?.words ?? ["merged": "merge", "closed": "close"][item?["state"]?.words ?? ""]
+    }
+
+    private static let bookkeeping: Set = [
+        "updated_at", "updated_by_id", "last_edited_at", "last_edited_by_id", "lock_version", "relative_position",
+        "merge_status", "prepared_at",
+    ]
+
+    /// GitLab also reports an update when it has only touched the item.
+    private static func changesNothing(_ payload: JSONObject) -> Bool {
+        let item = payload["object_attributes"]
+        guard item?["action"]?.asString == "update", item?["oldrev"]?.words == nil else { return false }
+        return (payload["changes"]?.asObject?.members ?? []).allSatisfy { change in
+            Self.bookkeeping.contains(change.name)
+                || change.value["current"] != nil && change.value["current"] == change.value["previous"]
+        }
     }
 
     private static func update(_ payload: JSONObject) -> String {

@@ -89,8 +89,8 @@ extension HookHearing {
 }
 
 extension DurableEvent {
-    /// A message whose text was deleted before it could be posted.
+    /// A message that was deleted before it could be posted.
     var isErased: Bool {
-        if case .messageCreated(let content) = self.body { content.text.isEmpty } else { false }
+        if case .messageCreated(let content) = self.body { content.isErased } else { false }
     }
 }

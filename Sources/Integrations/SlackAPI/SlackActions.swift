@@ -74,16 +74,7 @@ package struct SlackActions: Sendable {
             return id.channel == channel ? try await self.messages([id.seq], in: channel).first : nil
         }
         guard let stamp = SlackTimestamp(ts) else { return nil }
-        // One query covers a channel of up to 64 million events.
-        let (step, count) = (SlackTimestamp.fractionCount, UInt64(64))
-        var first = stamp.fraction
-        while true {
-            let seqs = (0..<count).map { first + $0 * step }.filter { $0 > 0 }
-            let (views, head) = try await self.actions.answer(GetMessages(channel, seqs: seqs, viewer: self.actor))
-            if let view = views.first(where: { $0.createdAt.unixSeconds == stamp.seconds }) { return view }
-            first += count * step
-            guard first <= head else { return nil }
-        }
+        return try await self.find(stamp, in: channel)
     }
 
     /// The root of the thread that the message is in, or the message itself.

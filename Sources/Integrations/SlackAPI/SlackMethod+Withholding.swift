@@ -4,7 +4,7 @@ extension SlackMethod {
     private static let ownMessageFields: Set = [
         "type", "subtype", "ts", "thread_ts", "team", "user", "bot_id", "app_id", "bot_profile", "edited",
     ]
-    private static let contentFields: Set = ["text", "blocks", "attachments", "metadata"]
+    private static let contentFields: Set = ["text", "blocks", "attachments", "metadata", "username", "icons"]
     private static let namingMethods: Set = ["conversations.create", "conversations.rename"]
 
     /// A response for a token without the scope `read`: channels and messages keep only their ids and what the call

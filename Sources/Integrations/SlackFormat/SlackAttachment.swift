@@ -19,7 +19,7 @@ struct SlackAttachment {
         var fields = self.fields(&context)
         if self.isAllInOneField, body.isEmpty { (body, fields) = (LaidOutText(fields.text), LaidOutText("")) }
         let pictures = [self.picture("thumb_url", .thumbnail), self.picture("image_url", .image)]
-        if title.isEmpty, body.isEmpty, fields.isEmpty, pretext.isEmpty, pictures[1].isEmpty {
+        if title.isEmpty, body.isEmpty, fields.isEmpty, pretext.isEmpty {
             let fallback = Self.translated(self.attachment["fallback"], &context)
             if fallback != above { body = LaidOutText(fallback) }
         }
@@ -37,6 +37,17 @@ struct SlackAttachment {
         return LaidOutText(joining: [
             LaidOutText(pretext == above ? nil : pretext), card.marked(.card, color: self.color),
         ])
+    }
+
+    /// The lines of its title, text, fields and blocks, as the sender wrote them.
+    var sourceLines: [Substring] {
+        func lines(_ value: JSONValue?) -> [Substring] {
+            if let text = value?.asString { return text.split(whereSeparator: \.isNewline) }
+            if let items = value?.asArray { return items.flatMap(lines) }
+            guard let object = value?.asObject else { return [] }
+            return ["title", "text", "fields", "value", "blocks"].flatMap { lines(object[$0]) }
+        }
+        return lines(.object(self.attachment))
     }
 
     private static func translated(_ text: JSONValue?, _ context: inout MrkdwnContext) -> String {

@@ -33,7 +33,8 @@ package enum SlackPayload {
         }
         // Some senders repeat the text of their attachment for notifications.
         if parts.count > 1, parts[0].parts.isEmpty, let text = payload["text"]?.words,
-            attachments.contains(where: { $0["text"]?.asString == text || $0["title"]?.asString == text })
+            Set(attachments.compactMap(\.asObject).flatMap { SlackAttachment($0).sourceLines })
+                .isSuperset(of: text.split(whereSeparator: \.isNewline))
         {
             parts.removeFirst()
             isTextHidden = true

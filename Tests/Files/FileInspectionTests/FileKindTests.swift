@@ -47,6 +47,18 @@ struct FileKindTests {
         #expect(FileKind.of(firstBytes: bytes, name: "notes.txt").contentType == type)
     }
 
+    @Test func `an archive is not taken for the PDF at its start`() {
+        let document = Array("%PDF-1.7\n".utf8)
+        var header = Array("a.pdf".utf8) + [UInt8](repeating: 0, count: 507)
+        let sum = String(header.reduce(8 * 0x20) { $0 + Int($1) }, radix: 8)
+        header.replaceSubrange(148..<148 + sum.utf8.count, with: sum.utf8)
+        #expect(FileKind.of(firstBytes: header + document, name: "a").contentType == "application/x-tar")
+        #expect(
+            FileKind.of(firstBytes: Array("!<arch>\n".utf8) + document, name: "a").contentType
+                == "application/x-archive")
+        #expect(FileKind.of(firstBytes: [0, 1, 2] + document, name: "a").contentType == "application/pdf")
+    }
+
     @Test func `the name tells apart what begins alike`() {
         let older: [UInt8] = [0xD0, 0xCF, 0x11, 0xE0, 0xA1, 0xB1, 0x1A, 0xE1]
         #expect(FileKind.of(firstBytes: older, name: "Plan.DOC").contentType == "application/msword")

@@ -22,12 +22,24 @@ import Testing
         #expect(ChannelID(slack: text) == nil)
     }
 
-    @Test func `a ts has the second and the end of the seq`() {
+    @Test func `an older ts has the second and the end of the seq`() {
         let stamp = SlackTimestamp(Timestamp(milliseconds: 1_700_000_000_999), seq: 3_000_120)
         #expect(stamp.description == "1700000000.000120")
         #expect(SlackTimestamp("1700000000.00012") == stamp)
         #expect(SlackTimestamp("1700000000.0001204") == stamp)
         #expect(SlackTimestamp("1700000000")?.description == "1700000000.000000")
+    }
+
+    @Test func `a ts has the millisecond and a tag that differs between channels`() throws {
+        let time = Timestamp(milliseconds: 1_700_000_000_042)
+        let messages = (1...4).map { MessageID(channel: ChannelID(high: 7, low: $0), seq: 12_003) }
+        let stamps = messages.map { SlackTimestamp(time, of: $0) }
+        #expect(Set(stamps).count == 4)
+        for (message, stamp) in zip(messages, stamps) {
+            #expect(stamp.description.hasPrefix("1700000000.042") && stamp.millisecond == time)
+            #expect(stamp.seqRemainder(in: message.channel) == 3)
+            #expect(stamp > (try #require(SlackTimestamp("1700000000.041999"))))
+        }
     }
 
     @Test(arguments: ["", ".", ".5", "-1", "+1", "1e9", "1.2.3", "now", "9223372036854775807", "１"])

@@ -62,22 +62,29 @@ package struct MessageChanges: Sendable {
     /// As `edit`, for a text whose mentions are resolved. Its attachments and blocks describe the new text, so they replace
     /// the old.
     ///
-    /// - Parameter version: what the message's version must still be.
+    /// - Parameters:
+    ///   - version: what the message's version must still be.
+    ///   - member: who asked for the change, if the actor is a bot that cannot join the conversation.
+    ///   - attachments: makes them, if they depend on the old ones.
     package func replace(
-        _ message: MessageID, by new: MessageContent, actor: Principal, ifVersion version: UInt64? = nil
+        _ message: MessageID, by new: MessageContent, actor: Principal, ifVersion version: UInt64? = nil,
+        for member: Principal? = nil, attachments: (@Sendable (_ old: MessageContent) -> String)? = nil
     ) async throws -> MessageView {
         let key = Self.key("edit", actor, message, new.text)
-        return try await self.change(message, by: actor) { snapshot in
+        return try await self.change(message, by: member ?? actor) { snapshot in
             guard snapshot.version == version ?? snapshot.version else { throw Self.contested }
             // The edited message gets its attachments from the snapshot.
             var content = snapshot.content
-            if actor.isApp || !new.attachments.isEmpty { content.attachments = new.attachments }
+            if actor.isApp || !new.attachments.isEmpty {
+                content.attachments = attachments?(content) ?? new.attachments
+            }
             content.blocks = new.blocks
             let base = MessageSnapshot(content: content, editedAt: snapshot.editedAt, version: snapshot.version)
             let edit = EditMessage(
                 message, text: new.text, mentions: new.mentions, broadcast: new.broadcast, base, by: actor, key)
+            if let member { return ChangeForMember(edit, for: member.user) }
             // An app can change its metadata and keep the text.
-            if actor.isApp, new.attachments != snapshot.content.attachments { return ReplaceMessage(edit) }
+            if actor.isApp, content.attachments != snapshot.content.attachments { return ReplaceMessage(edit) }
             let isSame = new.text.utf8.elementsEqual(content.text.utf8) && new.blocks == snapshot.content.blocks
             guard !isSame, !(new.blocks.isEmpty && snapshot.content.blocks.isEmpty) else { return edit }
             return ReplaceMessage(edit)

@@ -56,6 +56,9 @@ extension MessageContent {
         return content
     }
 
+    /// Whether `erased` made it. A message has a text or a file, and keeps a placeholder for a file that was deleted.
+    package var isErased: Bool { self.text.isEmpty && self.files.isEmpty }
+
     /// Its place in a thread stays, and the author's key, by which a repeat is recognised.
     package var erased: MessageContent {
         MessageContent(

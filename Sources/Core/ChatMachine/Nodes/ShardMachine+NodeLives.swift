@@ -97,6 +97,12 @@ extension ShardMachine {
         // A new cluster raises its version before it has secrets, and has no reactions to merge.
         let adoptsEmojiTable = self.registry.activeVersion < .fourth && self.secrets != nil
         let mayHaveDevices = self.registry.activeVersion == .fourth && self.secrets != nil
+        if self.registry.activeVersion < .fifth, version >= .fifth, self.secrets != nil {
+            // By then every node has heard of it, also one whose clock is a little ahead.
+            let since = Timestamp(milliseconds: (self.clock.milliseconds / 1_000 + 5) * 1_000)
+            self.registry.fifthVersionSince = since
+            self.record(.put(kind: .fifthVersionSince, key: [], value: since.encoded), &effects)
+        }
         self.registry.activeVersion = version
         self.record(.put(kind: .activeVersion, key: [], value: version.encoded), &effects)
         if adoptsEmojiTable { self.sendEmojiNames(&effects) }

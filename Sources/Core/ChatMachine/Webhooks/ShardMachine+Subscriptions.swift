@@ -59,9 +59,15 @@ extension ShardMachine {
 
     mutating func offerToSubscribers(_ kind: EventKind, _ event: MessageID, _ effects: inout ApplyEffects) {
         guard !self.hookedChannels.isImporting, let subscribers = self.subscribers[event.channel] else { return }
+        // Slack also reports these as messages. Only a subscription to `message` includes deletions.
+        let isNotice = self.rules >= .fifth && (kind == .memberJoined || kind == .memberLeft)
         for subscriber in subscribers where subscriber.leftAt == nil {
             let (place, isPresent) = self.hookQueues.place(of: subscriber.hook, by: \.hook.id)
-            guard isPresent, self.hookQueues[place].isSubscribed(to: EventKinds(kind)) else { continue }
+            guard isPresent else { continue }
+            let isWanted =
+                self.hookQueues[place].isSubscribed(to: EventKinds(kind))
+                || isNotice && self.hookQueues[place].isSubscribed(to: EventKinds(.messageDeleted))
+            guard isWanted else { continue }
             self.enqueue(event, for: place, &effects)
         }
     }

@@ -103,11 +103,25 @@ struct FileRoutes: Sendable {
 
     // MARK: Downloading
 
+    private static let scanWaitMax = Duration.seconds(20)
+
+    /// Bots fetch a file as soon as its event arrives, and do not retry, so their requests wait for the scan.
+    private func scannedFile(_ call: RestCall) async throws -> FileRecord {
+        let end = ContinuousClock.now + (try call.actor.isBot ? Self.scanWaitMax : .zero)
+        var pause = Duration.milliseconds(25)
+        while true {
+            let file = try await self.file(call)
+            guard file.state == .scanning, ContinuousClock.now < end else { return file }
+            try await Task.sleep(for: pause)
+            pause = min(pause * 2, .milliseconds(500))
+        }
+    }
+
     /// 302 to the bytes, or their address as JSON for pages, which can not send a token with a picture's.
     private func address(_ purpose: FileGrant.Purpose, _ call: RestCall) async throws -> RestAnswer {
         let isRedirected = try call.query["redirect"] == nil || call.flag("redirect")
         let isSaved = try call.flag("attachment")
-        let file = try await self.file(call)
+        let file = try await self.scannedFile(call)
         switch file.state {
         case .clean: break
         case .pending: throw Problem(.conflict, detail: "The upload is not complete.")

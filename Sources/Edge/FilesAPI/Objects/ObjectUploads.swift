@@ -5,6 +5,7 @@ import ClusterModel
 import HTTPTypes
 import Hummingbird
 import JSON
+import NIOCore
 import ObjectProtocol
 import RouteKit
 import UseCases
@@ -152,7 +153,13 @@ extension ObjectRoutes {
         guard call.uploadID != nil else {
             // The POST of a Slack client. S3's own operations without an upload are signed in the header.
             guard call.signed.parameter("X-Amz-Signature") != nil else { throw ObjectError(.notImplemented) }
-            return try await self.putObject(call.unwrappingForm(size: file.size))
+            var response = try await self.putObject(call.unwrappingForm(size: file.size))
+            // Apprise looks for this word.
+            let text = "OK - \(file.size)"
+            response.headers[.contentType] = "text/plain"
+            response.headers[.contentLength] = "\(text.utf8.count)"
+            response.body = ResponseBody(byteBuffer: ByteBuffer(string: text))
+            return response
         }
         try Self.checkUpload(call)
         let named = try NamedPart.list(in: String(buffer: try await RestBody.collect(call.request)))

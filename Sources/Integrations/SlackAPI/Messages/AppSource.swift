@@ -31,7 +31,8 @@ struct AppSource: Sendable {
     }
 
     /// What `MessageContent.attachments` holds. An alert must arrive, so the cards' source is left out if it is too large.
-    func attachments(of post: HookPost) -> String {
+    func attachments(of post: HookPost, sender: JSONObject?) -> String {
+        let first = [sender?.json].compactMap(\.self)
         let layout = [post.layoutAttachment].compactMap(\.self)
         let kept = JSONObject(fields: ["type": Self.type, "metadata": self.metadata])
         var choices: [[JSONValue]] = self.metadata == nil ? [] : [layout + [kept.json], [kept.json]]
@@ -42,12 +43,12 @@ struct AppSource: Sendable {
         }
         for choice in choices {
             var writer = JSONWriter()
-            writer.value(JSONValue.array(choice).canonical)
+            writer.value(JSONValue.array(first + choice).canonical)
             if writer.bytes.count <= MessageContent.attachmentsBytesMax {
                 return String(decoding: writer.bytes, as: UTF8.self)
             }
         }
-        return post.attachments()
+        return post.attachments(after: first)
     }
 
     /// The fields of Slack's message object. Only for a bot's message: anybody can write such an attachment.

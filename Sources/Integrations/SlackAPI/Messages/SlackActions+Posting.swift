@@ -79,21 +79,26 @@ extension SlackActions {
         }
         guard let message = MessageView(created: event) else { throw ServiceError.foreignAnswer }
         for piece in draft.post.continuations {
-            try await self.post(SlackDraft(piece), to: channel, thread: thread ?? message.id)
+            try await self.post(draft.continued(with: piece), to: channel, thread: thread ?? message.id)
         }
         return message
     }
 
     @discardableResult
-    package func update(_ message: MessageID, to draft: SlackDraft, ifVersion version: UInt64? = nil) async throws
-        -> MessageView
-    {
+    package func update(
+        _ message: MessageID, to draft: SlackDraft, ifVersion version: UInt64? = nil, for member: Principal? = nil
+    ) async throws -> MessageView {
         var draft = draft
         draft.post = draft.post.inOneMessage
         let content = await self.content(of: draft, in: message.channel, thread: nil)
+        let finished = draft
         return try await SlackRefusal.translating([.notFound: "message_not_found", .forbidden: "cant_update_message"]) {
             try await MessageChanges(self.actions.chat).replace(
-                message, by: content, actor: self.actor, ifVersion: version)
+                message, by: content, actor: self.actor, ifVersion: version, for: member
+            ) { old in
+                // As in Slack, a message keeps its sender.
+                finished.attachments(from: MessageSender.stored(in: old))
+            }
         }
     }
 

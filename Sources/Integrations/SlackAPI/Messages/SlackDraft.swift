@@ -9,6 +9,8 @@ package struct SlackDraft: Sendable {
     /// Only an app's are kept. `post` has their text, for search, notifications and simple clients.
     package private(set) var blocks = MessageBlocks(stored: "")
     private var source = AppSource()
+    /// The name and icon that an app has chosen for this message.
+    private var sender: JSONObject?
 
     package init(_ post: HookPost) { self.post = post }
 
@@ -20,6 +22,7 @@ package struct SlackDraft: Sendable {
             let blocks = try Self.blocks(in: SlackArguments(arguments), renderer)
             self.blocks = blocks
             self.source = try AppSource(SlackArguments(arguments), hasBlocks: !blocks.all.isEmpty)
+            self.sender = MessageSender.attachment(for: SlackArguments(arguments))
         }
         guard !self.blocks.all.isEmpty else {
             self.post = try HookPost(slack: arguments, names: names)
@@ -64,8 +67,17 @@ package struct SlackDraft: Sendable {
         return blocks
     }
 
+    /// A further piece of a long text, from the same sender.
+    package func continued(with piece: HookPost) -> SlackDraft {
+        var draft = SlackDraft(piece)
+        draft.sender = self.sender
+        return draft
+    }
+
     /// What `MessageContent.attachments` holds for it.
-    var attachments: String { self.source.attachments(of: self.post) }
+    var attachments: String { self.attachments(from: self.sender) }
+
+    func attachments(from sender: JSONObject?) -> String { self.source.attachments(of: self.post, sender: sender) }
 
     /// The fields of Slack's message object that were stored as the app sent them.
     static func storedFields(of content: MessageContent) -> JSONObject {

@@ -12,7 +12,7 @@ enum ChatMethods {
         SlackMethod("chat.delete", .write) { call in
             let (channel, message) = try await Self.target(of: call)
             try await call.slack.delete(message.id)
-            return JSONObject(fields: ["channel": call.ids.channel(channel), "ts": call.ids.ts(message)])
+            return JSONObject(fields: ["channel": call.ids.channel(channel), "ts": call.encoder.ts(message)])
         },
         AssistantStatus.method,
         SlackMethod("chat.getPermalink", .read) { call in
@@ -36,7 +36,7 @@ enum ChatMethods {
             ? call.encoder.message(view, in: place.channel.type, root: place.root)
             : Self.nativeMessage(view, thread: place.thread)
         return JSONObject(fields: [
-            "channel": call.ids.channel(place.channel), "ts": call.ids.ts(view), "message": message,
+            "channel": call.ids.channel(place.channel), "ts": call.encoder.ts(view), "message": message,
         ])
     }
 
@@ -47,7 +47,8 @@ enum ChatMethods {
         let message =
             call.isApp ? try await call.slack.encode(view, in: channel.type) : Self.nativeMessage(view, thread: nil)
         return JSONObject(fields: [
-            "text": message["text"], "channel": call.ids.channel(channel), "ts": call.ids.ts(view), "message": message,
+            "text": message["text"], "channel": call.ids.channel(channel), "ts": call.encoder.ts(view),
+            "message": message,
         ])
     }
 

@@ -104,7 +104,11 @@ enum HistoryMethods {
 private struct TimeSpan {
     let oldest: SlackTimestamp?
     let latest: SlackTimestamp?
+    /// Of the messages that the bounds name. Tags wrap around, so within a millisecond only `seq` gives the order.
+    private let oldestSeq: UInt64?
+    private let latestSeq: UInt64?
     private let isInclusive: Bool
+    private let encoder: SlackEncoder
 
     init(_ call: SlackCall, in channel: ChannelID) async throws {
         func bound(_ name: String) async throws -> SlackTimestamp? {
@@ -113,17 +117,30 @@ private struct TimeSpan {
             guard let message = try await call.slack.find(text, in: channel) else {
                 throw SlackRefusal("invalid_ts_\(name)", "'\(name)' must be a message's 'ts' or a Unix time.")
             }
-            return SlackTimestamp(message.createdAt, seq: message.id.seq)
+            return call.encoder.stamp(message)
         }
-        self.oldest = try await bound("oldest")
-        self.latest = try await bound("latest")
+        func seq(_ stamp: SlackTimestamp?) async throws -> UInt64? {
+            guard let stamp, call.encoder.directory.registry.isUnderFifthVersion(stamp.millisecond) else { return nil }
+            return try await call.slack.find(byTime: stamp, in: channel)?.id.seq
+        }
+        let (oldest, latest) = (try await bound("oldest"), try await bound("latest"))
+        self.oldest = oldest
+        self.latest = latest
+        self.oldestSeq = try await seq(oldest)
+        self.latestSeq = try await seq(latest)
+        self.encoder = call.encoder
         self.isInclusive = call.arguments.flag("inclusive")
     }
 
     func contains(_ view: MessageView) -> Bool {
-        let stamp = SlackTimestamp(view.createdAt, seq: view.id.seq)
+        let stamp = self.encoder.stamp(view)
         if stamp == self.oldest || stamp == self.latest { return self.isInclusive }
-        return self.oldest.map { stamp > $0 } ?? true && self.latest.map { stamp < $0 } ?? true
+        func isAfter(_ bound: SlackTimestamp, _ seq: UInt64?) -> Bool {
+            guard let seq, bound.millisecond == view.createdAt else { return stamp > bound }
+            return view.id.seq > seq
+        }
+        if let oldest = self.oldest, !isAfter(oldest, self.oldestSeq) { return false }
+        return self.latest.map { !isAfter($0, self.latestSeq) } ?? true
     }
 
     /// Whether no further message in this direction can be within the span.

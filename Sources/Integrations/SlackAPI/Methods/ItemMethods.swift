@@ -111,7 +111,7 @@ enum ItemMethods {
         let root = message.content.thread == nil ? nil : try await call.slack.root(of: message)
         let (id, type) = (call.ids.channel(channel), channel.type)
         let share = JSONObject(fields: [
-            "ts": call.ids.ts(message), "thread_ts": root.map { call.ids.ts($0) }, "channel_name": channel.name,
+            "ts": call.encoder.ts(message), "thread_ts": root.map { call.encoder.ts($0) }, "channel_name": channel.name,
             "team_id": call.encoder.team, "share_user_id": call.ids.user(message.author),
         ])
         return JSONObject(fields: [

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ChatService
+import ClusterModel
 import JSON
 import UseCases
 
@@ -19,7 +20,7 @@ enum TeamMethods {
         },
         SlackMethod("bots.info", .read) { call in
             let id = call.arguments.text("bot").map { UserID(slack: $0) } ?? call.actor.user
-            guard let id, try await call.knows(id), let bot = call.encoder.botProfile(id) else {
+            guard let id, let bot = try await Self.bot(id, call) else {
                 throw SlackRefusal("bot_not_found", "There is no such bot.")
             }
             return JSONObject(fields: ["bot": bot])
@@ -49,6 +50,17 @@ enum TeamMethods {
         },
     ]
 
+    private static func bot(_ id: UserID, _ call: SlackCall) async throws -> JSONObject? {
+        if try await call.knows(id), let bot = call.encoder.botProfile(id) { return bot }
+        guard call.encoder.directory.registry.activeVersion >= .fifth else { return nil }
+        // A webhook's id does not name its shard.
+        let hooks = try await call.slack.actions.chat.channelShards.concurrentMap { shard in
+            try await call.slack.actions.answer(
+                FindHookAuthor(shard, HookID(high: id.high, low: id.low), viewer: call.actor))
+        }
+        return hooks.compactMap(\.self).first.map { call.encoder.botProfile($0) }
+    }
+
     private static func identify(_ call: SlackCall) async throws -> JSONObject {
         let user = try await call.slack.actions.user(call.actor.user)
         let directory = call.encoder.directory
@@ -70,7 +82,8 @@ extension SlackEncoder {
         icon.add(["image_default": true])
         return JSONObject(fields: [
             "id": self.team, "name": self.directory.workspace.name, "url": self.baseURL + "/",
-            "domain": self.teamDomain, "email_domain": "", "icon": icon,
+            "domain": self.teamDomain, "email_domain": "", "is_verified": false,
+            "avatar_base_url": self.baseURL + "/media/", "icon": icon,
         ])
     }
 
@@ -78,9 +91,12 @@ extension SlackEncoder {
         // An id starts with the milliseconds of its creation.
         let created = (group.id.high >> 16) / 1_000
         return JSONObject(fields: [
-            "id": self.ids.group(group.id), "team_id": self.team, "is_usergroup": true, "name": group.name,
+            "id": self.ids.group(group.id), "team_id": self.team, "is_usergroup": true, "is_subteam": true,
+            "name": group.name,
             "description": "", "handle": group.handle, "is_external": false, "date_create": created,
-            "date_update": created, "date_delete": 0,
+            "date_update": created, "date_delete": 0, "auto_type": JSONValue.null, "auto_provision": false,
+            "enterprise_subteam_id": "", "created_by": "", "updated_by": "", "deleted_by": JSONValue.null,
+            "channel_count": 0,
             "prefs": JSONObject(fields: ["channels": [String](), "groups": [String]()]),
             "users": listsUsers ? group.members.map(self.ids.user) : nil, "user_count": group.members.count,
         ])

@@ -8,9 +8,7 @@ import UseCases
 /// People and bots: their profiles and their presence.
 enum UserMethods {
     static let all = [
-        SlackMethod("users.info", .read) { call in
-            JSONObject(fields: ["user": try await Self.user(try await call.user(orSelf: false), call)])
-        },
+        SlackMethod("users.info", .read) { try await Self.describe($0) },
         SlackMethod("users.profile.get", .read) { call in
             JSONObject(fields: ["profile": try await Self.user(try await call.user(orSelf: true), call)["profile"]])
         },
@@ -30,6 +28,20 @@ enum UserMethods {
             return JSONObject()
         },
     ]
+
+    private static let describedMax = 1_000
+
+    private static func describe(_ call: SlackCall) async throws -> JSONObject {
+        let names = call.arguments.list("users")
+        guard call.arguments.text("user") == nil, !names.isEmpty else {
+            return JSONObject(fields: ["user": try await Self.user(try await call.user(orSelf: false), call)])
+        }
+        guard names.count <= Self.describedMax else {
+            throw SlackRefusal("too_many_users", "'users' can have at most \(Self.describedMax) ids.")
+        }
+        let users = try await names.concurrentMap { try await Self.user(try await call.user(named: $0), call) }
+        return JSONObject(fields: ["users": users])
+    }
 
     private static func user(_ id: UserID, _ call: SlackCall) async throws -> JSONObject {
         let (user, profile) = try await SlackRefusal.translating([.notFound: "user_not_found"]) {

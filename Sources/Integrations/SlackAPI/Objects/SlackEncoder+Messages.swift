@@ -42,14 +42,14 @@ extension SlackEncoder {
     package func message(
         _ view: MessageView, in type: ChannelType, root: MessageView? = nil, latestReply: MessageView? = nil
     ) -> JSONObject {
-        var object = JSONObject(fields: ["type": "message", "ts": self.ids.ts(view), "team": self.team])
+        var object = JSONObject(fields: ["type": "message", "ts": self.ts(view), "team": self.team])
         if let root {
-            object.add(["thread_ts": self.ids.ts(root), "parent_user_id": self.ids.user(root.author)])
+            object.add(["thread_ts": self.ts(root), "parent_user_id": self.ids.user(root.author)])
         } else if let thread = view.thread, thread.replyCount > 0 {
             object.add([
-                "thread_ts": self.ids.ts(view), "reply_count": thread.replyCount,
+                "thread_ts": self.ts(view), "reply_count": thread.replyCount,
                 "reply_users": thread.participants.map(self.ids.user), "reply_users_count": thread.participants.count,
-                "latest_reply": latestReply.map { self.ids.ts($0) },
+                "latest_reply": latestReply.map { self.ts($0) },
             ])
         }
         guard view.deletedAt == nil else {
@@ -62,14 +62,15 @@ extension SlackEncoder {
         object.add(contentsOf: self.author(of: view))
         let edit = view.editedAt.map {
             JSONObject(fields: [
-                "user": self.ids.user(view.author), "ts": SlackTimestamp($0, seq: view.version).description,
+                "user": self.ids.user(view.author),
+                "ts": self.stamp(MessageID(channel: view.id.channel, seq: view.version), $0).description,
             ])
         }
         object.add([
             "subtype": view.content.isAlsoInChannel ? "thread_broadcast" : nil, "text": self.text(view.content),
             "edited": edit, "pinned_to": view.pinnedAt.map { _ in [self.ids.channel(view.id.channel, type)] },
             "reactions": view.reactions.isEmpty ? nil : view.reactions.map(self.reaction),
-            "files": view.content.files.isEmpty ? nil : view.content.files.map { self.file($0, of: view) },
+            "files": view.content.files.isEmpty ? nil : view.content.files.map { self.file($0, of: view, in: type) },
         ])
         if view.content.opensAssistantThread { object.add(["subtype": "assistant_app_thread"]) }
         if object["bot_id"] == nil, view.content.blocks.isEmpty {
@@ -85,31 +86,31 @@ extension SlackEncoder {
         return object
     }
 
-    private func file(_ file: AttachedFile, of view: MessageView) -> JSONObject {
+    private func file(_ file: AttachedFile, of view: MessageView, in type: ChannelType) -> JSONObject {
         var object = self.file(file)
         guard !file.isDeleted else { return object }
         object.add([
             "created": view.createdAt.unixSeconds, "timestamp": view.createdAt.unixSeconds,
             "user": self.ids.user(view.author), "permalink": self.permalink(view.id, thread: view.content.thread),
+            "is_public": type == .public,
         ])
         return object
     }
 
     private func author(of view: MessageView) -> JSONObject {
         if let sender = view.webhookSender {
-            let icon = sender["icon"]?.asString.map {
-                $0.hasPrefix("http") ? JSONObject(fields: ["image_48": $0]) : JSONObject(fields: ["emoji": $0])
-            }
-            return JSONObject(fields: [
-                "subtype": "bot_message", "bot_id": self.ids.bot(view.author), "username": sender["name"],
-                "icons": icon,
-            ])
+            var object = JSONObject(fields: ["subtype": "bot_message", "bot_id": self.ids.bot(view.author)])
+            object.add(contentsOf: MessageSender.fields(of: sender))
+            return object
         }
         var object = JSONObject(fields: ["user": self.ids.user(view.author)])
         if let profile = self.botProfile(view.author) {
             object.add([
                 "bot_id": self.ids.bot(view.author), "app_id": self.ids.app(view.author), "bot_profile": profile,
             ])
+            if let sender = MessageSender.stored(in: view.content) {
+                object.add(contentsOf: MessageSender.fields(of: sender))
+            }
         }
         return object
     }

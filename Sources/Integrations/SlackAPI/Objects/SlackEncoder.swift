@@ -48,6 +48,7 @@ package struct SlackEncoder: Sendable {
             "is_restricted": role == .guest, "is_ultra_restricted": false,
             "is_bot": self.directory.accounts.bot(user.id) != nil, "is_app_user": false,
             "is_email_confirmed": showsEmail ? profile.isEmailVerified : nil, "updated": user.createdAt.unixSeconds,
+            "who_can_share_contact_card": "EVERYONE",
         ])
     }
 
@@ -56,16 +57,23 @@ package struct SlackEncoder: Sendable {
         let words = name.split(separator: " ", maxSplits: 1).map(String.init)
         let isBot = self.directory.accounts.bot(user.id) != nil
         var object = JSONObject(fields: [
-            "title": profile.title, "phone": "", "real_name": name, "real_name_normalized": name,
+            "title": profile.title, "phone": "", "skype": "", "real_name": name, "real_name_normalized": name,
             "display_name": name, "display_name_normalized": name, "first_name": words.first ?? "",
             "last_name": words.dropFirst().first ?? "", "fields": JSONObject(), "status_text": profile.statusText,
-            "status_emoji": "", "status_expiration": profile.statusUntil?.unixSeconds ?? 0,
+            "status_emoji": "", "status_emoji_display_info": [String](), "status_text_canonical": "",
+            "avatar_hash": profile.avatar.map { String(Hexadecimal.text($0.high ^ $0.low).suffix(12)) }
+                ?? "g00000000000",
+            "always_active": isBot ? false : nil, "is_custom_image": profile.avatar.map { _ in true },
+            "status_expiration": profile.statusUntil?.unixSeconds ?? 0,
             // Apps take an address as proof of who someone is, and anybody can type one in.
             "email": showsEmail && profile.isEmailVerified ? user.email : nil,
             "bot_id": isBot ? self.ids.bot(user.id) : nil,
             "api_app_id": isBot ? self.ids.app(user.id) : nil, "team": self.team,
         ])
         object.add(contentsOf: self.images(profile.avatar, sizes: [24, 32, 48, 72, 192, 512]))
+        if profile.avatar != nil {
+            object.add(["image_1024": object["image_512"], "image_original": object["image_512"]])
+        }
         return object
     }
 
@@ -80,6 +88,14 @@ package struct SlackEncoder: Sendable {
         ])
     }
 
+    /// What `bots.info` has for the `bot_id` of a webhook's messages.
+    func botProfile(_ hook: HookRecord) -> JSONObject {
+        JSONObject(fields: [
+            "id": self.ids.bot(hook.id), "app_id": self.ids.app(hook.id.author), "name": hook.name,
+            "icons": self.images(nil, sizes: [36, 48, 72]), "deleted": false, "updated": hook.createdAt.unixSeconds,
+        ])
+    }
+
     /// Apps expect every size to be there, so an account without a picture gets Roost's icon.
     func images(_ avatar: FileID?, sizes: [Int]) -> JSONObject {
         let url = self.baseURL + (avatar.map { "/media/\($0)" } ?? "/page/current/icon-192.png")
@@ -91,7 +107,10 @@ package struct SlackEncoder: Sendable {
     /// - Parameter partner: the other user of a direct channel.
     package func channel(_ view: ChannelView, partner: UserID? = nil) -> JSONObject {
         var object = self.channel(view.channel)
-        object.add(["is_member": view.member != nil, "user": partner.map(self.ids.user)])
+        object.add([
+            "is_member": view.member != nil, "user": partner.map(self.ids.user),
+            "is_user_deleted": partner.map { self.directory.accounts[$0]?.deactivatedAt != nil },
+        ])
         return object
     }
 
@@ -105,7 +124,7 @@ package struct SlackEncoder: Sendable {
         var object = JSONObject(fields: [
             "id": self.ids.channel(channel), "created": channel.createdAt.unixSeconds,
             "is_archived": channel.archivedAt != nil, "is_im": channel.type == .direct, "is_org_shared": false,
-            "context_team_id": self.team,
+            "context_team_id": self.team, "updated": channel.createdAt.milliseconds,
         ])
         guard channel.type != .direct else { return object }
         object.add([
@@ -115,6 +134,8 @@ package struct SlackEncoder: Sendable {
             "is_general": self.directory.workspace.defaultChannels.first == channel.id, "is_shared": false,
             "is_ext_shared": false, "is_pending_ext_shared": false, "topic": described(topic.topic),
             "purpose": described(topic.purpose),
+            "unlinked": 0, "shared_team_ids": [self.team], "pending_shared": [String](),
+            "pending_connected_team_ids": [String](), "parent_conversation": JSONValue.null,
             "previous_names": [String](), "num_members": channel.memberCount,
         ])
         return object
@@ -138,7 +159,10 @@ package struct SlackEncoder: Sendable {
         return JSONObject(fields: [
             "id": self.ids.file(file.id), "name": file.name, "title": file.name, "mimetype": file.contentType,
             "filetype": suffix, "pretty_type": suffix.uppercased(), "size": file.size, "mode": "hosted",
-            "is_external": false, "url_private": url, "url_private_download": url, "permalink": url,
+            "is_external": false, "external_type": "", "editable": false, "user_team": self.team,
+            "public_url_shared": false, "display_as_bot": false, "username": "", "is_starred": false,
+            "has_rich_preview": false, "file_access": "visible",
+            "url_private": url, "url_private_download": url, "permalink": url,
             "original_w": file.picture.map { Int($0.width) }, "original_h": file.picture.map { Int($0.height) },
         ])
     }

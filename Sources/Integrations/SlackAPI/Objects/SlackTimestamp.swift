@@ -1,13 +1,22 @@
+import ChatModel
+import ChatService
 import ClusterModel
 
 /// Slack's `ts`, which is both a time and a message's id within its channel.
 ///
-/// The fraction is the last six digits of the message's `seq`, so a message can be found without an index.
+/// Its fraction has the milliseconds and a tag of three digits, which counts with `seq` from another start in each channel.
+/// Messages from before data version 5 keep the older fraction: the last six digits of `seq`.
 package struct SlackTimestamp: Hashable, Comparable, Sendable, CustomStringConvertible {
     static let fractionCount: UInt64 = 1_000_000
+    static let tagCount: UInt64 = 1_000
 
     package let seconds: Int64
     package let fraction: UInt64
+
+    init(_ time: Timestamp, of event: MessageID) {
+        let tag = (event.seq % Self.tagCount + Self.firstTag(in: event.channel)) % Self.tagCount
+        self.init(time, seq: UInt64(max(time.milliseconds, 0) % 1_000) * Self.tagCount + tag)
+    }
 
     package init(_ time: Timestamp, seq: UInt64) {
         self.seconds = time.unixSeconds
@@ -30,8 +39,34 @@ package struct SlackTimestamp: Hashable, Comparable, Sendable, CustomStringConve
     /// The start of its second.
     package var time: Timestamp { Timestamp(milliseconds: self.seconds * 1_000) }
 
+    /// The start of its millisecond.
+    package var millisecond: Timestamp { self.time.advanced(byMilliseconds: Int64(self.fraction / Self.tagCount)) }
+
+    /// The last three digits of the `seq` that the tag stands for.
+    func seqRemainder(in channel: ChannelID) -> UInt64 {
+        (self.fraction + Self.tagCount - Self.firstTag(in: channel)) % Self.tagCount
+    }
+
+    private static func firstTag(in channel: ChannelID) -> UInt64 {
+        (((channel.high ^ channel.low) &* 0x9E37_79B9_7F4A_7C15) >> 32) % Self.tagCount
+    }
+
     package static func < (left: Self, right: Self) -> Bool {
         (left.seconds, left.fraction) < (right.seconds, right.fraction)
+    }
+}
+
+extension SlackEncoder {
+    package func ts(_ message: MessageView) -> String {
+        self.ids == .native ? message.id.description : self.stamp(message).description
+    }
+
+    func stamp(_ message: MessageView) -> SlackTimestamp { self.stamp(message.id, message.createdAt) }
+
+    /// Of a message, or of any other event of a channel.
+    package func stamp(_ event: MessageID, _ time: Timestamp) -> SlackTimestamp {
+        self.directory.registry.isUnderFifthVersion(time)
+            ? SlackTimestamp(time, of: event) : SlackTimestamp(time, seq: event.seq)
     }
 }
 

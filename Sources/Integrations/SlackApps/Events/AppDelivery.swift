@@ -32,7 +32,8 @@ package struct AppDelivery: Sendable {
         return entries.map { entry in
             AppDelivery(
                 entry.acknowledgement.map(delivery.ending) ?? delivery,
-                id: entry.part.id(of: delivery.event, after: restoration), type: entry.part.type.rawValue)
+                id: entry.part.id(of: delivery.event, delivery.kind, after: restoration), type: entry.part.type.rawValue
+            )
         }
     }
 

@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
@@ -11,13 +12,14 @@ struct EventPart: Hashable, Sendable {
     var file = 0
 
     /// Slack's `event_id`. Apps drop an event whose id they have seen, so the parts of one stored event differ in it.
-    func id(of event: MessageID, after restoration: Restoration?) -> String {
+    func id(of event: MessageID, _ kind: EventKind, after restoration: Restoration?) -> String {
         let suffix =
             switch self.type {
             case .appMention: "_mention"
             case .assistantThreadStarted: "_assistant"
             case .fileShared: "_file\(self.file)"
             case .channelCreated: "_created"
+            case .message where kind == .memberJoined || kind == .memberLeft: "_message"
             default: ""
             }
         return HookPayload.id(of: event, after: restoration) + suffix
@@ -38,13 +40,13 @@ extension AppEvent {
             return start + self.part(.message) + self.part(.appMention, if: isMention(content))
                 + (self.isSubscribed(.fileShared) ? files.map { EventPart(type: .fileShared, file: $0) } : [])
         case .messageEdited(let view):
-            guard !view.isErased else { return [] }
+            guard !view.content.isErased else { return [] }
             return self.part(.message) + self.part(.appMention, if: isMention(view.content))
         case .messageDeleted: return self.part(.message)
         case .reactionAdded: return self.part(.reactionAdded, if: self.subject != nil)
         case .reactionRemoved: return self.part(.reactionRemoved, if: self.subject != nil)
-        case .messagePinned(let view): return self.part(.pinAdded, if: !view.isErased)
-        case .messageUnpinned(let view): return self.part(.pinRemoved, if: !view.isErased)
+        case .messagePinned(let view): return self.part(.pinAdded, if: !view.content.isErased)
+        case .messageUnpinned(let view): return self.part(.pinRemoved, if: !view.content.isErased)
         case .channelUpdated:
             return self.update == .name
                 ? self.part(.channelRename, private: .groupRename) : self.part(.message, if: self.update == .topic)
@@ -54,10 +56,13 @@ extension AppEvent {
             guard self.event.channel != .accounts else { return self.part(.teamJoin) }
             // A channel's first event is its creator's join. Other bots get it only as the news of a public channel.
             let isFirst = self.event.seq == 1
+            let isSeen = !isFirst || user == self.app.bot
             return self.part(.channelCreated, if: isFirst && self.channelType == .public)
-                + self.part(.memberJoined, if: self.channelType != .direct && (!isFirst || user == self.app.bot))
+                + self.part(.memberJoined, if: self.channelType != .direct && isSeen)
+                + self.part(.message, if: !self.channelType.isDirectOrGroup && isSeen)
         case .memberLeft(let user, _):
-            return user == self.app.bot ? self.part(.channelLeft, private: .groupLeft) : self.part(.memberLeft)
+            guard user != self.app.bot else { return self.part(.channelLeft, private: .groupLeft) }
+            return self.part(.memberLeft) + self.part(.message, if: !self.channelType.isDirectOrGroup)
         case .memberUpdated: return self.part(.userChange, if: self.event.channel == .accounts)
         }
     }
@@ -76,9 +81,4 @@ extension AppEvent {
     private func part(_ type: SlackEventType, private older: SlackEventType) -> [EventPart] {
         self.part(self.channelType != .public && self.isSubscribed(older) ? older : type)
     }
-}
-
-extension MessageView {
-    /// The message was deleted after the event that carries this view.
-    fileprivate var isErased: Bool { self.content.text.isEmpty }
 }

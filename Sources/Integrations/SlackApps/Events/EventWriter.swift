@@ -19,7 +19,7 @@ struct EventWriter: Sendable {
     private var ids: SlackIDs { self.encoder.ids }
     private var channel: String { self.ids.channel(self.event.channel, self.source.channelType) }
     private var actor: String { self.ids.user(self.event.actor) }
-    private var ts: String { SlackTimestamp(self.event.at, seq: self.event.seq).description }
+    private var ts: String { self.encoder.stamp(self.event.messageID, self.event.at).description }
 
     /// Reads what the stored event does not contain.
     init(_ source: AppEvent, encoder: SlackEncoder, chat: any ChatService) async throws(ServiceError) {
@@ -59,13 +59,17 @@ struct EventWriter: Sendable {
             return part.type == .message
                 ? self.topic(record.topic) : self.namedChannel(record.name, createdAt: record.createdAt)
         case .channelArchived, .channelUnarchived:
-            return JSONObject(fields: ["channel": self.channel, "user": self.actor, "actor_id": self.actor])
+            return JSONObject(fields: [
+                "channel": self.channel, "user": self.actor, "actor_id": self.actor, "is_moved": 0,
+            ])
         case .memberJoined(let user, _):
-            guard part.type != .channelCreated else {
-                return self.namedChannel(self.source.channelName, createdAt: self.event.at, creator: self.actor)
-            }
-            return self.member(user, inviter: user == self.event.actor ? nil : self.actor)
+            guard part.type != .channelCreated else { return self.newChannel }
+            let inviter = user == self.event.actor ? nil : self.actor
+            return part.type == .message
+                ? self.notice("channel_join", "has joined", user, inviter: inviter)
+                : self.member(user, inviter: inviter)
         case .memberLeft(let user, _):
+            guard part.type != .message else { return self.notice("channel_leave", "has left", user, inviter: nil) }
             return part.type == .memberLeft
                 ? self.member(user, inviter: nil)
                 : JSONObject(fields: ["channel": self.channel, "actor_id": self.actor])
@@ -89,7 +93,7 @@ struct EventWriter: Sendable {
         guard part.type != .assistantThreadStarted else {
             let thread = JSONObject(fields: [
                 "user_id": self.actor, "context": JSONObject(), "channel_id": self.channel,
-                "thread_ts": self.ids.ts(view),
+                "thread_ts": self.encoder.ts(view),
             ])
             return JSONObject(fields: ["assistant_thread": thread])
         }
@@ -101,10 +105,10 @@ struct EventWriter: Sendable {
             ])
         }
         var object = self.placed(self.message(view))
-        if self.source.startsAssistantThread { object.add(["thread_ts": self.ids.ts(view)]) }
+        if self.source.startsAssistantThread { object.add(["thread_ts": self.encoder.ts(view)]) }
         guard !view.content.files.isEmpty else { return object }
         let isShare = part.type == .message && object["subtype"] == nil
-        object.add(["subtype": isShare ? "file_share" : nil, "upload": false])
+        object.add(["subtype": isShare ? "file_share" : nil, "upload": false, "display_as_bot": false])
         return object
     }
 
@@ -141,7 +145,7 @@ struct EventWriter: Sendable {
             content: MessageContent(plain: "", clientID: nil, thread: view.content.thread))
         return self.placed(
             JSONObject(fields: [
-                "subtype": "message_deleted", "hidden": true, "ts": self.ts, "deleted_ts": self.ids.ts(view),
+                "subtype": "message_deleted", "hidden": true, "ts": self.ts, "deleted_ts": self.encoder.ts(view),
                 "previous_message": self.message(outline),
             ]))
     }
@@ -157,12 +161,23 @@ struct EventWriter: Sendable {
             ]))
     }
 
+    /// The message that Slack posts when somebody joins or leaves. Shards queue these events from data version 5 on.
+    private func notice(_ subtype: String, _ did: String, _ user: UserID, inviter: String?) -> JSONObject? {
+        guard self.encoder.directory.registry.activeVersion >= .fifth else { return nil }
+        let user = self.ids.user(user)
+        return self.placed(
+            JSONObject(fields: [
+                "subtype": subtype, "ts": self.ts, "team": self.encoder.team, "user": user, "inviter": inviter,
+                "text": "<@\(user)> \(did) the channel",
+            ]))
+    }
+
     private func reaction(_ emoji: String, by user: UserID, to message: MessageView) -> JSONObject {
         // A webhook's message has no user.
         let hasUser = self.encoder.directory.accounts[message.author] != nil
         return JSONObject(fields: [
             "user": self.ids.user(user), "reaction": SlackEncoder.reactionName(emoji),
-            "item": JSONObject(fields: ["type": "message", "channel": self.channel, "ts": self.ids.ts(message)]),
+            "item": JSONObject(fields: ["type": "message", "channel": self.channel, "ts": self.encoder.ts(message)]),
             "item_user": hasUser ? self.ids.user(message.author) : nil,
         ])
     }
@@ -181,12 +196,19 @@ struct EventWriter: Sendable {
 
     // MARK: Channels and people
 
-    private func namedChannel(_ name: String, createdAt: Timestamp, creator: String? = nil) -> JSONObject {
+    private func namedChannel(_ name: String, createdAt: Timestamp) -> JSONObject {
         let channel = JSONObject(fields: [
             "id": self.channel, "name": name, "name_normalized": name.lowercased(), "created": createdAt.unixSeconds,
-            "creator": creator, "is_channel": true,
+            "is_channel": true, "is_mpim": false,
         ])
         return JSONObject(fields: ["channel": channel])
+    }
+
+    private var newChannel: JSONObject {
+        let channel = ChannelRecord(
+            id: self.event.channel, name: self.source.channelName, type: .public, topic: "",
+            createdBy: self.event.actor, createdAt: self.event.at, memberCount: 1, seq: 1)
+        return JSONObject(fields: ["channel": self.encoder.channel(channel)])
     }
 
     private func member(_ user: UserID, inviter: String?) -> JSONObject {

@@ -34,7 +34,7 @@ package struct SlackEventSender: AppEventSender {
         }
         var bodies: [EventPart: [UInt8]] = [:]
         for part in receipt.pending where parts.contains(part) {
-            let id = part.id(of: source.event.messageID, after: encoder.directory.restoration)
+            let id = part.id(of: source.event.messageID, source.event.body.kind, after: encoder.directory.restoration)
             bodies[part] = writer.object(part).map {
                 encoder.callback($0, id: id, at: source.event.at, to: source.app.bot)
             }

@@ -25,7 +25,10 @@ package struct ControlHost: Sendable {
         try Interaction.checkIsPerson(person)
         let (channel, view) = try await environment.actions.usableMessage(id, by: person)
         self.interaction = try await Interaction(of: person, with: view.author, clientID: clientID, environment)
-        try await self.interaction.checkBotSees(channel.id)
+        if channel.type.isDirectOrGroup {
+            self.interaction.claim.botSeesChannel = try await self.interaction.botSees(channel.id)
+        }
+        if self.interaction.hosted(in: channel) == nil { try await self.interaction.checkBotSees(channel.id) }
         self.interaction.claim.source = .message
         self.interaction.claim.subject = id.seq
         self.interaction.claim.channel = channel.id
@@ -181,8 +184,11 @@ package struct ControlHost: Sendable {
         var payload = interaction.payload(type)
         switch self.place {
         case .message(let channel, let view):
-            let message = try await interaction.slack.encode(view, in: channel.type)
-            var container = container(in: channel, ts: ids.ts(view), isEphemeral: false)
+            let message =
+                if let hosted = interaction.hosted(in: channel) { hosted.object(for: view, in: channel.type) } else {
+                    try await interaction.slack.encode(view, in: channel.type)
+                }
+            var container = container(in: channel, ts: interaction.slack.encoder.ts(view), isEphemeral: false)
             container.add(["thread_ts": message["thread_ts"]])
             payload.add(["container": container, "channel": interaction.object(for: channel), "message": message])
         case .ephemeral(let channel, let ts):

@@ -15,6 +15,7 @@ struct ControlValues {
     /// By block id and action id.
     private let given: JSONObject
     private let ids: SlackIDs
+    private let accounts: AccountTable
     /// Those of the named channels that the person can see.
     private var channels: [ChannelID: ChannelType] = [:]
 
@@ -22,6 +23,7 @@ struct ControlValues {
         self.controls = controls
         self.given = given
         self.ids = interaction.ids
+        self.accounts = interaction.slack.encoder.directory.accounts
         let named = controls.filter { [.channels, .conversations].contains($0.kind.source) }.flatMap { control in
             self.items(of: control).prefix(Self.choicesMax).compactMap { $0.asString.flatMap(ChannelID.init(slack:)) }
         }
@@ -111,11 +113,25 @@ struct ControlValues {
 
     /// An app acts on the chosen channel with its own rights, so the person must see it, unless the app chose it.
     private func reference(_ text: String, in control: BlockControl) -> JSONValue? {
-        if control.kind.source != .channels, let user = UserID(slack: text) { return .string(self.ids.user(user)) }
+        if control.kind.source != .channels, let user = UserID(slack: text) {
+            let isExcluded =
+                control.element.childObject("filter")?.isSet("exclude_bot_users") == true
+                && self.accounts.bot(user) != nil
+            return isExcluded || !Self.filter(of: control, includes: .direct) ? nil : .string(self.ids.user(user))
+        }
         guard control.kind.source != .users, let channel = ChannelID(slack: text) else { return nil }
         let initial = control.initial.map { $0.asArray ?? [$0] } ?? []
+        if let type = self.channels[channel], !Self.filter(of: control, includes: type) { return nil }
         let type = self.channels[channel] ?? (initial.contains(.string(channel.description)) ? .private : nil)
         return type.map { .string(self.ids.channel(channel, $0)) }
+    }
+
+    private static func filter(of control: BlockControl, includes type: ChannelType) -> Bool {
+        guard control.kind.source == .conversations,
+            let kinds = control.element.childObject("filter")?["include"]?.asArray, !kinds.isEmpty
+        else { return true }
+        let name = type == .public ? "public" : type == .private ? "private" : type.slackName
+        return kinds.contains(.string(name))
     }
 
     // MARK: Forms
@@ -132,8 +148,9 @@ struct ControlValues {
     private func error(in control: BlockControl) -> String? {
         let items = self.items(of: control)
         guard let first = items.first, first.asString?.allSatisfy(\.isWhitespace) != true else {
-            let isRequired = !control.block.isSet("optional") && control.kind.source != .unsupported
-            return isRequired ? "This field is required." : nil
+            guard !control.block.isSet("optional") else { return nil }
+            return control.kind.source == .unsupported
+                ? "This form needs a file, and Roost cannot attach files to forms." : "This field is required."
         }
         let element = control.element
         if let most = element["max_selected_items"]?.asInteger, items.count > most { return "Select at most \(most)." }

@@ -12,8 +12,8 @@ import UseCases
 // Slash commands, shortcuts and the home tab: what a person starts without a control.
 
 extension Interaction {
-    /// A command works in every conversation, because it sends only what the person typed. A response for everyone still
-    /// needs the bot in the channel.
+    /// A command works in every conversation, because it sends only what the person typed. A response for everyone in a
+    /// private channel still needs the bot there.
     ///
     /// - Returns: the id that the ephemeral responses carry, and whether the app can post here.
     package consuming func run(_ command: InvokeRequest, in channel: ChannelRecord, thread: MessageID?) async throws
@@ -39,7 +39,7 @@ extension Interaction {
                 throw self.invalidResponse(refusal)
             }
         }
-        return (self.claim.commandID, self.claim.botSeesChannel)
+        return (self.claim.commandID, self.claim.botSeesChannel || self.hosted(in: channel) != nil)
     }
 
     /// With `should_escape`, names become references such as `<@U…|ada>`. Everything else stays as it was typed.
@@ -97,7 +97,7 @@ extension Interaction {
             self.claim.thread = view.content.thread
             payload.add([
                 "channel": self.object(for: channel), "message": try await self.slack.encode(view, in: channel.type),
-                "message_ts": self.ids.ts(view), "response_url": try self.responseURL(),
+                "message_ts": self.slack.encoder.ts(view), "response_url": try self.responseURL(),
             ])
         }
         payload.add(["callback_id": callbackID, "action_ts": self.timestamp, "trigger_id": try self.triggerID()])

@@ -77,6 +77,11 @@ package struct Interaction: Sendable {
         }
     }
 
+    /// nil if the bot sees the channel, or could be added to it.
+    func hosted(in channel: ChannelRecord) -> MemberResponses? {
+        self.claim.botSeesChannel ? nil : MemberResponses(self.slack, for: self.person, in: channel)
+    }
+
     /// As in Slack, a private conversation has a generic name, unless the bot is in it.
     func name(of channel: ChannelRecord) -> String {
         switch channel.type {

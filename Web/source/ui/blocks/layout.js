@@ -11,8 +11,8 @@ import { linkTo, safeUrl, textBlock, textLine, textPieces, textString } from "./
  * `control(spec, naming)` makes an interactive element of this block, and returns its DOM element.
  */
 export function drawBlock(block, control) {
-  const draw = Object.hasOwn(kinds, block.type) ? kinds[block.type] : block.markdown?.text ? textBlock : unsupported
-  return element("div.block", { "data-type": block.type }, draw(block, control))
+  const draw = Object.hasOwn(kinds, block.type) ? kinds[block.type] : block.markdown?.text ? textBlock : null
+  return element("div.block", { "data-type": block.type }, draw ? draw(block, control) : unsupported())
 }
 
 /** A legacy attachment: its card, and a bar in its colour beside its `blocks`, which are drawn already. */
@@ -24,7 +24,7 @@ export function drawAttachment({ color, markdown }, blocks) {
   return element("div.block", { "data-type": "attachment" }, card, barred)
 }
 
-export const unsupported = () => element("p.block-unsupported", {}, phrases.blocks.unsupported)
+export const unsupported = (text = phrases.blocks.unsupported) => element("p.block-unsupported", {}, text)
 
 const kinds = {
   divider: () => element("hr"),

@@ -114,8 +114,8 @@ class Modal {
     const surface = this.#surface
     if (!submit || this.form.ariaBusy) return
     const { problems, values } = surface
-    surface.showErrors(problems)
-    if (problems.length) return this.#refuse("")
+    const others = surface.showErrors(problems)
+    if (problems.length) return this.#refuse(others.join(" "))
     const answer = await this.#ask(this.#submitButton, `/v1/views/${id}/submit`, { values })
     if (answer?.errors) this.#refuse(surface.showErrors(Object.entries(answer.errors)).join(" "))
     else if (answer) appViews.settle(this.stack, answer.view)

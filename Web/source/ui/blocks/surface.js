@@ -57,6 +57,7 @@ export class Surface {
   get problems() {
     return this.#controls.filter(({ block, get }) => block.type === "input" && get)
       .map((control) => [control.block.block_id, problemOf(control)])
+      .concat(this.#blocks.filter(needsFile).map(({ block_id }) => [block_id, phrases.blocks.needsFile]))
       .filter(([, text]) => text)
   }
 
@@ -119,7 +120,7 @@ export class Surface {
     const controls = []
     const add = (spec, naming = {}) => {
       const control = this.#makeControl(block, spec, naming)
-      if (!control) return unsupported()
+      if (!control) return unsupported(spec.type === "file_input" ? phrases.blocks.noFiles : undefined)
       const old = oldControls.find((each) => each.spec.action_id === spec.action_id && each.spec.type === spec.type)
       // Outside of inputs, an app changes the initial value to show what it has stored.
       const keepsValue = block.type === "input" || JSON.stringify(old?.spec.initial) === JSON.stringify(spec.initial)
@@ -196,6 +197,8 @@ export class Surface {
     })
   }
 }
+
+const needsFile = ({ element, optional }) => element?.type === "file_input" && !optional
 
 function problemOf({ block, spec, get, problem }) {
   const value = get()
