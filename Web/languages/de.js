@@ -1103,6 +1103,8 @@ export default {
   },
   blocks: {
     unsupported: "Roost kann diesen Teil nicht anzeigen.",
+    noFiles: "Roost kann keine Dateien an Formulare anhängen.",
+    needsFile: "Dieses Formular verlangt eine Datei und lässt sich deshalb in Roost nicht senden.",
     optional: "(optional)",
     moreOptions: "Weitere Optionen",
     choose: "Option auswählen",

@@ -877,6 +877,8 @@ export default {
   },
   blocks: {
     unsupported: "Roost cannot show this part.",
+    noFiles: "Roost cannot attach files to forms.",
+    needsFile: "This form needs a file, so it cannot be sent from Roost.",
     optional: "(optional)",
     moreOptions: "More options",
     choose: "Select an option",

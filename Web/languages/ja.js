@@ -1069,6 +1069,8 @@ export default {
   },
   blocks: {
     unsupported: "この部分は Roost では表示できません。",
+    noFiles: "Roost ではフォームにファイルを添付できません。",
+    needsFile: "このフォームにはファイルが必要なため、Roost からは送信できません。",
     optional: "（任意）",
     moreOptions: "その他のオプション",
     choose: "オプションを選択",

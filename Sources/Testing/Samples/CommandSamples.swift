@@ -186,6 +186,8 @@ extension ValueGenerator {
         case .setReminder: return SetReminder(self.id(), self.reminder())
         case .cancelReminder: return CancelReminder(self.id(), self.id())
         case .replaceMessage: return ReplaceMessage(Self.blocksEdit)
+        case .postForMember: return AppResponseSamples.post
+        case .changeForMember: return AppResponseSamples.change
         case .putSurface: return PutSurface(self.id(), Self.surface, lifeSeconds: 60, replacing: self.number())
         case .announceSurface: return AnnounceSurface(self.id(), frame: Array("{}".utf8))
         case .putSettingsWithPreferences: return PutSettingsWithPreferences(self.id(), OverviewSamples.settings)

@@ -22,7 +22,7 @@ extension ValueGenerator {
         .publishImportedChannel, .claimPushAddress,
         .claimBackupLease, .recordBackupPoint, .scrub, .startNodeInZone, .undrainNode,
         .claimBackupLease, .recordBackupPoint, .scrub, .recreateShard,
-        .putBotApp, .removeBotApp,
+        .putBotApp, .removeBotApp, .postForMember, .changeForMember,
         .updateChannelRights, .createChannelWithRights, .importChannelRights, .setIntegrationState,
         .setSCIMToken, .putSCIMUser, .putSCIMGroup, .deleteSCIMUser, .deleteSCIMGroup,
         .putCertificate,
@@ -42,7 +42,7 @@ extension ValueGenerator {
     static let latestQueries: [QueryKind] = [
         .settled, .ownChannels, .followedThreads, .messages, .historyPage, .hooks, .hook, .bots,
         .userGroups, .namedUserGroups, .userGroupMembers, .sidebarLayout,
-        .outgoingHooks, .hookEvents, .deliveries, .offers, .checkInvite,
+        .outgoingHooks, .hookEvents, .deliveries, .offers, .checkInvite, .hookAuthor,
         .saved, .earlierReplies, .surface, .channelLinks, .channelChanges,
         .devices,
         .mailAccount, .addressClaim, .inviteMails,
@@ -297,6 +297,7 @@ extension ValueGenerator {
         samples += ManagedAccountSamples.all
         samples += TableSamples.all
         samples += ApprovalSamples.all
+        samples += AppResponseSamples.all
         samples += BotAppSamples.all
         samples += Self.certificateSamples
         samples += SignOnSamples.all

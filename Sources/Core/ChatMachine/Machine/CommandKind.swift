@@ -135,6 +135,8 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case postRichMessage = 71
     case editMessage = 72
     case replaceMessage = 161
+    case postForMember = 153
+    case changeForMember = 154
     case deleteMessage = 73
     case react = 74
     case unreact = 75
@@ -317,6 +319,8 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .postMessage, .postRichMessage: PostMessage.self
         case .editMessage: EditMessage.self
         case .replaceMessage: ReplaceMessage.self
+        case .postForMember: PostForMember.self
+        case .changeForMember: ChangeForMember.self
         case .deleteMessage: DeleteMessage.self
         case .react: React.self
         case .unreact: Unreact.self

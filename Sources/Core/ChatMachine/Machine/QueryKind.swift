@@ -87,6 +87,7 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case historyPage = 81
     case hooks = 90
     case hook = 91
+    case hookAuthor = 45
     case hookEvents = 92
     case deliveries = 93
     case search = 96
@@ -189,6 +190,7 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .historyPage: GetHistoryPage.self
         case .hooks: ListHooks.self
         case .hook: GetHook.self
+        case .hookAuthor: FindHookAuthor.self
         case .hookEvents: GetHookEvents.self
         case .deliveries: ListDeliveries.self
         case .search: SearchMessages.self

@@ -23,6 +23,7 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     /// What a node has said of itself beside its record.
     case nodeLife = 16
     case activeVersion = 17
+    case fifthVersionSince = 90
     // The directory.
     case account = 18
     case formerUsernames = 69

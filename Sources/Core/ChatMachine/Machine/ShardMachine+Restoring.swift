@@ -252,6 +252,7 @@ extension ShardMachine {
         case .secondRules: self.secondRulesSince = try Timestamp(encoded: value)
         case .scrub: self.scrub = try ScrubState(encoded: value)
         case .activeVersion: self.registry.activeVersion = try FeatureVersion(encoded: value)
+        case .fifthVersionSince: self.registry.fifthVersionSince = try Timestamp(encoded: value)
         }
         return true
     }

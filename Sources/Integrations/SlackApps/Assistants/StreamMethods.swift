@@ -35,7 +35,7 @@ package struct StreamMethods: Sendable {
         let message = try await call.slack.post(draft, to: place.channel.id, thread: place.thread)
         let first = MessageStream(message.id, by: call.actor.user).addition(piece, at: call.slack.actions.now())
         guard await live.share(first) else { throw Self.full }
-        return JSONObject(fields: ["channel": call.ids.channel(place.channel), "ts": call.ids.ts(message)])
+        return JSONObject(fields: ["channel": call.ids.channel(place.channel), "ts": call.encoder.ts(message)])
     }
 
     private func append(_ call: SlackCall) async throws -> JSONObject {
@@ -63,7 +63,7 @@ package struct StreamMethods: Sendable {
         self.followers.follow(
             message.id, ChannelSignal(channel: channel.id, sender: call.actor.user, frame: frame),
             readers: channel.memberCount, call, live)
-        return JSONObject(fields: ["channel": call.ids.channel(channel), "ts": call.ids.ts(message)])
+        return JSONObject(fields: ["channel": call.ids.channel(channel), "ts": call.encoder.ts(message)])
     }
 
     private static func stop(_ call: SlackCall) async throws -> JSONObject {
@@ -82,7 +82,7 @@ package struct StreamMethods: Sendable {
         let final = try await call.slack.update(message.id, to: draft)
         _ = await live.share(stream.change(to: .closed))
         return JSONObject(fields: [
-            "channel": call.ids.channel(channel), "ts": call.ids.ts(final),
+            "channel": call.ids.channel(channel), "ts": call.encoder.ts(final),
             "message": try await call.slack.encode(final, in: channel.type),
         ])
     }
