@@ -3,8 +3,10 @@
 import json
 
 import pytest
+from roostkit.archives import Archive, take_point
 from roostkit.load import until
-from roostkit.rest import Person, check_problem, register, unique
+from roostkit.nodes import Cluster
+from roostkit.rest import Person, check_problem, login, register, unique
 from roostkit.rights import INTEGRATIONS, add, create_bot, decide, integration, ok
 from roostkit.rights_table import OUTGOING, one_node
 from roostkit.sync_sockets import close_code, socket_of
@@ -107,3 +109,26 @@ def test_the_list_has_pages(boss):
         query["cursor"] = page["next_cursor"]
     assert created <= set(found) and len(found) == len(set(found))
     check_problem(boss.get(INTEGRATIONS, params={"state": "paused"}), 422, "invalid")
+
+
+@pytest.mark.long
+def test_a_restore_keeps_the_states_and_reports_a_later_block(tmp_path):
+    archive = Archive(tmp_path)
+    with archive.cluster(1) as old:
+        node = old.start().nodes[0]
+        boss, member = register(node, "boss"), register(node, "member")
+        ok(boss.put("/v1/admin/settings", {"integrations": "approval"}))
+        bots = waiting, blocked, blocked_later = [create_bot(member) for _ in range(3)]
+        decide(boss, blocked.id, "blocked")
+        decide(boss, blocked_later.id, "active")
+        point = take_point(boss)
+        decide(boss, blocked_later.id, "blocked")
+        take_point(boss)
+    with Cluster(1) as new:
+        report = archive.restore(new.nodes[0], "--at", point)
+        assert [(entry["action"], entry["target"]) for entry in report["undone"]] == [
+            ("integration.block", blocked_later.id)
+        ]
+        node = new.start().nodes[0]
+        assert [status(bot.on(node)) for bot in bots] == [403, 403, 200]
+        assert integration(login(node, "boss"), waiting.id)["state"] == "waiting"

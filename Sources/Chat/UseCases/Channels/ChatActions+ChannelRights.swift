@@ -5,6 +5,12 @@ import ClientProtocol
 import ClusterModel
 
 extension ChatActions {
+    /// For work that precedes a post. The actor need not be a member yet.
+    package func checkRight(of actor: Principal, toPostIn channel: ChannelID, thread: MessageID?) async throws {
+        let view = try await self.channel(channel, viewer: actor.browsing)
+        guard view.allows(thread == nil ? .post : .reply, by: actor) else { throw Problem(Refusal.postingRestricted) }
+    }
+
     /// A new channel's posters become its members, and its shard does not know who exists.
     func checkInitial(_ rights: ChannelRightsPatch) async throws {
         try self.requireVersion(for: rights)

@@ -65,6 +65,8 @@ package struct UploadMethods: Sendable {
         var arrived: [(file: FileRecord, pieces: [FilePiece])] = []
         for file in try Self.files(call.arguments) { arrived.append(try await self.arrived(file, by: call.actor)) }
         let place = try await call.slack.destination(name ?? call.actor.user.description, thread: call.threadTS)
+        // Before the bot joins the channel and copies the files there.
+        try await self.actions.checkRight(of: call.actor, toPostIn: place.channel.id, thread: place.thread)
         var files: [FileRecord] = []
         for (file, pieces) in arrived {
             files.append(try await self.copy(file, pieces, to: place.channel.id, by: call.actor))
