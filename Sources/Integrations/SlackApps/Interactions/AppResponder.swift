@@ -39,9 +39,9 @@ package struct AppResponder: Sendable {
     }
 
     package func respond(with body: JSONObject) async throws {
-        let ephemeral = try await self.checkRights()
+        let (ephemeral, hosted) = try await self.checkRights()
         let claim = self.claim
-        let isForAll = body["response_type"]?.asString == "in_channel" && claim.botSeesChannel
+        let isForAll = body["response_type"]?.asString == "in_channel" && (claim.botSeesChannel || hosted != nil)
         let isPrivate = body["response_type"]?.asString == "ephemeral"
         let original = claim.source == .command ? claim.nonce : claim.subject
         let deletes = body.isSet("delete_original")
@@ -53,14 +53,14 @@ package struct AppResponder: Sendable {
         if claim.source == .message, replaces || deletes {
             let message = MessageID(channel: ephemeral.channel, seq: original)
             if replaces, let draft {
-                try await self.slack.update(message, to: draft)
+                try await self.slack.update(message, to: draft, for: hosted?.member)
                 return
             }
-            try await self.slack.delete(message)
+            if let hosted { try await hosted.delete(message) } else { try await self.slack.delete(message) }
         }
         if let draft {
             if isForAll {
-                if try await !self.post(draft, body, in: ephemeral.channel) { try await ephemeral.post(draft) }
+                if try await !self.post(draft, body, in: ephemeral.channel, hosted) { try await ephemeral.post(draft) }
             } else if replaces {
                 try await ephemeral.replace(original, by: draft)
             } else if claim.source != .command || deletes {
@@ -77,10 +77,10 @@ package struct AppResponder: Sendable {
     /// The body with which the app acknowledged a command.
     func acknowledge(with body: JSONObject) async throws {
         guard Self.hasContent(body) else { return }
-        let ephemeral = try await self.checkRights()
+        let (ephemeral, hosted) = try await self.checkRights()
         let draft = try await self.slack.draft(body)
-        if body["response_type"]?.asString == "in_channel", self.claim.botSeesChannel,
-            try await self.post(draft, body, in: ephemeral.channel)
+        if body["response_type"]?.asString == "in_channel", self.claim.botSeesChannel || hosted != nil,
+            try await self.post(draft, body, in: ephemeral.channel, hosted)
         {
             return
         }
@@ -97,26 +97,36 @@ package struct AppResponder: Sendable {
     }
 
     /// The person must still see the channel, and so must the bot if it did: the response may quote the channel.
-    private func checkRights() async throws -> EphemeralMessages {
+    private func checkRights() async throws -> (EphemeralMessages, MemberResponses?) {
         let actions = self.slack.actions
         guard self.slack.canWrite else { throw SlackRefusal("missing_scope", "The bot lacks the scope write.") }
         guard let channel = self.claim.channel, let person = try await actions.activeActor(self.claim.user) else {
             throw SlackRefusal.noUser
         }
         let hidden = SlackRefusal("channel_not_found", "The bot or the user can no longer access the channel.")
-        guard try await actions.visible(channel, to: person) != nil else { throw hidden }
+        guard let view = try await actions.visible(channel, to: person) else { throw hidden }
         if self.claim.botSeesChannel, try await actions.visible(channel, to: self.slack.actor) == nil { throw hidden }
-        return EphemeralMessages(
+        let ephemeral = EphemeralMessages(
             slack: self.slack, user: person.user, channel: channel, thread: self.claim.thread,
             commandID: self.claim.source == .command ? self.claim.commandID : nil)
+        return (ephemeral, self.claim.botSeesChannel ? nil : MemberResponses(self.slack, for: person, in: view.channel))
     }
 
     /// - Returns: false if the channel does not let the bot post. Only the person is shown the response then.
-    private func post(_ draft: SlackDraft, _ body: JSONObject, in channel: ChannelID) async throws -> Bool {
+    private func post(_ draft: SlackDraft, _ body: JSONObject, in channel: ChannelID, _ hosted: MemberResponses?)
+        async throws -> Bool
+    {
         var thread = self.claim.thread
-        if let ts = SlackArguments(body).text("thread_ts") {
-            thread = try await self.slack.destination(channel.description, thread: ts).thread
+        let ts = SlackArguments(body).text("thread_ts")
+        if let hosted {
+            // The clicked message is the only one that the bot knows there.
+            if ts != nil, self.claim.source == .message {
+                thread = thread ?? MessageID(channel: channel, seq: self.claim.subject)
+            }
+            try await hosted.post(draft, thread: thread, isAlsoInChannel: body.isSet("reply_broadcast"))
+            return true
         }
+        if let ts { thread = try await self.slack.destination(channel.description, thread: ts).thread }
         do {
             try await self.slack.post(
                 draft, to: channel, thread: thread, isAlsoInChannel: body.isSet("reply_broadcast"))
