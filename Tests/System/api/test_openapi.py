@@ -30,6 +30,7 @@ LEFT_OUT = {
     "deactivateUser": "may name the account of the checks, once there is a second administrator",
     "eraseUser": "may name the accounts of the checks",
     "deleteChannel": "may name the channels of the checks",
+    "setExpiry": "needs a guest, which the accounts of the checks are not",
     "setRole": "may take the administrator's role from the account of the checks",
     "openUnsubscribePage": "redirects to the web client, which the tool would take for the answer",
 }
@@ -140,6 +141,9 @@ def test_what_the_comparison_leaves_out_answers_as_the_contract_says(node, contr
         ("setRole", 422): ada.put(f"/v1/admin/users/{other.id}/role", {"role": "king"}),
         ("setRole", 403): eve.put(f"/v1/admin/users/{other.id}/role", {"role": "guest"}),
         ("setRole", 409): ada.put(f"/v1/admin/users/{ada.id}/role", {"role": "member"}),
+        ("setExpiry", 200): ada.put(f"/v1/admin/users/{other.id}/expiry", {"at": None}),
+        ("setExpiry", 409): ada.put(f"/v1/admin/users/{eve.id}/expiry", {"at": "2100-01-01T00:00:00Z"}),
+        ("setExpiry", 422): ada.put(f"/v1/admin/users/{other.id}/expiry", {"at": "2000-01-01T00:00:00Z"}),
         ("deactivateUser", 204): ada.post(f"/v1/admin/users/{other.id}/deactivate", {"policy": "keep"}),
         ("deactivateUser", 409): ada.post(f"/v1/admin/users/{ada.id}/deactivate"),
         ("eraseUser", 202): erasing.begin(ada, register(node).id, "keep"),
