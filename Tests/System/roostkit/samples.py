@@ -235,7 +235,7 @@ def fill(node):
     scarecrow = done(carl.post("/v1/bots", {"username": "scarecrow"}))["user"]["id"]
     done(ada.put(f"/v1/admin/integrations/{scarecrow}/state", {"state": "blocked", "version": 1}))
     done(ada.put("/v1/admin/settings", {"integrations": "approval"}))
-    done(carl.post("/v1/bots", {"username": "sprinkler"}))
+    done(carl.post("/v1/bots", {"username": "mower"}))
     done(ada.put("/v1/admin/settings", {"integrations": "open"}))
 
     # A hold with a link, a deleted message, a deleted file and an erased name. It is not released, since that would end it.
