@@ -97,7 +97,7 @@ def test_a_deleted_channel_is_gone_for_everybody(admin, person):
     check_problem(erasing.delete_channel(admin, channel), 404, "not_found")
     assert owner.post(f"/api/v1/hooks.incoming/{hook}", {"text": "late"}).status_code == 404
     assert ok(admin.get("/v1/admin/channels", params={"query": name, "status": "any"}))["total"] == 0
-    until(lambda: owner.post("/v1/channels", {"name": name}).status_code == 201, what="the free name")
+    until(lambda: owner.post("/v1/channels", {"name": name, "type": "public"}).status_code == 201, what="the free name")
     [entry] = ok(admin.get("/v1/admin/audit", params={"action": "channel.delete", "target": channel}))["items"]
     assert (entry["actor_id"], entry["details"]) == (admin.id, {"name": name, "type": "public"})
 

@@ -1,6 +1,8 @@
 """What is erased is on no disk and in no bucket two days later, also if a node dies meanwhile."""
 
+import contextlib
 import io
+import time
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -79,24 +81,31 @@ def live(admin, colleague, general):
     return scim, user
 
 
-def traces(cluster, bucket=None):
+def traces(cluster, bucket):
     """What is found -> where."""
-    stored = dict(bucket.objects()) if bucket else {}
+    stored = {}
+    for key in bucket.keys():  # noqa: SIM118
+        with contextlib.suppress(bucket.s3.exceptions.NoSuchKey):
+            stored[key] = bucket.s3.get_object(Bucket=bucket.NAME, Key=key)["Body"].read()
     for node in cluster.nodes:
         stored |= folders.of_files(node.data, lambda path: path.read_bytes())
     places = {what: [str(at) for at, data in stored.items() if word.encode() in data] for what, word in WORDS.items()}
     return {what: found for what, found in places.items() if found}
 
 
-def pass_two_days(cluster):
-    """The log learns the age of its segments at a start, from when the next one began. So a day takes a restart."""
-    for hours in (25, 50):
+def traces_two_days_later(cluster, bucket):
+    """A node dates its log and takes a checkpoint when it starts, so restarts stand in for the hours in between."""
+    for hours in (25, 49, 49.1, 49.2):
         for node in cluster.nodes:
             node.terminate()
-            node.environment.update(clock.ahead(node.folder, hours))
+            node.environment.update(clock.ahead(node.folder, hours, with_tls=True))
         cluster.start()
-        admin = login(cluster.nodes[0], "ada")
-        ok(admin.get("/v1/admin/channels"))
+        end = time.monotonic() + (40 if hours > 48 else 0)
+        while (found := traces(cluster, bucket)) and time.monotonic() < end:
+            time.sleep(1)
+        if not found:
+            break
+    return found
 
 
 @pytest.mark.parametrize("store", ["disks", "bucket"])
@@ -123,11 +132,7 @@ def test_no_name_or_text_is_left(store):
             erasing.finished(ada, user)
             assert scim.find(f'externalId eq "{WORDS["SCIM id"]}"') == []
 
-            pass_two_days(cluster)
-            try:
-                until(lambda: not traces(cluster, bucket), 180, "the removal of all traces")
-            finally:
-                assert traces(cluster, bucket) == {}
+            assert traces_two_days_later(cluster, bucket) == {}
             assert scim.user(userName=WORDS["former username"], externalId=WORDS["SCIM id"])["id"] != user
 
 

@@ -11,11 +11,20 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
     if (result == 0 && clock == CLOCK_REALTIME) time->tv_sec += SECONDS;
     return result;
 }
+
+#ifdef WITH_TLS
+time_t time(time_t *result) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    if (result) *result = now.tv_sec;
+    return now.tv_sec;
+}
+#endif
 """
 
 
-def ahead(folder, hours):
-    """The environment for it."""
+def ahead(folder, hours, with_tls=False):
+    """The environment for it. Nodes that are a day ahead accept each other's certificates only `with_tls`."""
     library = str(folder / "clock.so")
-    subprocess.run(["cc", "-shared", "-fPIC", f"-DSECONDS={round(hours * 3600)}", "-o", library, "-xc", "-"], input=SOURCE, text=True, check=True)
+    subprocess.run(["cc", "-shared", "-fPIC", f"-DSECONDS={round(hours * 3600)}", "-o", library, "-xc", "-"], input="#define WITH_TLS\n" * with_tls + SOURCE, text=True, check=True)
     return {"LD_PRELOAD": library}

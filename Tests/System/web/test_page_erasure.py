@@ -27,7 +27,7 @@ def choose(page, row, item):
 
 
 def agree(page, verb):
-    page.click("I understand", "dialog label")
+    page.click("I understand that this cannot be undone", "dialog label")
     page.click(verb, "dialog button.grave")
 
 

@@ -7,7 +7,7 @@ import { withPassword } from "../factors/with-password.js"
 import { confirm } from "../widgets/confirm.js"
 import { openDialog } from "../widgets/dialog.js"
 import { element } from "../widgets/element.js"
-import { manualLink } from "./manual.js"
+import { icon } from "../widgets/icons.js"
 
 /** @import { User } from "../../../types/api.js" */
 /** @typedef {{ state: string, messages: string, channels_left: number, held_channels: number }} Erasure */
@@ -147,7 +147,16 @@ export function showErasure(id, onchange, first) {
 
 /** @param {string} text */
 const item = (text) => element("li", {}, text)
-const whatStays = () => [element("ul", {}, texts.staying.map(item)), manualLink("holds")]
+const whatStays = () => [element("ul", {}, texts.staying.map(item)), manualLink()]
+
+/** In a tab of its own, because the dialog would cover it. */
+const manualLink = () =>
+  element(
+    "a.manual-link",
+    { href: "#/admin/manual?page=holds&section=what-stays", target: "_blank" },
+    icon("help"),
+    texts.fullList,
+  )
 
 /** Within 15 minutes of signing in no password is asked for, so a slip must not be enough. */
 export const understood = () =>
