@@ -1155,7 +1155,7 @@ export default {
     verb: "Daten löschen",
     onHold: "Ein Legal Hold nennt diese Person. Ihre Daten lassen sich löschen, sobald er beendet ist.",
     show: "Löschung anzeigen",
-    erased: "Gelöscht",
+    fullList: "Vollständige Liste im Handbuch (Englisch)",
     progressTitle: "Löschung",
     running: "Das Konto ist gelöscht. Die Unterhaltungen folgen.",
     channelsLeft: (number) =>

@@ -723,7 +723,7 @@ export default {
     verb: "Erase",
     onHold: "A legal hold names this person. They can be erased when it has ended.",
     show: "Show erasure",
-    erased: "Erased",
+    fullList: "Read the full list in the manual",
     progressTitle: "Erasure",
     running: "The account is erased. Its conversations follow.",
     channelsLeft: (number) =>

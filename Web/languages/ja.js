@@ -1121,7 +1121,7 @@ export default {
     verb: "消去",
     onHold: "この人はリーガルホールドの対象です。ホールドの終了後に消去できます。",
     show: "消去の状況を表示",
-    erased: "消去済み",
+    fullList: "マニュアルで完全な一覧を読む（英語）",
     progressTitle: "データの消去",
     running: "アカウントを消去しました。会話を処理しています。",
     channelsLeft: (number) => count(number, { other: "残りの会話は#件です。この画面は閉じてもかまいません。" }),
