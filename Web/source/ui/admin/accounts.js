@@ -111,7 +111,8 @@ const columns = [
     title: texts.lastActive,
     sort: "last_active",
     isHighestFirst: true,
-    cell: ({ last_active_at }) => timeCell(last_active_at, last_active_at === null ? texts.never : "–"),
+    cell: ({ last_active_at, erased }) =>
+      timeCell(last_active_at, last_active_at === null && !erased ? texts.never : "–"),
   },
   {
     title: texts.joined,
