@@ -20,7 +20,7 @@ package struct SlackMethod: Sendable {
     /// The methods that need nothing but `UseCases`.
     package static let standard: [SlackMethod] = [
         TeamMethods.all, UserMethods.all, ConversationMethods.all, MemberMethods.all, HistoryMethods.all,
-        ChatMethods.all, ScheduleMethods.all, ItemMethods.all,
+        ChatMethods.all, ScheduleMethods.all, ItemMethods.all, AssistantStatus.methods,
     ].flatMap(\.self)
 }
 

@@ -12,6 +12,8 @@ from roostkit.slack_app import NodeClient, SlackApp, eventually
 from roostkit.slack_calls import Frames, error_of, slack_id
 from slack_sdk.errors import SlackApiError
 
+pytestmark = pytest.mark.filterwarnings("ignore:assistant.threads")
+
 OPTIONS = ["--registration", "open", "--rate-limits", "off"]
 
 
@@ -127,7 +129,7 @@ def test_a_stream_goes_to_any_node_and_survives_the_loss_of_one():
             clients[number % 3].chat_appendStream(**stream, markdown_text=f" {number}")
         room.frames.take("message.streaming", "0 1 2 3 4 5 6 7 8 9")
         nodes[0].kill()
-        eventually(lambda: ada.post(f"/v1/channels/{room.id}/messages", {"text": "up"}).is_success, "a leader", 60)
+        eventually(lambda: ada.post("/v1/messages", {"channel_id": room.id, "text": "up"}).is_success, "a leader", 60)
         clients[1].chat_appendStream(**stream, markdown_text=" 10")
         nodes[0].start()
         cluster.wait_replicated(ada.token)
@@ -173,7 +175,10 @@ def test_a_direct_message_to_an_assistant_starts_a_thread(boss, server):
 
 def test_titles_and_prompts_need_a_direct_conversation(room):
     title = {"channel_id": room.channel, "thread_ts": room.root["id"], "title": "A title"}
-    assert error_of(room.client.assistant_threads_setTitle, **title) == "method_not_supported_for_channel_type"
+    assert error_of(room.client.agents_sessions_rename, **title) == "method_not_supported_for_channel_type"
+    for status, text in (("processing", "…"), ("active", "")):
+        room.client.agents_sessions_setStatus(channel_id=room.channel, thread_ts=room.root["id"], status=status)
+        assert room.frames.take("assistant.status")["text"] == text
     direct = room.client.conversations_open(users=slack_id(room.person.id))["channel"]["id"]
     suggest = room.client.assistant_threads_setSuggestedPrompts
     assert error_of(suggest, channel_id=direct, prompts=PROMPTS * 5) == "invalid_arguments"

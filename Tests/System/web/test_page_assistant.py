@@ -5,7 +5,7 @@ from roostkit.accessibility import violations
 from roostkit.assistant_app import assistant_app
 from roostkit.desk import reload
 
-pytestmark = pytest.mark.usefixtures("chromium")
+pytestmark = [pytest.mark.usefixtures("chromium"), pytest.mark.filterwarnings("ignore:assistant.threads")]
 
 
 def test_an_answer_grows_in_its_thread(scene):

@@ -8,10 +8,18 @@ import UseCases
 enum AssistantStatus {
     private static let textBytesMax = 256
 
-    static let method = SlackMethod("assistant.threads.setStatus", .write) { call in
+    static let methods = [
+        SlackMethod("assistant.threads.setStatus", .write) { try await Self.show($0.arguments.text("status"), $0) },
+        // This status is the name of a state, not a text for people.
+        SlackMethod("agents.sessions.setStatus", .write) { call in
+            try await Self.show(try call.arguments.required("status") == "processing" ? "…" : nil, call)
+        },
+    ]
+
+    private static func show(_ text: String?, _ call: SlackCall) async throws -> JSONObject {
         let view = try await call.channel("channel_id")
         guard view.member != nil else { throw SlackRefusal.notInChannel }
-        let (channel, text) = (view.channel.id, call.arguments.text("status"))
+        let channel = view.channel.id
         let presence = call.slack.actions.chat.presence
         presence.tell(TypingNote(channel: channel, user: call.actor.user, isOver: text == nil))
         guard call.encoder.directory.registry.activeVersion >= .fifth, view.channel.archivedAt == nil,

@@ -14,7 +14,6 @@ enum ChatMethods {
             try await call.slack.delete(message.id)
             return JSONObject(fields: ["channel": call.ids.channel(channel), "ts": call.encoder.ts(message)])
         },
-        AssistantStatus.method,
         SlackMethod("chat.getPermalink", .read) { call in
             let (channel, message) = try await call.message("message_ts")
             return JSONObject(fields: [

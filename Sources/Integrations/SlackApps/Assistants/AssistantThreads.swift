@@ -22,11 +22,8 @@ struct AssistantThreads: Sendable {
     let user: UserID
 
     static let methods = [
-        SlackMethod("assistant.threads.setTitle", .write) { call in
-            _ = try call.arguments.required("thread_ts")
-            let title = try call.arguments.required("title").prefix(bytes: Self.titleBytesMax)
-            return try await Self.set(JSONObject(fields: ["title": title]), call)
-        },
+        SlackMethod("assistant.threads.setTitle", .write) { try await Self.setTitle($0) },
+        SlackMethod("agents.sessions.rename", .write) { try await Self.setTitle($0) },
         SlackMethod("assistant.threads.setSuggestedPrompts", .write) { call in
             let title = call.arguments.text("title")?.prefix(bytes: Self.titleBytesMax)
             return try await Self.set(
@@ -34,6 +31,12 @@ struct AssistantThreads: Sendable {
             )
         },
     ]
+
+    private static func setTitle(_ call: SlackCall) async throws -> JSONObject {
+        _ = try call.arguments.required("thread_ts")
+        let title = try call.arguments.required("title").prefix(bytes: Self.titleBytesMax)
+        return try await Self.set(JSONObject(fields: ["title": title]), call)
+    }
 
     private static func prompts(of call: SlackCall) throws(SlackRefusal) -> [JSONObject] {
         let given = try call.arguments.json("prompts")?.asArray

@@ -31,7 +31,7 @@ const appOf = (channel) =>
 export function conversationBar(channel, isMain) {
   const [botId] = channel.others
   const newChat = element(
-    "button.secondary.with-icon.new-chat",
+    "button.secondary.with-icon",
     { type: "button", onclick: () => startChat(channel) },
     icon("plus"),
     texts.newChat,
@@ -68,8 +68,8 @@ async function load(botId) {
 
 /** @param {any} channel */
 async function startChat({ id }) {
-  const body = { text: texts.newChat, client_id: newKey(), attachments: [{ type: "assistant_thread" }] }
-  const message = await attempt(post(`/v1/channels/${id}/messages`, body))
+  const body = { channel_id: id, text: texts.newChat, client_id: newKey(), attachments: [{ type: "assistant_thread" }] }
+  const message = await attempt(post("/v1/messages", body))
   if (message) go(`c/${id}/t/${message.seq}`)
 }
 
@@ -94,7 +94,7 @@ function followAnswers(channel, bar) {
 
 /**
  * @param {any} channel
- * @param {{ id: string, replies: any[] }} thread
+ * @param {any} thread
  */
 export function threadBar(channel, thread) {
   const status = element("p.assistant-status", { role: "status", dir: "auto" })
@@ -104,7 +104,7 @@ export function threadBar(channel, thread) {
   watch([channel, assistantItems, outbox], bar, () => {
     const item = assistantItems.get(thread.id)
     const hasAsked = outbox.of(channel.id, thread.id).length > 0 ||
-      thread.replies.some(({ user_id, seq }) => user_id === me.id && seq > item?.after)
+      thread.replies.some((/** @type {any} */ { user_id, seq }) => user_id === me.id && seq > item?.after)
     prompts.show(!hasAsked && item)
     const current = assistantStatuses.get(thread.id)
     const left = (current?.until ?? 0) - Date.now()
