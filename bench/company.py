@@ -26,7 +26,6 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "Syste
 from company_crowd import Bystanders, Crowd
 from company_data import Company, company_of, in_parallel, person, say
 from company_storm import Storm
-from roostkit.load import until
 
 from sample.filling import account
 from sample.history import texts
@@ -208,6 +207,14 @@ class Run:
         grant = self.company.api.call("POST", "/auth/login", {"username": ADMIN, "password": PASSWORD})
         return str(grant["access_token"])
 
+    def wait_for(self, state: str, token: str, path: str) -> None:
+        """At most as long as the token is valid."""
+        end = time.monotonic() + 800
+        while self.company.api_of(0).call(token, "GET", path)["state"] != state:
+            if time.monotonic() > end:
+                raise SystemExit(f"{path} did not become {state}")
+            time.sleep(0.2)
+
     def erasure(self) -> Figures:
         """An author of many messages in one channel is erased with them."""
         start, said = (
@@ -230,7 +237,7 @@ class Run:
 
         def erase() -> None:
             api.call(token, "POST", path, {"messages": "delete"})
-            until(lambda: api.call(token, "GET", path)["state"] == "done", 800, "the erasure")
+            self.wait_for("done", token, path)
 
         yield from self.beside(f"the erasure of {ERASED_MESSAGES:,} messages", erase)
 
@@ -242,7 +249,7 @@ class Run:
         def place() -> None:
             body = {"name": "Benchmark", "user_ids": people, "public_channels": True}
             path = "/v1/admin/holds/" + api.call(token, "POST", "/v1/admin/holds", body)["id"]
-            until(lambda: api.call(token, "GET", path)["state"] == "active", 600, "an active hold")
+            self.wait_for("active", token, path)
 
         yield from self.beside(f"a hold on {len(people):,} people", place)
 
