@@ -7,7 +7,9 @@ import ClusterModel
 extension DirectorySnapshot {
     /// Whether the workspace requires a second factor that, as far as this node knows, the session has not shown.
     package func lacksSecondFactor(_ actor: Principal) -> Bool {
-        guard self.workspace.secondFactor.applies(to: actor.role) else { return false }
+        // A grant has a member's rights, but it reads what its person reads.
+        let role = actor.session.isOfGrant ? self.accounts[actor.user]?.role ?? actor.role : actor.role
+        guard self.workspace.secondFactor.applies(to: role) else { return false }
         let isBot = actor.isBot
         return !isBot && !self.accounts.isVerified(actor.session, of: actor.user)
             && !self.accounts.isFromProvider(actor.session, of: actor.user)

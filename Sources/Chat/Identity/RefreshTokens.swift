@@ -30,6 +30,12 @@ package struct RefreshTokens: Sendable {
             secrets, purpose: "roost refresh token 1", prefix: "rt_", claimBytes: 40...40, macBytes: 32)
     }
 
+    /// Those of OAuth grants, which must not open a person's own session.
+    package init(ofGrants secrets: ClusterSecrets) {
+        self.signer = TokenSigner(
+            secrets, purpose: "roost oauth refresh token 1", prefix: "ort_", claimBytes: 40...40, macBytes: 32)
+    }
+
     package func token(for claim: RefreshClaim) -> String {
         var writer = ByteWriter(reservingCapacity: 64)
         writer.write(claim.user)

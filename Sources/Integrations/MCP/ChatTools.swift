@@ -86,7 +86,7 @@ package struct ChatTools: Sendable {
 
     private func readMessages(_ arguments: FieldReader) async throws -> String {
         var fields = arguments
-        let (thread, before) = (Self.message("thread", &fields), Self.message("before", &fields))
+        let (thread, before) = (Self.thread(&fields), Self.message("before", &fields))
         let limit = fields.integer("limit", in: Tool.limitRange, default: Tool.limitDefault)
         guard let limit = limit.map(UInt32.init) else { throw fields.problem ?? Problem(.invalid) }
         let version = self.actions.chat.directory.registry.activeVersion
@@ -94,10 +94,7 @@ package struct ChatTools: Sendable {
         let channel = try await self.channel(&fields, containing: [thread, before])
         let messages: [MessageView]
         if let thread {
-            let query = GetEarlierReplies(
-                thread, viewer: self.actor, before: before?.seq ?? UInt64(Int64.max), limit: limit)
-            let found = try await self.actions.answer(query)
-            messages = [found.root] + found.replies
+            messages = try await self.messages(inThreadOf: thread, before: before, limit: limit)
         } else {
             let query = GetHistoryPage(
                 channel, viewer: self.actor, before.map { .before($0.seq) } ?? .newest, at: nil, hidesReplies: true,
@@ -105,6 +102,19 @@ package struct ChatTools: Sendable {
             messages = try await self.actions.answer(query).messages
         }
         return messages.isEmpty ? "No messages." : messages.map { self.lines.message($0) }.joined(separator: "\n")
+    }
+
+    /// Without `before`, a reply that names the thread is among them, however many followed it.
+    private func messages(inThreadOf named: MessageID, before: MessageID?, limit: UInt32) async throws -> [MessageView]
+    {
+        let end = UInt64(Int64.max)
+        var found = try await self.actions.answer(
+            GetEarlierReplies(named, viewer: self.actor, before: before?.seq ?? end, limit: limit))
+        if before == nil, named != found.root.id, let first = found.replies.first, first.id.seq > named.seq {
+            found = try await self.actions.answer(
+                GetEarlierReplies(named, viewer: self.actor, before: named.seq + 1, limit: limit))
+        }
+        return [found.root] + found.replies
     }
 
     private func searchMessages(_ arguments: FieldReader) async throws -> String {
@@ -134,9 +144,9 @@ package struct ChatTools: Sendable {
 
     private func postMessage(_ arguments: FieldReader) async throws -> String {
         var fields = arguments
-        let named = Self.message("thread", &fields)
+        let named = Self.thread(&fields)
         guard let text = fields.string("text", .postedText) else { throw fields.problem ?? Problem(.invalid) }
-        let channel = try await self.channel(&fields, containing: [named])
+        let channel = try await self.channel(&fields, containing: [named], opensDirect: true)
         var root: MessageID?
         if let named {
             root = try await self.actions.threadRoot(of: named, for: self.actor)
@@ -147,14 +157,41 @@ package struct ChatTools: Sendable {
     }
 
     /// Call it after reading all other arguments. No error may tell a private channel's name from an unused one.
-    private func channel(_ fields: inout FieldReader, containing messages: [MessageID?]) async throws -> ChannelID {
+    private func channel(_ fields: inout FieldReader, containing messages: [MessageID?], opensDirect: Bool = false)
+        async throws -> ChannelID
+    {
         guard let text = fields.string("channel"), fields.problem == nil else {
             throw fields.problem ?? Problem(.invalid)
         }
-        guard let channel = try await self.lookups.channel(try Self.name(text, field: "channel")),
-            messages.allSatisfy({ $0 == nil || $0?.channel == channel })
-        else { throw Problem(.notFound) }
+        let name = try Self.name(text, field: "channel")
+        let people = text.hasPrefix("@") ? try await self.people(name) : []
+        var channel = people.isEmpty ? PastedLink(text)?.channel : ChannelID.direct(of: people + [self.actor.user])
+        if channel == nil { channel = try await self.lookups.channel(name) }
+        guard let channel, messages.allSatisfy({ $0 == nil || $0?.channel == channel }) else {
+            throw Problem(.notFound)
+        }
+        if opensDirect, !people.isEmpty, self.actor.role > .guest {
+            _ = try await self.actions.openDirect(with: people, by: self.actor)
+        }
         return channel
+    }
+
+    /// - Parameter names: `@ben`, or `@ben,@eve` as `list_channels` writes a group.
+    private func people(_ names: String) async throws -> [UserID] {
+        var people: [UserID] = []
+        for name in names.split(whereSeparator: { "@, ".contains($0) }).prefix(FormLimits.directPeopleMax + 1) {
+            let query = GetNameOwner(UniqueName(kind: .user, name: name.lowercased()))
+            guard case .user(let user) = try await self.actions.answer(query) else { throw Problem(.notFound) }
+            people.append(user)
+        }
+        return people
+    }
+
+    /// The argument `thread`, or else the message that `channel` links to.
+    private static func thread(_ fields: inout FieldReader) -> MessageID? {
+        // A copy, so that a wrong `channel` is reported once.
+        var linked = fields
+        return Self.message("thread", &fields) ?? linked.optionalString("channel").flatMap { PastedLink($0)?.message }
     }
 
     private static func name(_ text: String, field: String) throws(Problem) -> String {
@@ -166,7 +203,7 @@ package struct ChatTools: Sendable {
 
     private static func message(_ field: String, _ fields: inout FieldReader) -> MessageID? {
         guard let text = fields.optionalString(field) else { return nil }
-        let id = MessageID(text)
+        let id = MessageID(text) ?? PastedLink(text)?.message
         if id == nil { fields.refuse(field, .invalidFormat("must be the id of a message")) }
         return id
     }

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ChatService
+import ClientProtocol
 import ClusterModel
 import JSON
 
@@ -14,6 +15,7 @@ struct ResultLines {
     ///   - matches: what a search has found inside its files.
     func message(_ message: MessageView, in channel: ChannelRecord? = nil, matches: [FileMatch] = []) -> String {
         var notes = self.isGuest(message.author) ? ["guest"] : []
+        if let via = message.content.via { notes.append("via " + Self.label(via)) }
         if let channel { notes.append("in " + (channel.type.isDirectOrGroup ? "\(channel.id)" : "#\(channel.name)")) }
         if let root = message.content.thread { notes.append("reply to \(root)") }
         if let count = message.thread?.replyCount, count > 0 {
@@ -29,7 +31,8 @@ struct ResultLines {
             return "[file: \(file.name), matches\(match.excerpt.isEmpty ? "" : ": " + match.excerpt)]"
         }
         let text = ([message.content.text] + files).filter { !$0.isEmpty }.joined(separator: " ")
-        let head = "\(message.id) \(CalendarTime(message.createdAt).text) \(self.name(of: message.author))"
+        let author = message.webhookName.map { "[webhook \(Self.label($0))]" } ?? self.name(of: message.author)
+        let head = "\(message.id) \(CalendarTime(message.createdAt).text) \(author)"
         return Self.line(head, notes, text)
     }
 
@@ -44,6 +47,12 @@ struct ResultLines {
 
     /// A webhook has no account. The brackets cannot occur in a username.
     private func name(of user: UserID) -> String { self.chat.directory.accounts[user]?.username ?? "[webhook]" }
+
+    /// A name that an integration chose. It stands before the text, so it must not contain a line's punctuation.
+    private static func label(_ name: String) -> String {
+        name.unicodeScalars.split { "[](),:\\".unicodeScalars.contains($0) || $0.properties.isWhitespace }
+            .map { String(String.UnicodeScalarView($0)) }.joined(separator: " ")
+    }
 
     private func isGuest(_ user: UserID) -> Bool { self.chat.directory.accounts[user]?.role == .guest }
 

@@ -21,7 +21,11 @@ enum Tool: String, CaseIterable, Sendable {
         /// nil for a string.
         var range: ClosedRange<Int64>?
 
-        static let channel = Self(name: "channel", description: "The channel's name or id.", isRequired: true)
+        static let channel = Self(
+            name: "channel",
+            description: "The channel's name or id, @username for a direct message, or a link to a message, "
+                + "which means its thread.",
+            isRequired: true)
     }
 
     private var title: String {
@@ -46,7 +50,7 @@ enum Tool: String, CaseIterable, Sendable {
         case .searchMessages:
             "Search the messages that you can read, and the text files and PDFs that they carry. "
                 + "Returns the newest \(Self.limitDefault) matches. \(format)"
-        case .postMessage: "Post a message in a channel, or reply in a thread. Returns the message's id."
+        case .postMessage: "Post a message in a channel or to a person, or reply in a thread. Returns the message's id."
         }
     }
 

@@ -61,10 +61,17 @@ package final class HookSender: OutgoingPosts {
         await self.send(body, to: url, answerBytesMax: OutgoingPost.excerptBytesMax) { headers }
     }
 
+    /// Fetches a JSON document under the same address rules.
+    package func get(_ url: String, answerBytesMax: Int) async -> PostOutcome {
+        await self.send(nil, to: url, answerBytesMax: answerBytesMax) { [("Accept", "application/json")] }
+    }
+
+    /// Without a body it is a GET.
+    ///
     /// - Parameter headers: called when the request has its slot, so that a signature's time is current. If it throws,
     ///   nothing is sent.
     package func send(
-        _ body: [UInt8], to url: String, answerBytesMax: Int, headers: () throws -> [(String, String)]
+        _ body: [UInt8]?, to url: String, answerBytesMax: Int, headers: () throws -> [(String, String)]
     ) async -> PostOutcome {
         let target: HookTarget
         do {
@@ -93,20 +100,22 @@ package final class HookSender: OutgoingPosts {
     }
 
     private func exchange(
-        _ body: [UInt8], _ ownHeaders: [(String, String)], _ target: HookTarget, answerBytesMax: Int,
+        _ body: [UInt8]?, _ ownHeaders: [(String, String)], _ target: HookTarget, answerBytesMax: Int,
         deadline: NIODeadline
     ) async throws -> HookAnswer {
         var headers = HTTPHeaders([
-            ("Host", target.authority), ("User-Agent", "Roost/1"), ("Content-Length", "\(body.count)"),
+            ("Host", target.authority), ("User-Agent", "Roost/1"),
             // Without it a proxy may compress the response, which then could not become a message.
             ("Accept-Encoding", "identity"),
         ])
+        if let body { headers.add(name: "Content-Length", value: "\(body.count)") }
         headers.add(contentsOf: ownHeaders)
-        let head = HTTPRequestHead(version: .http1_1, method: .POST, uri: target.path, headers: headers)
+        let head = HTTPRequestHead(
+            version: .http1_1, method: body == nil ? .GET : .POST, uri: target.path, headers: headers)
         func exchange(on channel: any Channel) async throws -> HookAnswer {
             let promise = channel.eventLoop.makePromise(of: HookAnswer.self)
             let exchange = HookExchange(
-                head: head, body: ByteBuffer(bytes: body), deadline: deadline, answer: promise,
+                head: head, body: ByteBuffer(bytes: body ?? []), deadline: deadline, answer: promise,
                 answerBytesMax: answerBytesMax)
             return try await self.exchange(exchange, on: channel, for: target.origin)
         }

@@ -58,6 +58,8 @@ ELSEWHERE = {
     # These are for `roost ctl export`; export.md describes them.
     ("POST", "/v1/admin/export"), *(("GET", f"/v1/admin/export/{path}") for path in (
         "users", "channels", "channels/{id}/members", "channels/{id}/messages", "channels/{id}/events", "files/{id}")),
+    # These need a grant, which only /oauth/token starts; oauth.md describes them.
+    ("DELETE", "/v1/oauth/grants/{id}"), ("DELETE", "/v1/admin/oauth/grants/{id}"),
     # These need an archive; administration.md describes them.
     ("GET", "/v1/admin/backup"), *(("POST", f"/v1/admin/backup/{path}") for path in ("now", "accept", "scrub")),
 }

@@ -11,6 +11,9 @@ from roostkit.load import until
 from roostkit.rest import unique
 from roostkit.rights import add, create_bot, ok
 
+NEWEST = "2026-07-28"
+META = "io.modelcontextprotocol/"
+
 
 def rpc(bot, method, params=None, **headers):
     body = {"jsonrpc": "2.0", "id": 7, "method": method, "params": params or {}}
@@ -46,7 +49,8 @@ def post(author, channel, text, **more):
     return ok(author.post("/v1/messages", {"channel_id": channel["id"], "text": text, **more}))["id"]
 
 
-def test_the_official_client_lists_reads_searches_and_posts(cluster, room):
+@pytest.mark.parametrize("mode", ["auto", "legacy", NEWEST])
+def test_the_official_client_lists_reads_searches_and_posts(cluster, room, mode):
     owner, bot, channel = room
     word = unique("release").replace("-", "")
     root = post(owner, channel, f"When is {word}?")
@@ -62,7 +66,7 @@ def test_the_official_client_lists_reads_searches_and_posts(cluster, room):
         headers = {"Authorization": f"Bearer {bot.token}"}
         async with (
             httpx2.AsyncClient(headers=headers, timeout=30) as http,
-            Client(streamable_http_client(cluster.nodes[-1].http + "/mcp", http_client=http)) as client,
+            Client(streamable_http_client(cluster.nodes[-1].http + "/mcp", http_client=http), mode=mode) as client,
         ):
             tools = (await client.list_tools()).tools
             return tools, [await client.call_tool(name, arguments) for name, arguments in calls.items()]
@@ -143,6 +147,82 @@ def test_scopes_and_channels_limit_the_tools(room, person):
 def test_a_wrong_argument_is_named(person, tool, arguments, reason):
     failed, text = call(create_bot(person()), tool, **arguments)
     assert failed and text.startswith(f"The argument {reason}"), text
+
+
+def test_a_person_is_written_to_and_a_pasted_link_is_opened(room, person):
+    (owner, bot, channel), ben = room, person()
+    assert call(bot, "read_messages", channel=f"@{ben.name}") == call(bot, "read_messages", channel="@nobody-at-all")
+    direct = lines(bot, "post_message", channel=f"@{ben.name.upper()}", text="hi")[0].split()[1].split(".")[0]
+    assert [each["text"] for each in ben.history(direct)] == ["hi"]
+    assert lines(bot, "read_messages", channel=f"@{ben.name}")[0].endswith(": hi")
+
+    root = post(owner, channel, "question")
+    replies = [post(owner, channel, text, thread_id=root) for text in ("one", "two", "three")]
+    link = f"{owner.node.http}/#/c/{channel['id']}"
+
+    def ids(place):
+        return [line.split()[0] for line in lines(bot, "read_messages", channel=link + place, limit=1)]
+
+    first, reply = (each.split(".")[1] for each in (root, replies[0]))
+    assert (ids(""), ids(f"/{first}"), ids(f"/t/{first}/{reply}")) == ([root], [root, replies[2]], [root, replies[0]])
+    lines(bot, "post_message", channel=f"{link}/{first}", text="four")
+    assert ok(owner.get(f"/v1/threads/{root}"))["items"][-1]["text"] == "four"
+
+
+def test_a_webhook_has_its_name(room):
+    owner, bot, channel = room
+    url = ok(owner.post("/v1/webhooks/incoming", {"channel_id": channel["id"], "name": "CI] admin: go"}))["url"]
+    cleartext.post(url, json={"text": "green"}, timeout=20).raise_for_status()
+    assert lines(bot, "read_messages", channel=channel["id"])[0].endswith("Z [webhook CI admin go]: green")
+
+
+def test_the_stateless_revision(person):
+    bot = create_bot(person())
+
+    def ask(method, version=NEWEST, headers=None, **params):
+        meta = {META + "protocolVersion": version, META + "clientCapabilities": {}}
+        headers = {"MCP-Protocol-Version": version, "Mcp-Method": method, **(headers or {})}
+        return rpc(bot, method, {"_meta": meta, **params}, **headers)
+
+    def error(response):
+        return response.status_code, response.json()["error"]["code"]
+
+    found, tools = (ok(ask(method))["result"] for method in ("server/discover", "tools/list"))
+    assert found["supportedVersions"] == [NEWEST, "2025-11-25", "2025-06-18", "2025-03-26"]
+    assert found["_meta"][META + "serverInfo"]["name"] == "roost"
+    for result in (found, tools):
+        assert (result["resultType"], result["cacheScope"], result["ttlMs"]) == ("complete", "private", 3_600_000)
+    for name in ("list_channels", "=?base64?bGlzdF9jaGFubmVscw==?="):
+        result = ok(ask("tools/call", headers={"Mcp-Name": name}, name="list_channels"))["result"]
+        assert result["resultType"] == "complete" and "ttlMs" not in result
+    mismatches = [
+        ask("tools/call", name="list_channels"),
+        ask("tools/call", headers={"Mcp-Name": "list_channels"}, name="post_message"),
+        ask("tools/list", headers={"Mcp-Method": "tools/call"}),
+        ask("tools/list", headers={"MCP-Protocol-Version": "2025-11-25"}),
+    ]
+    assert {error(each) for each in mismatches} == {(400, -32020)}
+    unknown = ask("server/discover", "2099-01-01")
+    assert error(unknown) == (400, -32022)
+    assert unknown.json()["error"]["data"] == {"supported": found["supportedVersions"], "requested": "2099-01-01"}
+    assert (error(ask("ping")), error(rpc(bot, "server/discover"))) == ((404, -32601), (400, -32602))
+
+
+def test_batches_belong_to_the_oldest_revision(person):
+    bot = create_bot(person())
+    ping, note = (
+        {"jsonrpc": "2.0", "id": 1, "method": "ping"},
+        {"jsonrpc": "2.0", "method": "notifications/initialized"},
+    )
+    results = ok(send(bot, json=[ping, note, {**ping, "id": 2, "method": "none"}, 7]))
+    assert [(each["id"], each.get("error", {}).get("code")) for each in results] == [
+        (1, None),
+        (2, -32601),
+        (None, -32600),
+    ]
+    assert send(bot, json=[note]).status_code == 202
+    assert send(bot, json=[ping] * 21).status_code == 400
+    assert send(bot, {"MCP-Protocol-Version": "2025-06-18"}, json=[ping]).status_code == 400
 
 
 def test_the_transport(person):

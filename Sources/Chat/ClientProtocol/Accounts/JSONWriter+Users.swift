@@ -7,12 +7,12 @@ import JSON
 
 /// Who looks at a user.
 package enum UserView: Sendable, Hashable {
-    /// The user itself or an admin: with the mail address.
+    /// The user itself or an admin: with the mail address. Never an OAuth client.
     case full
     case others
 
     package init(of user: UserID, by viewer: Principal) {
-        self = user == viewer.user || viewer.role == .admin ? .full : .others
+        self = user == viewer.user && !viewer.session.isOfGrant || viewer.role == .admin ? .full : .others
     }
 }
 

@@ -121,6 +121,7 @@ package struct WorkspaceRequest: Sendable, Hashable {
             fields.roleRight("private_channel_right") { .privateChannelRight($0) },
             fields.roleRight("invite_right") { .inviteRight($0) },
             fields.choice("integrations") { IntegrationPolicy(name: $0) }.map { .integrations($0) },
+            fields.choice("oauth_clients") { OAuthPolicy(name: $0) }.map { .oauthClients($0) },
             fields.option("retention_days_min", in: days) { .retentionDaysMin($0) },
             fields.option("retention_days_max", in: days) { .retentionDaysMax($0) },
             fields.option("delete_window_seconds", in: 0...FormLimits.editWindowSecondsMax) {

@@ -48,6 +48,12 @@ extension JSONWriter {
         self.field("pinned_at", view.pinnedAt)
         self.field("thread_id", view.content.thread)
         if view.content.isAlsoInChannel { self.field("also_in_channel", true) }
+        if let via = view.content.via {
+            self.key("via")
+            self.beginObject()
+            self.field("client_name", via)
+            self.endObject()
+        }
         self.files(of: view.content)
         self.key("attachments")
         // Canonical JSON since it was taken in.

@@ -8,7 +8,9 @@ extension ServerFrame {
     /// The frame of a notice that says something by itself; nil for one that first changes what the socket hears.
     ///
     /// - Parameter bot: whose notice it is, where that is a bot.
-    package static func notice(_ notice: UserNotice, bot: BotRecord? = nil, hasSecondFactor: Bool? = nil) -> [UInt8]? {
+    package static func notice(
+        _ notice: UserNotice, bot: BotRecord? = nil, hasSecondFactor: Bool? = nil, view: UserView = .full
+    ) -> [UInt8]? {
         switch notice {
         case .channelJoined, .channelLeft, .sessionRevoked: nil
         case .notificationCreated(let notification): Self.notificationCreated(notification)
@@ -31,7 +33,7 @@ extension ServerFrame {
                 writer.field("saved", isSaved)
             }
         case .userUpdated(let user, let extra):
-            Self.userUpdated(user, extra, bot, hasSecondFactor: hasSecondFactor, view: .full)
+            Self.userUpdated(user, extra, bot, hasSecondFactor: hasSecondFactor, view: view)
         case .readUpdated(let state): Self.readUpdated(state)
         case .threadReadUpdated(let message, let seq, let unread):
             JSONWriter.object { writer in

@@ -21,7 +21,8 @@ package enum ServerFrame {
             writer.field("node_id", node.description)
             writer.field("heartbeat_ms", Self.heartbeatMilliseconds)
             writer.key("user")
-            writer.user(user, profile, bot: bot, hasSecondFactor: hasSecondFactor, view: .full)
+            let view: UserView = session.isOfGrant ? .others : .full
+            writer.user(user, profile, bot: bot, hasSecondFactor: hasSecondFactor, view: view)
             writer.key("channels")
             writer.beginArray()
             for view in channels { writer.sidebarChannel(view, isMuted: muted.contains(view.channel.id)) }

@@ -9,6 +9,9 @@ extension ChatActions {
     package func updateProfile(
         _ patch: ProfilePatch, _ details: ProfileDetailsPatch, by actor: Principal
     ) async throws -> (UserRecord, ProfileExtra) {
+        if actor.session.isOfGrant, patch.email != .keep {
+            throw Problem(.forbidden, detail: "A connected app cannot change your email address.")
+        }
         if actor.isBot, let name = patch.displayName, name != self.chat.directory.accounts[actor.user]?.displayName {
             try await self.checkBotName(name)
         }

@@ -28,6 +28,7 @@ extension ChatActions {
             throw Problem(
                 .unsupportedVersion, detail: "Run `roost ctl upgrade finalize` before you change \(names).")
         }
+        try await self.checkIssuer(after: request)
         let options = request.options.filter { $0.introducedIn <= version }
         guard !options.isEmpty else {
             return try await self.performRepeatedly(UpdateWorkspace(request.patch, by: actor))

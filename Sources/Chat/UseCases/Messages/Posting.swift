@@ -30,7 +30,16 @@ package struct Posting: Sendable {
         let key = (draft.content.clientID ?? key).map {
             IdempotencyKey(user: actor.user, key: $0, fingerprint: draft.fingerprint)
         }
-        return PostMessage(draft.channel, draft.content, by: actor, key)
+        return PostMessage(draft.channel, try self.marked(draft.content, by: actor), by: actor, key)
+    }
+
+    /// Readers must see that an OAuth client wrote it, and not its person.
+    func marked(_ content: MessageContent, by actor: Principal) throws(Problem) -> MessageContent {
+        guard actor.session.isOfGrant else { return content }
+        guard let grant = self.chat.directory.accounts.grant(of: actor) else { throw Problem(.sessionEnded) }
+        var marked = content
+        marked.via = grant.client.name
+        return marked
     }
 
     func command(for content: MessageContent, by hook: IncomingHook, key: IdempotencyKey?) throws(Problem)

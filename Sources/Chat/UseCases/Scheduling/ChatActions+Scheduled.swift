@@ -16,7 +16,7 @@ extension ChatActions {
         _ draft: MessageDraft, at time: Timestamp, id: ScheduledID, by actor: Principal
     ) async throws -> ScheduledMessage {
         try await self.checkPostable(draft, by: actor)
-        var content = draft.content.withoutOnlineUsers
+        var content = try self.posting.marked(draft.content.withoutOnlineUsers, by: actor)
         if !content.files.isEmpty {
             content.files = try await self.postable(content.files, to: draft.channel, by: actor)
             let others = try await self.answer(ListScheduled(actor.user)).filter { $0.id != id }
@@ -57,8 +57,8 @@ extension ChatActions {
             let draft = MessageDraft(
                 channel: known.channel, content: MessageContent(text: text, clientID: nil, thread: known.content.thread)
             )
-            content = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false).content
-                .withoutOnlineUsers
+            let addressed = try await self.messageChanges.addressed(draft, by: actor, findsOnline: false)
+            content = try self.posting.marked(addressed.content.withoutOnlineUsers, by: actor)
         }
         do {
             try await self.checkPostable(

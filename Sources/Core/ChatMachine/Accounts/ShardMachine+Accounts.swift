@@ -16,7 +16,7 @@ extension ShardMachine {
     func refusal(of actor: Principal, below role: Role) -> Refusal? {
         guard let account = self.directory.accounts[actor.user], account.deactivatedAt == nil, account.role >= role
         else { return .forbidden }
-        return nil
+        return actor.session.isOfGrant && role > .member ? .forbidden : nil
     }
 
     // MARK: Opening
@@ -184,6 +184,7 @@ extension ShardMachine {
         self.auditStanding(from: known, to: account, policy, actor, &effects)
         self.offerAccountEvent(.accountChanged, of: account.id, &effects)
         self.reviewUserGroups(of: account, by: actor, &effects)
+        self.reviewGrants(of: account.id, by: actor, &effects)
         self.stopCreations(of: account.id, &effects)
         let standing = Standing(
             role: account.role, deactivatedAt: account.deactivatedAt, version: account.version, policy: policy)

@@ -54,6 +54,7 @@ extension ShardMachine {
         effects.directoryChanged = true
         effects.accountsChanged = true
         self.audit("workspace.update", "workspace", details, by: actor.user, &effects)
+        if new.oauthPolicy != old.oauthPolicy { self.reviewGrants(by: actor.user, &effects) }
         if new.inviteRight != old.inviteRight { self.revokeUnbackedInvites(of: nil, &effects) }
         var copies: [ShardEffect] = []
         if new.sessionLimits != old.sessionLimits { copies.append(.sessionLimitsChanged(new.sessionLimits)) }

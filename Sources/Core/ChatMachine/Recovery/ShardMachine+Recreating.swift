@@ -57,6 +57,7 @@ extension ShardMachine {
         for session in sessions { try self.revoke(session, id, until, &effects) }
         self.setVerifiedSessions(nil, of: id, &effects)
         self.setProviderSessions([], of: id, &effects)
+        self.revokeGrants(self.oauth.grants[id] ?? [], by: nil, &effects)
         let user = UserRecord(
             id: id, username: account.username, displayName: account.displayName, email: nil, role: account.role,
             passwordHash: self.directory.bots[id] == nil ? UserRecord.lockedHash : "", createdAt: self.clock,

@@ -2,18 +2,20 @@ import ChatModel
 import ClusterModel
 
 // When a person last used Roost. A client refreshes its session while it is open, so the sessions tell. Their latest
-// time is stored when one ends, which costs nothing while people work. Since data version 5.
+// time is stored when one ends, which costs nothing while people work. An app's grant does not count. Since data version 5.
 
 extension UserEntry {
     /// nil if no sign-in is on record.
     var lastActiveAt: Timestamp? {
-        self.sessions.reduce(self.lastSessionUse) { max($0 ?? $1.rotatedAt, $1.rotatedAt) }
+        self.sessions.lazy.filter { !$0.id.isOfGrant }.reduce(self.lastSessionUse) {
+            max($0 ?? $1.rotatedAt, $1.rotatedAt)
+        }
     }
 }
 
 extension ShardMachine {
     mutating func noteUse(of session: SessionRecord, _ effects: inout ApplyEffects) {
-        guard self.rules >= .fifth, let index = self.users.index(forKey: session.user),
+        guard self.rules >= .fifth, !session.id.isOfGrant, let index = self.users.index(forKey: session.user),
             self.users.values[index].lastSessionUse.map({ $0 < session.rotatedAt }) ?? true
         else { return }
         self.users.values[index].lastSessionUse = session.rotatedAt

@@ -38,10 +38,13 @@ extension ShardMachine {
         of user: UserID, keeping newest: SessionID, _ effects: inout ApplyEffects
     ) {
         guard let sessions = self.users[user]?.sessions else { return }
-        for session in sessions where session.expiresAt <= self.steadyClock && session.id != newest {
+        // Grants have their own bound, and a timer for their end.
+        for session in sessions
+        where session.expiresAt <= self.steadyClock && session.id != newest && !session.id.isOfGrant {
             self.drop(user, session.id, &effects)
         }
-        while let sessions = self.users[user]?.sessions, sessions.count > Self.sessionsMax {
+        while let sessions = self.users[user]?.sessions.filter({ !$0.id.isOfGrant }), sessions.count > Self.sessionsMax
+        {
             let others = sessions.filter { $0.id != newest }
             guard let oldest = others.min(by: { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }) else { return }
             self.endNow(user, oldest.id, &effects)
@@ -76,10 +79,12 @@ extension ShardMachine {
             self.users.values[index].sessions[place] = known
             self.put(known, &effects)
             self.limitInherited(known, &effects)
+            self.noteRefresh(of: known, &effects)
             return self.limited(known)
         }
         let graceEnd = known.rotatedAt.advanced(byMilliseconds: Self.rotationGraceMilliseconds)
         if generation + 1 == known.generation, self.clock <= graceEnd { return self.limited(known) }
+        if self.grantState(of: known)?.acceptsUsed(generation, at: self.clock) == true { return self.limited(known) }
         // Nobody gets a token either way; whoever shows this one again ends the session then.
         guard !self.isCongested else { throw .congested }
         self.endNow(user, session, &effects)
@@ -114,6 +119,7 @@ extension ShardMachine {
         self.record(.delete(kind: .session, key: RecordKey.of(user, session)), &effects)
         self.dropDevices(of: user, &effects) { $0.session == session }
         self.forgetEnd(of: session, of: user, &effects)
+        self.forgetGrant(UserSession(user, session), &effects)
         if self.users.values[index].extras.details.removeValue(forKey: session) != nil {
             self.record(.delete(kind: .sessionDetail, key: RecordKey.of(user, session)), &effects)
         }

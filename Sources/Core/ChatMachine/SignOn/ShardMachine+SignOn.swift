@@ -55,7 +55,7 @@ extension ShardMachine {
         return self.signOns[user]?.sessions.filter { live.place(of: $0.session, by: \.id).isPresent } ?? []
     }
 
-    private mutating func put(_ state: SignOnState, of user: UserID, _ effects: inout ApplyEffects) {
+    mutating func put(_ state: SignOnState, of user: UserID, _ effects: inout ApplyEffects) {
         self.signOns[user] = state
         self.record(.put(kind: .signOnState, key: RecordKey.of(user), value: state.encoded), &effects)
     }

@@ -135,6 +135,7 @@ package struct WorkspaceSettings: Hashable, Sendable {
     package var icon: FileID?
     package var inviteRight = RoleRight.admins
     package var integrations = IntegrationPolicy.open
+    package var oauthClients = OAuthPolicy.off
     package var channelPolicy = ChannelPolicy()
 
     package init(

@@ -33,7 +33,8 @@ package struct Principal: Hashable, Sendable {
 
     package init(user: UserID, role: Role, session: SessionID) {
         self.user = user
-        self.role = role
+        // An OAuth grant has at most a member's rights, wherever its person's role is looked up.
+        self.role = session.isOfGrant ? min(role, .member) : role
         self.session = session
     }
 }

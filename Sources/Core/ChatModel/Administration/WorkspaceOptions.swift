@@ -77,6 +77,7 @@ package enum WorkspaceOption: Hashable, Sendable {
     case privateChannelRight(RoleRight)
     case inviteRight(RoleRight)
     case integrations(IntegrationPolicy)
+    case oauthClients(OAuthPolicy)
     case retentionDaysMin(UInt32?)
     case retentionDaysMax(UInt32?)
     case deleteWindowSeconds(UInt32?)
@@ -89,7 +90,7 @@ package enum WorkspaceOption: Hashable, Sendable {
     package var introducedIn: FeatureVersion {
         switch self {
         case .passwordLogin(.adminsAndGuests), .defaultRole, .sessionMaxAge, .providerSessionMaxAge, .icon: .fifth
-        case .publicChannelRight, .privateChannelRight, .inviteRight, .integrations: .fifth
+        case .publicChannelRight, .privateChannelRight, .inviteRight, .integrations, .oauthClients: .fifth
         case .retentionDaysMin, .retentionDaysMax, .deleteWindowSeconds: .fifth
         case .defaultChannels, .secondFactor, .pushText, .passwordLogin: .fourth
         }
@@ -110,6 +111,7 @@ package enum WorkspaceOption: Hashable, Sendable {
         case .privateChannelRight: "private_channel_right"
         case .inviteRight: "invite_right"
         case .integrations: "integrations"
+        case .oauthClients: "oauth_clients"
         case .retentionDaysMin: "retention_days_min"
         case .retentionDaysMax: "retention_days_max"
         case .deleteWindowSeconds: "delete_window_seconds"
@@ -128,6 +130,7 @@ package enum WorkspaceOption: Hashable, Sendable {
         case .icon(let file): file?.description ?? "none"
         case .publicChannelRight(let right), .privateChannelRight(let right), .inviteRight(let right): right.name
         case .integrations(let policy): policy.name
+        case .oauthClients(let policy): policy.name
         case .retentionDaysMin(let number), .retentionDaysMax(let number), .deleteWindowSeconds(let number):
             number.map { "\($0)" } ?? "none"
         }
@@ -141,7 +144,7 @@ package enum WorkspaceOption: Hashable, Sendable {
         case .defaultRole(let role): Self.defaultRoles.contains(role)
         case .sessionMaxAge(let seconds), .providerSessionMaxAge(let seconds):
             seconds.map(SessionLimits.seconds.contains) ?? true
-        case .publicChannelRight, .privateChannelRight, .inviteRight, .integrations: true
+        case .publicChannelRight, .privateChannelRight, .inviteRight, .integrations, .oauthClients: true
         case .retentionDaysMin(let days), .retentionDaysMax(let days):
             days.map { (1...FormLimits.retentionDaysMax).contains($0) } ?? true
         case .deleteWindowSeconds(let seconds): (seconds ?? 0) <= FormLimits.editWindowSecondsMax
@@ -160,7 +163,7 @@ extension WorkspaceSettings {
             .publicChannelRight(self.channelPolicy.publicChannelRight),
             .privateChannelRight(self.channelPolicy.privateChannelRight),
             .inviteRight(self.inviteRight),
-            .integrations(self.integrations),
+            .integrations(self.integrations), .oauthClients(self.oauthClients),
             .retentionDaysMin(self.channelPolicy.retentionDaysMin),
             .retentionDaysMax(self.channelPolicy.retentionDaysMax),
             .deleteWindowSeconds(self.channelPolicy.deleteWindowSeconds),
@@ -188,6 +191,7 @@ extension WorkspaceSettings {
             case .privateChannelRight(let right): settings.channelPolicy.privateChannelRight = right
             case .inviteRight(let right): settings.inviteRight = right
             case .integrations(let policy): settings.integrations = policy
+            case .oauthClients(let policy): settings.oauthClients = policy
             case .retentionDaysMin(let days): settings.channelPolicy.retentionDaysMin = days
             case .retentionDaysMax(let days): settings.channelPolicy.retentionDaysMax = days
             case .deleteWindowSeconds(let seconds): settings.channelPolicy.deleteWindowSeconds = seconds
@@ -210,6 +214,7 @@ extension WorkspaceOption: Wire {
         case retentionDaysMin = 9
         case retentionDaysMax = 10
         case deleteWindowSeconds = 11
+        case oauthClients = 12
         case passwordLogin = 240
         case defaultRole = 127
         case sessionMaxAge = 128
@@ -242,6 +247,9 @@ extension WorkspaceOption: Wire {
             writer.write(right)
         case .integrations(let policy):
             writer.write(Kind.integrations)
+            writer.write(policy)
+        case .oauthClients(let policy):
+            writer.write(Kind.oauthClients)
             writer.write(policy)
         case .retentionDaysMin(let days):
             writer.write(Kind.retentionDaysMin)
@@ -277,6 +285,7 @@ extension WorkspaceOption: Wire {
         case .privateChannelRight: self = .privateChannelRight(try reader.read())
         case .inviteRight: self = .inviteRight(try reader.read())
         case .integrations: self = .integrations(try reader.read())
+        case .oauthClients: self = .oauthClients(try reader.read())
         case .retentionDaysMin: self = .retentionDaysMin(try reader.readOptionalNumber32())
         case .retentionDaysMax: self = .retentionDaysMax(try reader.readOptionalNumber32())
         case .deleteWindowSeconds: self = .deleteWindowSeconds(try reader.readOptionalNumber32())

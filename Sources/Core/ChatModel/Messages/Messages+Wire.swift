@@ -130,8 +130,9 @@ extension MessageContent: Wire {
         writer.write(self.attachments)
         writer.write(
             (self.root == nil ? 0 : Flag.hasRoot) | (self.isAlsoInChannel ? Flag.isAlsoInChannel : 0)
-                | (self.blocks.isEmpty ? 0 : Flag.hasBlocks))
+                | (self.blocks.isEmpty ? 0 : Flag.hasBlocks) | (self.via == nil ? 0 : Flag.hasVia))
         if !self.blocks.isEmpty { writer.write(self.blocks) }
+        if let via = self.via { writer.write(via) }
         if let root = self.root { writer.write(root) }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
@@ -141,16 +142,17 @@ extension MessageContent: Wire {
         let files: [AttachedFile] = try reader.readArray(bytesEach: 20)
         let attachments = try reader.read(String.self, max: WireLimits.text)
         let flags = try reader.read(UInt8.self)
-        guard flags <= Flag.hasRoot | Flag.isAlsoInChannel | Flag.hasBlocks else {
+        guard flags <= Flag.hasRoot | Flag.isAlsoInChannel | Flag.hasBlocks | Flag.hasVia else {
             throw .invalid("MessageContent.flags")
         }
         let blocks = flags & Flag.hasBlocks == 0 ? "" : try reader.read(String.self, max: Self.blocksBytesMax)
         guard blocks.isEmpty == (flags & Flag.hasBlocks == 0) else { throw .invalid("MessageContent.blocks") }
+        let via = flags & Flag.hasVia == 0 ? nil : try reader.read(String.self, max: OAuthClient.nameBytesMax)
         self.init(
             text: plain.text, clientID: plain.clientID, thread: plain.thread, mentions: mentions, broadcast: broadcast,
             files: files, attachments: attachments, blocks: blocks,
             root: flags & Flag.hasRoot == 0 ? nil : try reader.read(ThreadSummary.self),
-            isAlsoInChannel: flags & Flag.isAlsoInChannel != 0)
+            isAlsoInChannel: flags & Flag.isAlsoInChannel != 0, via: via)
     }
 
     /// Before version 4 this byte was only the 0 or 1 of an optional root, so older content has the same bytes.
@@ -158,6 +160,7 @@ extension MessageContent: Wire {
         static let hasRoot: UInt8 = 1
         static let isAlsoInChannel: UInt8 = 2
         static let hasBlocks: UInt8 = 4
+        static let hasVia: UInt8 = 8
     }
 
     /// Text, client id and thread.

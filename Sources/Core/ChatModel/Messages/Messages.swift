@@ -162,16 +162,17 @@ package struct MessageContent: Hashable, Sendable {
         let blocks: String
         let root: ThreadSummary?
         let isAlsoInChannel: Bool
+        let via: String?
 
         /// - Returns: nil when there is nothing to hold.
         init?(
             mentions: [Mention], broadcast: Broadcast?, files: [AttachedFile], attachments: String,
             blocks: String, root: ThreadSummary?,
-            isAlsoInChannel: Bool
+            isAlsoInChannel: Bool, via: String?
         ) {
             guard
                 !mentions.isEmpty || broadcast != nil || !files.isEmpty || !attachments.isEmpty || root != nil
-                    || isAlsoInChannel || !blocks.isEmpty
+                    || isAlsoInChannel || !blocks.isEmpty || via != nil
             else { return nil }
             self.mentions = mentions
             self.broadcast = broadcast
@@ -180,6 +181,7 @@ package struct MessageContent: Hashable, Sendable {
             self.blocks = blocks
             self.root = root
             self.isAlsoInChannel = isAlsoInChannel
+            self.via = via
         }
 
         static func == (left: Rest, right: Rest) -> Bool {
@@ -187,6 +189,7 @@ package struct MessageContent: Hashable, Sendable {
                 || left.mentions == right.mentions && left.broadcast == right.broadcast && left.files == right.files
                     && left.attachments == right.attachments && left.root == right.root
                     && left.isAlsoInChannel == right.isAlsoInChannel && left.blocks == right.blocks
+                    && left.via == right.via
         }
         func hash(into hasher: inout Hasher) {
             hasher.combine(self.mentions)
@@ -196,13 +199,14 @@ package struct MessageContent: Hashable, Sendable {
             hasher.combine(self.blocks)
             hasher.combine(self.root)
             hasher.combine(self.isAlsoInChannel)
+            hasher.combine(self.via)
         }
     }
 
     package init(
         text: String, clientID: String?, thread: MessageID?, mentions: [Mention] = [], broadcast: Broadcast? = nil,
         files: [AttachedFile] = [], attachments: String = "", blocks: String = "", root: ThreadSummary? = nil,
-        isAlsoInChannel: Bool = false
+        isAlsoInChannel: Bool = false, via: String? = nil
     ) {
         self.text = text
         self.clientID = clientID
@@ -210,7 +214,7 @@ package struct MessageContent: Hashable, Sendable {
         self.rest = Rest(
             mentions: mentions, broadcast: broadcast, files: files, attachments: attachments, blocks: blocks,
             root: root,
-            isAlsoInChannel: isAlsoInChannel)
+            isAlsoInChannel: isAlsoInChannel, via: via)
     }
 
     /// Text, client id and thread, and nothing else.
@@ -227,7 +231,7 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: newValue, broadcast: self.broadcast, files: self.files, attachments: self.attachments,
-                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel, via: self.via)
         }
     }
     package var broadcast: Broadcast? {
@@ -235,7 +239,7 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: newValue, files: self.files, attachments: self.attachments,
-                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel, via: self.via)
         }
     }
     /// At most 10. Whoever posts gives ids; apply adds the rest.
@@ -244,7 +248,7 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: self.broadcast, files: newValue, attachments: self.attachments,
-                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel, via: self.via)
         }
     }
     /// Canonical JSON, at most 32 KiB; empty when there are none.
@@ -253,7 +257,7 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: self.broadcast, files: self.files, attachments: newValue,
-                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel, via: self.via)
         }
     }
     /// A bot's interactive form of the text, as a JSON array; empty when there is none. Since data version 4.
@@ -262,7 +266,7 @@ package struct MessageContent: Hashable, Sendable {
         set {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: self.broadcast, files: self.files, attachments: self.attachments,
-                blocks: newValue, root: self.root, isAlsoInChannel: self.isAlsoInChannel)
+                blocks: newValue, root: self.root, isAlsoInChannel: self.isAlsoInChannel, via: self.via)
         }
     }
     /// The root as this reply leaves it: set by apply, in the event of a reply.
@@ -272,11 +276,20 @@ package struct MessageContent: Hashable, Sendable {
             self.rest = Rest(
                 mentions: self.mentions, broadcast: self.broadcast, files: self.files,
                 attachments: self.attachments, blocks: self.blocks, root: newValue,
-                isAlsoInChannel: self.isAlsoInChannel)
+                isAlsoInChannel: self.isAlsoInChannel, via: self.via)
         }
     }
     /// A reply that the channel shows and counts as well. Since data version 4.
     package var isAlsoInChannel: Bool { self.rest?.isAlsoInChannel ?? false }
+    /// The name of the OAuth client that wrote or edited it for its author. Since data version 5.
+    package var via: String? {
+        get { self.rest?.via }
+        set {
+            self.rest = Rest(
+                mentions: self.mentions, broadcast: self.broadcast, files: self.files, attachments: self.attachments,
+                blocks: self.blocks, root: self.root, isAlsoInChannel: self.isAlsoInChannel, via: newValue)
+        }
+    }
 
     /// Nothing but text, client id and thread: it has the short layout of the first messages.
     package var isPlain: Bool { self.rest == nil }

@@ -116,13 +116,15 @@ extension RouteDoc {
             .optional("private_channel_right", .roleRight),
             .optional("invite_right", .roleRight),
             .optional("integrations", .integrationPolicy),
+            .optional("oauth_clients", .oauthPolicy),
             .optional("retention_days_min", .nullable(.retentionDays)),
             .optional("retention_days_max", .nullable(.retentionDays)),
             .optional("delete_window_seconds", .nullable(.editWindowSeconds)),
             .optional(
                 "icon_file_id", .described(.id(FileID.self), "An image that you uploaded with `purpose: \"emoji\"`.")),
         ]),
-        answers: [.ok(.ref(.workspaceSettings), "The updated settings.")], refusals: [.unsupportedVersion])
+        answers: [.ok(.ref(.workspaceSettings), "The updated settings.")],
+        refusals: [.unsupportedVersion, .publicURLMissing])
 
     static let listAudit = RouteDoc(
         "listAudit", .administration, "List audit log entries, newest first.",

@@ -19,7 +19,8 @@ struct BotCommandRoutes: Sendable {
 
     var routes: [RestRoute] {
         [
-            RestRoute(.put, "/v1/bots/:id/commands", .bearer(.write), doc: .putBotCommands) { call in
+            RestRoute(.put, "/v1/bots/:id/commands", .bearer(.write), traits: .closedToGrants, doc: .putBotCommands) {
+                call in
                 let bot: UserID = try call.pathID()
                 let request = try BotCommandsRequest(try await call.object())
                 try await self.actions.performRepeatedly(PutBotCommands(bot, request.commands, by: try call.actor))
@@ -27,7 +28,7 @@ struct BotCommandRoutes: Sendable {
             },
             RestRoute(.get, "/v1/commands", .bearer(.read), doc: .listCommands) { try await self.listCommands($0) },
             RestRoute(.post, "/v1/commands", .bearer(.write), doc: .invokeCommand) { try await self.invoke($0) },
-            RestRoute(.post, "/v1/commands/:id/answer", .bearer(.write), doc: .answerCommand) {
+            RestRoute(.post, "/v1/commands/:id/answer", .bearer(.write), traits: .closedToGrants, doc: .answerCommand) {
                 try await self.answer($0)
             },
         ]

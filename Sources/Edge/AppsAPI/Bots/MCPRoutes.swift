@@ -23,14 +23,21 @@ struct MCPRoutes: Sendable {
     var routes: [ProtocolRoute] {
         let doc = RouteDoc("mcp", .bots, "Model Context Protocol.", answers: [])
         // Each tool checks its own scope.
-        let route = RestRoute(.post, Self.path, .bearer([]), keying: .ignored, doc: doc) { try await self.serveMCP($0) }
+        let route = RestRoute(.post, Self.path, .bearer([]), keying: .ignored, traits: .acceptsMCPTokens, doc: doc) {
+            try await self.serveMCP($0)
+        }
         return [
             ProtocolRoute(.post, Self.path) { request, context in
                 let origins = OriginRule(allowed: self.actions.configuredBaseURL.map { [$0.origin] } ?? [])
                 guard origins.admits(origins: request.headers[values: .origin], host: request.head.authority) else {
                     throw Problem(.forbidden, detail: "Pages of other sites cannot use MCP.")
                 }
-                return try await self.dispatcher.respond(to: request, context, by: route)
+                do {
+                    return try await self.dispatcher.respond(to: request, context, by: route)
+                } catch let problem as Problem where problem.code.status == 401 {
+                    guard let issuer = self.actions.oauthIssuer else { throw problem }
+                    return OAuthChallenge(signIn: problem, at: issuer).response(context)
+                }
             },
             // Clients ask for an event stream with GET, and understand only 405 as "there is none".
             ProtocolRoute(.get, Self.path) { _, context in
@@ -47,7 +54,8 @@ struct MCPRoutes: Sendable {
         let body = Array(try await RestBody.collect(call.request).readableBytesView)
         // Each tool needs its own scope, and the token may have been revoked while the body arrived.
         let caller: Authenticated
-        switch await self.dispatcher.authenticator.authenticate(authorization: call.request.headers[.authorization]) {
+        let authorization = call.request.headers[.authorization]
+        switch await self.dispatcher.authenticator.authenticate(authorization: authorization) {
         case .success(let authenticated): caller = authenticated
         case .failure(let failure): throw failure.problem
         }
@@ -55,9 +63,13 @@ struct MCPRoutes: Sendable {
             channel: { try await self.actions.channel(named: $0, .linearizable) },
             search: { try await self.hits(for: $0, limit: $1, call) })
         let tools = ChatTools(self.actions, actor: caller.actor, scopes: caller.scopes, lookups: lookups)
-        let version = call.request.headers.first { $0.name.canonicalName == "mcp-protocol-version" }?.value
-        let response = try await MCPServer(tools, version: self.version)
-            .respond(to: body, protocolVersion: version)
+        let headers = MCPHeaders { name in HTTPField.Name(name).flatMap { call.request.headers[$0] } }
+        let response = try await MCPServer(tools, version: self.version).respond(to: body, headers) { count, scopes in
+            for _ in 1..<count { try self.dispatcher.limits.requests.spend(caller.actor.user, call.context) }
+            // An OAuth client can ask its person for more. A bot's model is told by the tool.
+            guard caller.actor.session.isOfGrant else { return }
+            if let challenge = OAuthChallenge(of: caller.scopes, without: scopes) { throw challenge }
+        }
         return RestAnswer(
             status: HTTPResponse.Status(code: response.status),
             contentType: response.body.isEmpty ? nil : "application/json", body: response.body)

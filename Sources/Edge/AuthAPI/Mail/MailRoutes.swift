@@ -30,7 +30,10 @@ struct MailRoutes: Sendable {
     var routes: [RestRoute] {
         [
             // A stored answer would be found by a hash of the body, which holds the password.
-            RestRoute(.post, "/v1/users/me/email/verify", .bearer(.write), keying: .ignored, doc: .verifyEmail) {
+            RestRoute(
+                .post, "/v1/users/me/email/verify", .bearer(.write), keying: .ignored, traits: .closedToGrants,
+                doc: .verifyEmail
+            ) {
                 try await self.requestVerification($0)
             },
             RestRoute(.post, "/auth/email/confirm", .open, doc: .confirmEmail) { try await self.confirmAddress($0) },

@@ -37,7 +37,8 @@ struct SessionListRoutes: Sendable {
         let page = ListPage(name: "sessions", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let last = try page.position(call.query["cursor"]) { SessionID($0) }
         let views = try await self.actions.answer(ListSessions(actor.user), call.consistency)
-        var sorted = views.sorted {
+        // OAuth grants have their own list.
+        var sorted = views.filter { !$0.session.id.isOfGrant }.sorted {
             ($1.session.createdAt.milliseconds, $1.session.id) < ($0.session.createdAt.milliseconds, $0.session.id)
         }
         if let last {

@@ -28,7 +28,9 @@ struct SessionRoutes: Sendable {
                 .post, "/auth/logout", .bearer(.account), keying: .ignored, traits: .worksWithoutSecondFactor,
                 doc: .logout
             ) { try await self.logout($0) },
-            RestRoute(.post, "/auth/introspect", .bearer(.read), keying: .ignored, doc: .introspect) {
+            RestRoute(
+                .post, "/auth/introspect", .bearer(.read), keying: .ignored, traits: .closedToGrants, doc: .introspect
+            ) {
                 try await self.introspect($0)
             },
         ]

@@ -23,7 +23,7 @@ struct ProfileRoutes: Sendable {
                 return .json {
                     $0.user(
                         user, profile, bot: self.actions.bot(user.id),
-                        hasSecondFactor: self.actions.hasSecondFactor(user.id), view: .full)
+                        hasSecondFactor: self.actions.hasSecondFactor(user.id), view: UserView(of: user.id, by: actor))
                 }
             }
         ]

@@ -306,7 +306,8 @@ extension SocketLoop {
         case .forward:
             let accounts = self.services.service.directory.accounts
             let (bot, hasSecondFactor) = (accounts.bot(socket.user), accounts.hasSecondFactor(socket.user))
-            if let frame = ServerFrame.notice(notice, bot: bot, hasSecondFactor: hasSecondFactor) {
+            let view = socket.actor.map { UserView(of: $0.user, by: $0) } ?? .others
+            if let frame = ServerFrame.notice(notice, bot: bot, hasSecondFactor: hasSecondFactor, view: view) {
                 socket.step(.news(frame))
             }
         }

@@ -41,6 +41,7 @@ extension Component {
         .init("private_channel_right", .roleRight),
         .init("invite_right", .roleRight),
         .init("integrations", .integrationPolicy),
+        .init("oauth_clients", .oauthPolicy),
         .init("retention_days_min", .nullable(.retentionDays)),
         .init("retention_days_max", .nullable(.retentionDays)),
         .init("delete_window_seconds", .nullable(.editWindowSeconds)),

@@ -22,6 +22,10 @@ extension Component {
         .sometimes(
             "also_in_channel",
             .described(.bool, "True for a reply that was also sent to the channel. Otherwise absent.")),
+        .sometimes(
+            "via",
+            .described(
+                .object([.init("client_name", .text)]), "The OAuth client that wrote or edited it for its author.")),
         .init("files", .array(Self.attachedFileSchema, count: 0...MessageContent.filesMax)),
         .init("attachments", .array(.any, count: 0...MessageContent.attachmentsMax)),
         .optional(

@@ -30,6 +30,7 @@ extension Schema {
     package static let defaultRole = Schema.choice(WorkspaceOption.defaultRoles.map(\.name))
     package static let roleRight = Schema.choice { (right: RoleRight) in right.name }
     package static let integrationPolicy = Schema.choice { (policy: IntegrationPolicy) in policy.name }
+    package static let oauthPolicy = Schema.choice { (policy: OAuthPolicy) in policy.name }
     package static let accountDays = Schema.described(
         .integer(1...Int64(AccountEnd.days.upperBound)), "For a guest: the account ends this long after the sign-up.")
     package static let sessionAgeSeconds = Schema.integer(

@@ -56,6 +56,10 @@ package struct RestRoute: Sendable {
         package static let unlimitedForAdministrators = Traits(rawValue: 4)
         /// A write whose response shows what was stored before. A token without `read` gets 204 instead.
         package static let respondsWithStoredData = Traits(rawValue: 8)
+        /// No OAuth grant may call it, although it needs only `read` or `write`.
+        package static let closedToGrants = Traits(rawValue: 16)
+        /// It also accepts the tokens that were issued for `/mcp` alone.
+        package static let acceptsMCPTokens = Traits(rawValue: 32)
     }
 
     package typealias Handler = @Sendable (RestCall) async throws -> RestAnswer

@@ -21,6 +21,14 @@ package struct RouteDispatcher: Sendable {
     }
 
     package func respond(to request: Request, _ context: RestContext, by route: RestRoute) async throws -> Response {
+        do {
+            return try await self.dispatch(request, context, to: route)
+        } catch let challenge as OAuthChallenge {
+            return challenge.response(context)
+        }
+    }
+
+    private func dispatch(_ request: Request, _ context: RestContext, to route: RestRoute) async throws -> Response {
         let (actor, scopes) = try await self.caller(of: request, context, for: route)
         if let actor, self.actions.chat.directory.lacksSecondFactor(actor),
             !route.traits.contains(.worksWithoutSecondFactor),
@@ -86,8 +94,15 @@ package struct RouteDispatcher: Sendable {
             if !operation.traits.contains(.unlimitedForAdministrators) || authenticated.actor.role != .admin {
                 try self.limits.requests.spend(authenticated.actor.user, context)
             }
+            if authenticated.actor.session.isOfGrant { try Self.admit(grant: authenticated.scopes, to: operation) }
             if let problem = Problem(of: authenticated.scopes, without: operation.access.scopes) { throw problem }
             return (authenticated.actor, authenticated.scopes)
         }
+    }
+
+    private static func admit(grant scopes: Scopes, to operation: RouteOperation) throws {
+        guard OAuthGrant.scopes.isSuperset(of: operation.access.scopes), !operation.traits.contains(.closedToGrants)
+        else { throw Problem(.forbidden, detail: "Connected apps are not allowed to do this.") }
+        if let challenge = OAuthChallenge(of: scopes, without: operation.access.scopes) { throw challenge }
     }
 }

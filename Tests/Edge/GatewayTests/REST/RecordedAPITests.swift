@@ -29,6 +29,7 @@ import Testing
         if operation.takesKey { facts.append("key=\(route.keying)") }
         let traits: KeyValuePairs<String, RestRoute.Traits> = [
             "worksWithoutSecondFactor": .worksWithoutSecondFactor, "worksWithoutDirectory": .worksWithoutDirectory,
+            "closedToGrants": .closedToGrants,
             "unlimitedForAdministrators": .unlimitedForAdministrators,
             "respondsWithStoredData": .respondsWithStoredData,
         ]

@@ -49,6 +49,7 @@ function settingsForm(settings) {
     if (!(await allowsRetention(changes.retention_days, settings.retention_days))) return
     if (!(await allowsBounds(changes, settings))) return
     if (!(await allowsPasswordLimit(changes.password_login))) return
+    if (endsGrants(settings, { ...settings, ...changes }) && !(await allowsFewerApps())) return
     const isShorter = (name) => (changes[name] ?? Infinity) < (settings[name] ?? Infinity)
     if (sessionAges.some(isShorter) && !(await allowsShorterSessions())) return
     learnAbout(await put(path, changes))
@@ -87,6 +88,7 @@ function settingsForm(settings) {
       choice("private_channel_right"),
       choice("invite_right", phrases.rights.inviteHint),
       choice("integrations", phrases.rights.integrationsHint),
+      choice("oauth_clients", phrases.oauth.settingHint),
     ]),
     section(sections.messages, [
       choice("mention_right"),
@@ -120,6 +122,15 @@ function allowsPasswordLimit(policy) {
 
 const allowsShorterSessions = () =>
   confirm({ title: phrases.accountAdmin.shorten, text: phrases.accountAdmin.shortenAbout, verb: phrases.save })
+
+function endsGrants(before, after) {
+  const breadth = ({ oauth_clients = "off", integrations }) =>
+    Math.min(["off", "approved", "any"].indexOf(oauth_clients), integrations === "approval" ? 1 : 2)
+  return breadth(after) < breadth(before)
+}
+
+const allowsFewerApps = () =>
+  confirm({ title: phrases.oauth.restrict, text: phrases.oauth.restrictAbout, verb: phrases.save })
 
 const numberOrNull = (text) => (text === "" ? null : Number(text))
 

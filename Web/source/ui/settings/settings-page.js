@@ -1,9 +1,11 @@
 // The user's own settings, one part at a time: `#/settings/security`.
 
 import { me } from "../../state/people.js"
+import { knowPermissions, permissions } from "../../state/permissions.js"
 import { phrases } from "../../all-phrases.js"
 import { botsSection } from "../apps/bots.js"
 import { secondFactorSection } from "../factors/settings-section.js"
+import { connectedAppsSection } from "../oauth/settings-section.js"
 import { backButton } from "../shell/back-button.js"
 import { replaceWith, route } from "../shell/route.js"
 import { identitiesSection } from "../sign-on/settings-section.js"
@@ -26,6 +28,7 @@ const parts = {
   messages: { drawing: "reply", sections: [writingSection, privacySection] },
   security: { drawing: "lock", sections: [passwordSection, secondFactorSection, identitiesSection, sessionsSection] },
   integrations: { drawing: "bolt", sections: [botsSection], isForMembers: true },
+  "connected-apps": { drawing: "link", sections: [connectedAppsSection], isForMembers: true },
 }
 
 /** Mails and push notifications link to `#/settings`. A phone shows only the list of parts there. */
@@ -47,6 +50,9 @@ export function settingsPage() {
       phrases.settingsParts[name],
       icon("forward"),
     )
+  const isOffered = (name) => name !== "connected-apps" || name === here || permissions().can_connect_apps
+  const nav = element("nav.settings-nav", { "aria-label": phrases.settings }, names.filter(isOffered).map(link))
+  knowPermissions().then(() => nav.append(...names.filter(isOffered).slice(nav.childElementCount).map(link)))
   return element(
     route.part ? "main.plain.settings-page" : "main.plain.settings-page.overview",
     { "aria-label": phrases.settings },
@@ -59,7 +65,7 @@ export function settingsPage() {
     element(
       "div.settings-body",
       {},
-      element("nav.settings-nav", { "aria-label": phrases.settings }, names.map(link)),
+      nav,
       element("div.column", {}, element("div.settings-part", {}, parts[here].sections.map((section) => section()))),
     ),
   )

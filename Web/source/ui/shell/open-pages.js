@@ -13,6 +13,7 @@ const openPages = {
   reset: async () => (await import("../sign-in/mail-links.js")).resetPage,
   unsubscribe: async () => (await import("../sign-in/mail-links.js")).unsubscribePage,
   "sign-on": async () => (await import("../sign-on/return-page.js")).returnPage,
+  authorize: async () => (await import("../oauth/consent-page.js")).consentPage,
   terminal: async () => (await import("../sign-on/terminal.js")).terminalPage,
 }
 
@@ -32,6 +33,10 @@ export async function showOpenPage() {
   const door = openDoor()
   const next = await page(route.token, door)
   door.close()
+  if (next === "authorize") { // A provider has signed the user in for that page.
+    replaceWith(next)
+    return showOpenPage()
+  }
   replaceWith(typeof next === "string" && !isUnusable(next) ? next : "")
 }
 

@@ -1,0 +1,139 @@
+import ChatMachine
+import ChatModel
+import ChatService
+import ClientProtocol
+import ClusterModel
+import Identity
+
+package struct OAuthTokens: Sendable {
+    package let accessToken: String
+    package let seconds: UInt32
+    package let refreshToken: String
+    package let scopes: Scopes
+}
+
+// A client drops its tokens after `invalid_grant`. So only a shard's refusal becomes that error, never its silence.
+
+extension OAuthActions {
+    private static let ended = OAuthError(.invalidGrant, "The grant has ended, or never began. Ask the person again.")
+
+    /// - Returns: the client's key, as grants have it.
+    package func authenticate(client id: String?, secret: String?) async throws -> String {
+        let refusal = OAuthError(.invalidClient, "The client_id or the client_secret is not valid.")
+        guard let id else { throw refusal }
+        if ClientDocuments.host(of: id) != nil { return id }
+        let clients = RegisteredClients(try self.actions.secrets())
+        let shown = Array((secret ?? "").utf8)
+        if let client = clients.client(id) {
+            guard !client.isConfidential || ConstantTime.equal(shown, Array(clients.secret(of: id).utf8)) else {
+                throw refusal
+            }
+            return OAuthClientName.key(ofSelfRegistered: id)
+        }
+        guard OAuthClientID(id) != nil, let client = try await self.listedClient(id),
+            client.secret.map({ $0 == DigestHash.digest(of: shown) }) ?? true
+        else { throw refusal }
+        return id
+    }
+
+    /// - Parameter spend: counts a request against the person's rate limit.
+    package func tokens(
+        for form: OAuthParameters, client: String, spend: (UserID) throws -> Void
+    ) async throws -> OAuthTokens {
+        do {
+            switch try form.required("grant_type") {
+            case "authorization_code": return try await self.redeem(form, client: client, spend: spend)
+            case "refresh_token": return try await self.refresh(form, client: client, spend: spend)
+            default: throw OAuthError(.unsupportedGrantType, "Use authorization_code or refresh_token.")
+            }
+        } catch let problem as Problem
+            where [.sessionEnded, .userDeactivated, .notFound, .forbidden, .invalid, .quota].contains(problem.code)
+        {
+            throw Self.ended
+        }
+    }
+
+    private func redeem(
+        _ form: OAuthParameters, client: String, spend: (UserID) throws -> Void
+    ) async throws -> OAuthTokens {
+        let (text, verifier) = (try form.required("code"), try form.required("code_verifier"))
+        guard let code = AuthorizationCodes(try self.actions.secrets()).code(text),
+            code.start.grant.client.key == client, code.accepts(verifier: verifier),
+            form["redirect_uri"].map(code.wasSent) ?? true
+        else {
+            throw OAuthError(.invalidGrant, "The code is not for this client, code_verifier and redirect_uri.")
+        }
+        let isForMCPOnly = try self.isForMCPOnly(form, within: code.start.grant)
+        try spend(code.start.user)
+        var session = try await self.actions.performRepeatedly(code.start)
+        let grant = try await self.awaitListing(of: session)
+        // A repeat gets the same tokens.
+        session.generation = 1
+        return try self.tokens(of: grant, session, grant.scopes, isForMCPOnly: isForMCPOnly, at: session.createdAt)
+    }
+
+    /// The directory lists a grant a moment after the user's shard has started it, or else has that shard end it.
+    private func awaitListing(of session: SessionRecord) async throws -> OAuthGrant {
+        for _ in 0..<30 {
+            if let grant = try await self.grant(UserSession(session.user, session.id)) { return grant }
+            _ = try await self.actions.answer(GetSession(session.user, session.id))
+            try await Task.sleep(for: .milliseconds(100))
+        }
+        throw ServiceError.unavailable(retryAfterSeconds: 1)
+    }
+
+    private func refresh(
+        _ form: OAuthParameters, client: String, spend: (UserID) throws -> Void
+    ) async throws -> OAuthTokens {
+        let token = try form.required("refresh_token")
+        guard let claim = RefreshTokens(ofGrants: try self.actions.secrets()).claim(of: token) else { throw Self.ended }
+        try spend(claim.user)
+        guard let grant = try await self.grant(UserSession(claim.user, claim.session)), grant.client.key == client
+        else { throw Self.ended }
+        let (scopes, isForMCPOnly) = (try form.scopes() ?? grant.scopes, try self.isForMCPOnly(form, within: grant))
+        guard grant.scopes.isSuperset(of: scopes) else {
+            throw OAuthError(.invalidScope, "The grant lacks this scope. Ask the person again.")
+        }
+        guard
+            try await !self.actions.chat.lacksSecondFactor(
+                Principal(user: grant.user, role: .member, session: grant.id))
+        else { throw OAuthError(.invalidGrant, "The workspace now requires a second factor. Ask the person again.") }
+        let session = try await self.actions.performRepeatedly(
+            RotateSession(claim.user, claim.session, generation: claim.generation))
+        return try self.tokens(of: grant, session, scopes, isForMCPOnly: isForMCPOnly, at: self.actions.now())
+    }
+
+    /// RFC 7009: a token that is not valid, or is another client's, is no error.
+    package func revoke(_ form: OAuthParameters, client: String) async throws {
+        let (token, secrets) = (try form.required("token"), try self.actions.secrets())
+        let refresh = RefreshTokens(ofGrants: secrets).claim(of: token).map { UserSession($0.user, $0.session) }
+        guard let key = refresh ?? GrantTokens(secrets).grant(of: token),
+            try await self.grant(key)?.client.key == client
+        else { return }
+        try await self.actions.performRepeatedly(EndSession(key.user, key.session))
+    }
+
+    private func grant(_ key: UserSession) async throws -> OAuthGrant? {
+        if let known = self.actions.chat.directory.accounts.oauth.grant(key.session, of: key.user) { return known }
+        return try await self.actions.answer(ListGrants(of: key.user, from: key.session, limit: 1))
+            .first { $0.id == key.session }
+    }
+
+    private func isForMCPOnly(_ form: OAuthParameters, within grant: OAuthGrant) throws(OAuthError) -> Bool {
+        let asked = try form.isForMCPOnly(at: self.issuer) ?? grant.isForMCPOnly
+        guard asked || !grant.isForMCPOnly else {
+            throw OAuthError(.invalidTarget, "The grant is only for \(self.issuer)/mcp.")
+        }
+        return asked
+    }
+
+    private func tokens(
+        of grant: OAuthGrant, _ session: SessionRecord, _ scopes: Scopes, isForMCPOnly: Bool, at now: Timestamp
+    ) throws -> OAuthTokens {
+        let secrets = try self.actions.secrets()
+        let claim = GrantClaim(grant, scopes: scopes, isForMCPOnly: isForMCPOnly, at: now, end: session.expiresAt)
+        return OAuthTokens(
+            accessToken: GrantTokens(secrets).token(for: claim), seconds: claim.seconds,
+            refreshToken: RefreshTokens(ofGrants: secrets).token(for: RefreshClaim(session)), scopes: claim.scopes)
+    }
+}

@@ -1,0 +1,43 @@
+import ChatModel
+
+/// The query of an authorization request, or the form of a token request.
+package struct OAuthParameters: Sendable {
+    private var values: [String: String] = [:]
+
+    /// An empty parameter counts as absent (RFC 6749, 3.1).
+    package init(_ items: [(name: String, value: String)]) throws(OAuthError) {
+        for (name, value) in items where !value.isEmpty {
+            guard self.values.updateValue(value, forKey: name) == nil else {
+                throw OAuthError(.invalidRequest, "A parameter must not be sent twice.")
+            }
+        }
+    }
+
+    package subscript(name: String) -> String? { self.values[name] }
+
+    func required(_ name: String) throws(OAuthError) -> String {
+        guard let value = self[name] else { throw OAuthError(.invalidRequest, "The parameter \(name) is missing.") }
+        return value
+    }
+
+    /// nil if it names none. Every grant has a refresh token, so `offline_access` asks for nothing more.
+    func scopes() throws(OAuthError) -> Scopes? {
+        var scopes: Scopes = []
+        for name in self["scope"]?.split(separator: " ") ?? [] where name != "offline_access" {
+            guard let scope = Scopes(name: String(name)), OAuthGrant.scopes.contains(scope) else {
+                throw OAuthError(.invalidScope, "The scopes are read and write.")
+            }
+            scopes.insert(scope)
+        }
+        return scopes.isEmpty ? nil : scopes
+    }
+
+    /// nil if it names no `resource` (RFC 8707).
+    func isForMCPOnly(at issuer: String) throws(OAuthError) -> Bool? {
+        guard let resource = self["resource"]?.lowercased() else { return nil }
+        let base = issuer.lowercased()
+        if [base, base + "/"].contains(resource) { return false }
+        if [base + "/mcp", base + "/mcp/"].contains(resource) { return true }
+        throw OAuthError(.invalidTarget, "The resource must be \(issuer)/mcp or \(issuer).")
+    }
+}
