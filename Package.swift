@@ -164,8 +164,8 @@ let package = Package(
         module(
             "Chat", "Identity",
             [
-                "ClusterModel", "ChatModel", "ClientProtocol", "ChatService", "JSON", crypto, cryptoExtras, jwt,
-                nioPosix,
+                "ClusterModel", "ChatModel", "ChatMachine", "ClientProtocol", "ChatService", "JSON", crypto,
+                cryptoExtras, jwt, nioPosix,
             ]),
         module("Chat", "ChatService", ["ClusterModel", "ChatModel", "ChatMachine", "Placement", deque, hashTrees]),
         module(

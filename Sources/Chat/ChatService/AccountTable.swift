@@ -15,6 +15,7 @@ package struct AccountTable: Sendable {
     private let verifiedSessions: TreeDictionary<UserID, [SessionID]>
     private let identityTable: IdentityTable
     private let traits: AccountTraits
+    package let oauth: OAuthTable
     package let hasSCIMToken: Bool
     package let scimActivity: SCIMActivity
 
@@ -32,7 +33,8 @@ package struct AccountTable: Sendable {
         approvals: TreeDictionary<IntegrationID, Approval> = [:],
         verifiedSessions: TreeDictionary<UserID, [SessionID]> = [:],
         identities: IdentityTable = IdentityTable(), hasSCIMToken: Bool = false,
-        scimActivity: SCIMActivity = SCIMActivity(), traits: AccountTraits = AccountTraits(), version: UInt64
+        scimActivity: SCIMActivity = SCIMActivity(), traits: AccountTraits = AccountTraits(),
+        oauth: OAuthTable = OAuthTable(), version: UInt64
     ) {
         self.byID = accounts
         self.byName = usernames
@@ -42,6 +44,7 @@ package struct AccountTable: Sendable {
         self.verifiedSessions = verifiedSessions
         self.identityTable = identities
         self.traits = traits
+        self.oauth = oauth
         self.hasSCIMToken = hasSCIMToken
         self.scimActivity = scimActivity
         self.version = version
@@ -110,6 +113,11 @@ package struct AccountTable: Sendable {
         session.isOfProviderToken || self.identityTable.sessions[user]?.contains { $0.session == session } == true
     }
 
+    /// nil unless `actor` has shown the token of an OAuth grant that has not ended.
+    package func grant(of actor: Principal) -> OAuthGrant? {
+        actor.session.isOfGrant ? self.oauth.grant(actor.session, of: actor.user) : nil
+    }
+
     /// nil for people, and for a bot that is not known here yet.
     package func bot(_ user: UserID) -> BotRecord? { self.bots.isEmpty ? nil : self.bots[user] }
 
@@ -163,9 +171,10 @@ package struct AccountTable: Sendable {
 
     /// Whether the account is deactivated or, for a bot, the token is replaced or the owner may not have bots. An account
     /// or token that is newer than this table is valid: the log has accepted it. A provider's access token also ends when
-    /// that provider is unlinked.
+    /// that provider is unlinked, and an OAuth grant when it is no longer listed.
     package func isRevoked(_ user: UserID, _ session: SessionID) -> Bool {
         if self.byID[user]?.deactivatedAt != nil { return true }
+        if session.isOfGrant { return self.oauth.grant(session, of: user) == nil }
         if session.isOfProviderToken, self.byID[user] != nil, self.bot(user) == nil {
             return !self.identities(of: user).contains { session.isOfToken(from: $0.key.provider) }
         }

@@ -7,6 +7,7 @@ import JSON
 /// The `code` of a problem or of a socket's error. Stable for ever; status and title follow from it.
 package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     case malformed
+    case oauthInvalid = "oauth_invalid"
     case unauthenticated
     case invalidToken = "invalid_token"
     case invalidCredentials = "invalid_credentials"
@@ -26,6 +27,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     case forbidden
     case postingRestricted = "posting_restricted"
     case approvalRequired = "approval_required"
+    case clientNotApproved = "client_not_approved"
     case inviteRequired = "invite_required"
     case inviteInvalid = "invite_invalid"
     case linkInvalid = "link_invalid"
@@ -73,11 +75,11 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     /// The HTTP status. `unknown_type` exists on the socket only and has the status that REST would give.
     package var status: Int {
         switch self {
-        case .malformed: 400
+        case .malformed, .oauthInvalid: 400
         case .unauthenticated, .invalidToken, .invalidCredentials, .invalidRefreshToken, .sessionEnded: 401
         case .totpRequired, .totpInvalid: 401
         case .secondFactorRequired, .passwordRequired: 403
-        case .postingRestricted, .approvalRequired: 403
+        case .postingRestricted, .approvalRequired, .clientNotApproved: 403
         case .signOnInvalid: 400
         case .passwordLoginDisabled, .signOnRefused, .setupCodeRequired: 403
         case .linkRequired, .identityTaken, .lastSignInMethod, .userErased: 409
@@ -113,6 +115,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
     package var title: String {
         switch self {
         case .malformed: "Malformed request."
+        case .oauthInvalid: "The app's request is not valid."
         case .unauthenticated: "Authentication required."
         case .invalidToken: "The access token is not valid."
         case .invalidCredentials: "Incorrect username or password."
@@ -132,6 +135,7 @@ package enum ProblemCode: String, Sendable, Hashable, CaseIterable {
         case .forbidden: "You do not have permission to do this."
         case .postingRestricted: "Only some people can post in this channel."
         case .approvalRequired: "An administrator must approve this integration."
+        case .clientNotApproved: "An administrator must approve this app."
         case .inviteRequired: "An invite is required to sign up."
         case .inviteInvalid: "The invite was already used, has expired or does not exist."
         case .linkInvalid: "The link has expired or is no longer valid."

@@ -15,9 +15,11 @@ extension RouteDispatcher {
 extension RouteTable {
     /// Signing up, signing in and what protects an account.
     package static func auth(
-        _ dispatcher: RouteDispatcher, signIn: SignInActions, signOn: SignOnActions, mail mailAccess: MailAccess
+        _ dispatcher: RouteDispatcher, signIn: SignInActions, signOn: SignOnActions, mail mailAccess: MailAccess,
+        documents: ClientDocuments
     ) -> RouteTable {
         let (actions, authenticator, limits) = (dispatcher.actions, dispatcher.authenticator, dispatcher.limits)
+        let oauth = OAuthServer(actions: actions, documents: documents)
         return RouteTable(
             [
                 SignInOptionsRoutes(actions: actions, signOn: signOn, mailAccess: mailAccess).routes,
@@ -33,6 +35,7 @@ extension RouteTable {
                 MailRoutes(
                     actions: actions, signIn: signIn, mailAccess: mailAccess, budget: limits.makeBudget(.resetRequests)
                 ).routes,
-            ])
+                OAuthRoutes(server: oauth, signIn: signIn).routes,
+            ], protocolRoutes: OAuthEndpoints(server: oauth, limits: limits).routes)
     }
 }

@@ -155,6 +155,10 @@ extension ValueGenerator {
         case .erasePerson: return ErasePerson(self.id(), messages: self.pick(ErasedMessages.allCases), by: self.actor())
         case .deleteChannel: return DeleteChannel(self.id(), by: self.actor())
         case .deleteFlags: return DeleteFlags([self.id()], by: self.actor())
+        case .startGrant: return OAuthSamples.start
+        case .revokeGrant: return RevokeGrant(UserSession(self.id(), self.id()), by: self.actor())
+        case .addOAuthClient: return AddOAuthClient(OAuthSamples.client, by: self.actor())
+        case .removeOAuthClient: return RemoveOAuthClient(OAuthSamples.client.id, by: self.actor())
         case .followProvider: return ManagedAccountSamples.follow
         case .createSCIMUser: return ManagedAccountSamples.create
         case .noteSCIMRequest: return ManagedAccountSamples.request

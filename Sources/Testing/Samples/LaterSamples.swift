@@ -28,6 +28,7 @@ extension ValueGenerator {
         .putCertificate,
         .createHold, .extendHold, .setHoldReleased,
         .erasePerson, .deleteChannel, .deleteFlags,
+        .startGrant, .revokeGrant, .addOAuthClient, .removeOAuthClient,
         .followProvider, .createSCIMUser, .noteSCIMRequest,
         .reserveManagedAccount, .linkIdentity, .unlinkIdentity, .setManagedStanding, .acceptFlow, .startProviderSession,
         .assignIdentity, .removeIdentity, .changeUsername, .startLimitedSession,
@@ -50,6 +51,7 @@ extension ValueGenerator {
         .backupLease, .exportPart, .peopleTable, .channelTable, .hookTable,
         .botApp, .integrations, .integrationStates,
         .erasure,
+        .grants, .oauthClients,
         .planAccountImport, .importProgress, .unclaimedAccounts,
         .scimToken, .scimResources,
         .certificates, .challengeResponse,
@@ -306,6 +308,7 @@ extension ValueGenerator {
         samples += ExportSamples.all
         samples += HoldSamples.all
         samples += ErasureSamples.all
+        samples += OAuthSamples.all
         samples += Self.secondFactorSamples
         samples += Self.botCommandSamples
         samples += Self.fileSamples

@@ -42,6 +42,8 @@ extension ValueGenerator {
                 self.auditFilter(), before: self.optional(self.number()), limit: UInt32(self.number(200)),
                 by: self.actor())
         case .erasure: return ErasureSamples.progress
+        case .grants: return OAuthSamples.grants
+        case .oauthClients: return ListOAuthClients()
         case .peopleTable: return TableSamples.people
         case .channelTable: return TableSamples.channels
         case .hookTable: return TableSamples.hooks

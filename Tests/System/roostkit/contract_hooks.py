@@ -116,6 +116,8 @@ def _fix_body(case, names_things):
     # No schema says that every period of retention must lie between these.
     body.pop("retention_days_min", None)
     body.pop("retention_days_max", None)
+    # No schema says that it needs a public URL.
+    body.pop("oauth_clients", None)
     # No schema says that posters must be members.
     if body.get("poster_ids"):
         body["poster_ids"] = []

@@ -112,6 +112,10 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case deleteChannel = 144
     case deleteFlags = 145
     case startLimitedSession = 131
+    case startGrant = 164
+    case revokeGrant = 165
+    case addOAuthClient = 166
+    case removeOAuthClient = 167
     case setManagedStanding = 243
     case acceptFlow = 244
     case startProviderSession = 245
@@ -301,6 +305,10 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .deleteChannel: DeleteChannel.self
         case .deleteFlags: DeleteFlags.self
         case .startLimitedSession: StartLimitedSession.self
+        case .startGrant: StartGrant.self
+        case .revokeGrant: RevokeGrant.self
+        case .addOAuthClient: AddOAuthClient.self
+        case .removeOAuthClient: RemoveOAuthClient.self
         case .setManagedStanding: SetManagedStanding.self
         case .acceptFlow: AcceptFlow.self
         case .followProvider: FollowProvider.self

@@ -31,6 +31,7 @@ struct DirectoryState: Sendable, Equatable {
     /// For each account with a second factor, the sessions that have shown one.
     var verifiedSessions: TreeDictionary<UserID, [SessionID]> = [:]
     var identities = IdentityTable()
+    var oauth = OAuthTable()
     /// Imported people who have never been linked to a provider.
     var unclaimed: Set<UserID> = []
     var importedPeople: [UserID: ImportedPerson] = [:]

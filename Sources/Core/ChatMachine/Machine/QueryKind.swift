@@ -55,6 +55,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case secondFactors = 192
     case identities = 240
     case providerSessions = 241
+    case grants = 49
+    case oauthClients = 50
     case notifications = 39
     case drafts = 40
     case scheduled = 41
@@ -157,6 +159,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .secondFactors: GetSecondFactors.self
         case .identities: FindIdentities.self
         case .providerSessions: ListProviderSessions.self
+        case .grants: ListGrants.self
+        case .oauthClients: ListOAuthClients.self
         case .notifications: ListNotifications.self
         case .drafts: ListDrafts.self
         case .scheduled: ListScheduled.self

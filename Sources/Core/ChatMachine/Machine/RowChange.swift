@@ -52,6 +52,8 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case scimMember = 252
     case scimActivity = 65
     case managedAccount = 64
+    case grant = 97
+    case oauthClient = 98
     // Legal holds: the directory's own, then what other shards have of them and keep for them.
     case hold = 78
     case holdRound = 79
@@ -69,6 +71,7 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case sessionDetail = 27
     case sessionLimits = 72
     case sessionTerm = 73
+    case grantState = 96
     case lastActive = 41
     case secondFactors = 192
     /// The directory's copy of which sessions have shown a second factor.

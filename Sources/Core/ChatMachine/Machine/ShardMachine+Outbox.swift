@@ -83,6 +83,9 @@ extension ShardMachine {
             self.deliver(
                 .provisioningStopped, nil, from: nil, text: "", at: self.clock, to: user, isLoud: false, &effects)
         case .setProviderSessions(let user, let sessions): self.setProviderSessions(sessions, of: user, &effects)
+        case .grantStarted(let grant): self.listGrant(grant, &effects)
+        case .grantEnded(let grant): self.grantEnded(grant, &effects)
+        case .endGrants(let grants): self.endGrants(grants, &effects)
         case .listAccount(let user, let displayName, let avatar, let version):
             try self.listAccount(user, displayName, avatar, version, &effects)
         case .setStanding(let user, let standing): try self.setStandingCopy(user, standing, &effects)

@@ -42,6 +42,7 @@ package struct ShardMachine: Sendable, Equatable {
     /// Only of users who have signed in through OIDC or SAML.
     var signOns: [UserID: SignOnState] = [:]
     var sessionEnds = SessionEnds()
+    var grantStates: [UserSession: GrantState] = [:]
     /// Only kinds for which something waits.
     var backlogs: [DeliveryKind: DeliveryBacklog] = [:]
 

@@ -20,6 +20,9 @@ extension ShardEffect: Wire {
         case revokeSession = 2
         case setVerifiedSessions = 192
         case setProviderSessions = 240
+        case grantStarted = 47
+        case grantEnded = 48
+        case endGrants = 49
         case provisioningStopped = 241
         case reportFiled = 19
         case approvalRequested = 24
@@ -101,6 +104,15 @@ extension ShardEffect: Wire {
         case .provisioningStopped(let user):
             writer.write(Kind.provisioningStopped)
             writer.write(user)
+        case .grantStarted(let grant):
+            writer.write(Kind.grantStarted)
+            writer.write(grant)
+        case .grantEnded(let grant):
+            writer.write(Kind.grantEnded)
+            writer.write(grant)
+        case .endGrants(let grants):
+            writer.write(Kind.endGrants)
+            writer.write(grants)
         case .setProviderSessions(let user, let sessions):
             writer.write(Kind.setProviderSessions)
             writer.write(user)
@@ -291,6 +303,9 @@ extension ShardEffect: Wire {
         case .redactAuthor: self = .redactAuthor(try reader.read(), try reader.read())
         case .eraseUser: self = .eraseUser(try reader.read(), try reader.read())
         case .redactImported: self = .redactImported(try reader.read())
+        case .grantStarted: self = .grantStarted(try reader.read())
+        case .grantEnded: self = .grantEnded(try reader.read())
+        case .endGrants: self = .endGrants(try reader.readArray(bytesEach: 32))
         case .erasePerson:
             self = .erasePerson(try reader.read(), username: try reader.read(String.self, max: WireLimits.name))
         case .eraseFromChannels:

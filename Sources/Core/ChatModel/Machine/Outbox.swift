@@ -25,6 +25,11 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case setVerifiedSessions(UserID, [SessionID]?)
     /// The sessions that came through OIDC or SAML.
     indirect case setProviderSessions(UserID, [ProviderSession])
+    /// For the directory. Since data version 5, as are the next two.
+    indirect case grantStarted(OAuthGrant)
+    indirect case grantEnded(UserSession)
+    /// The directory has ended these grants, which are all of the target shard.
+    indirect case endGrants([UserSession])
     /// Tells an administrator that the SCIM token has ended. Since data version 5.
     case provisioningStopped(UserID)
     /// What people see of an account in the directory; the newer version wins.

@@ -10,6 +10,7 @@ extension MessageContent {
             && Mention.areWellFormed(self.mentions) && self.broadcast.isWellFormed
             && self.files.count <= Self.filesMax && self.attachments.fits(0...Self.attachmentsBytesMax)
             && self.blocks.fits(0...Self.blocksBytesMax) && (self.thread != nil || !self.isAlsoInChannel)
+            && self.via?.fits(1...OAuthClient.nameBytesMax) != false
     }
 }
 

@@ -5,6 +5,7 @@ import ChatAPI
 import FilesAPI
 import Gateway
 import Hummingbird
+import OutboundHTTP
 import RouteKit
 import SlackApps
 import UseCases
@@ -28,8 +29,9 @@ extension Features {
         let service = self.service
         let mail = MailAccess(self.actions, service: service.mailer)
         let signIn = dispatcher.makeSignIn(passwords: self.passwords, signOn: self.signOn)
+        let documents = ClientDocuments { await service.posts.get($0, answerBytesMax: $1) }
         return RouteTable(joining: [
-            .auth(dispatcher, signIn: signIn, signOn: self.signOn, mail: mail),
+            .auth(dispatcher, signIn: signIn, signOn: self.signOn, mail: mail, documents: documents),
             .chat(dispatcher, push: self.push, links: service.links),
             .files(dispatcher, storage: storage),
             .apps(

@@ -8,6 +8,7 @@ import { phrases } from "../../all-phrases.js"
 import { numeral } from "../../phrases.js"
 import { backButton } from "../shell/back-button.js"
 import { emojiSection } from "../emoji/custom-emoji.js"
+import { connectedAppsPart } from "../oauth/admin-part.js"
 import { element } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
 import { openMenu } from "../widgets/popover.js"
@@ -39,6 +40,13 @@ const parts = {
   invites: { group: "manage", icon: "personAdd", title: phrases.invites, make: invitesPart },
   channels: { group: "manage", icon: "hash", title: phrases.channels, make: channelsPart, width: "full" },
   integrations: { group: "manage", icon: "bolt", title: texts.integrations, make: integrationsPart, width: "full" },
+  "connected-apps": {
+    group: "manage",
+    icon: "link",
+    title: phrases.oauth.title,
+    make: connectedAppsPart,
+    width: "full",
+  },
   emoji: { group: "manage", icon: "smile", title: phrases.emoji, make: emojiSection, isForModerators: true },
   reports: { group: "security", icon: "flag", title: phrases.reports, make: reportsPart, isForModerators: true },
   "sign-on": { group: "security", icon: "lock", title: phrases.signOnAdmin.title, make: signOnPart },

@@ -24,6 +24,7 @@ export function knowSubjects(entries) {
 const variants = {
   "flag.resolve": "action",
   "hold.update": "state",
+  "oauth.client": "change",
   "channel.type": "type",
   "integration.approve": "type",
   "integration.block": "type",
@@ -39,7 +40,7 @@ const appNotes = { read_email: phrases.appSettings.readEmail, paused: phrases.ho
 export function sentenceOf(entry) {
   const { actor_id, action, target, details } = entry
   const actor = element("strong", {}, actor_id ? signed(people.get(actor_id)) : "Roost")
-  const variant = details[variants[action]] ?? details.messages
+  const variant = details[variants[action]] ?? details.messages ?? (details.grants && "many")
   const template = phrases.audit[`${action}.${variant}`] ?? phrases.audit[action]
   const valueOf = (name) =>
     name === "actor" ? actor : describe(action, name, name === "target" ? target : details[name])
@@ -77,6 +78,7 @@ function notes({ action, details }, template) {
     ]
     return terms.filter(Boolean)
   }
+  if (action.startsWith("oauth.")) return [details.redirect_host ?? details.client_id].filter(Boolean).map(named)
   if (action === "channel.rights") return Object.entries(details).map(rightsNote)
   if (action.startsWith("app.")) return Object.entries(details).map(([name, value]) => appNotes[name] ?? named(value))
   if (action !== "workspace.update") return [details.note, details.result].filter(Boolean).map(named)

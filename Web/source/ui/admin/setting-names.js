@@ -17,6 +17,7 @@ export const settingNames = {
   private_channel_right: phrases.rights.whoCreatesPrivate,
   invite_right: phrases.rights.whoInvites,
   integrations: phrases.rights.integrations,
+  oauth_clients: phrases.oauth.setting,
   mention_right: phrases.whoMentionsAll,
   edit_window_seconds: phrases.howLongEditable,
   delete_window_seconds: phrases.rights.howLongDeletable,
@@ -78,6 +79,7 @@ export const settingChoices = {
   private_channel_right: roleRights,
   invite_right: roleRights,
   integrations: { open: phrases.rights.integrationsOpen, approval: phrases.rights.integrationsWait },
+  oauth_clients: phrases.oauth.choices,
   content_policy: { keep: phrases.stays, anonymise: phrases.staysAnonymous, redact: phrases.isDeleted },
   push_text: { encrypted: phrases.pushTextEncrypted, always: phrases.pushTextAlways, never: phrases.pushTextNever },
 }
