@@ -38,9 +38,14 @@ package struct MessageChanges: Sendable {
         if text.isEmpty { try await self.checkCarriesFile(message, actor) }
         let named = try await self.addressees(in: text, of: message.channel, by: actor)
         let key = Self.key("edit", actor, message, text)
+        let via = try Posting(self.chat).marked(MessageContent(plain: text, clientID: nil, thread: nil), by: actor).via
         let view = try await self.change(message, by: actor) { snapshot in
-            EditMessage(
-                message, text: text, mentions: named.mentions, broadcast: named.broadcast, snapshot, by: actor, key)
+            // The edited message gets `via` from the snapshot.
+            var content = snapshot.content
+            if let via, !text.utf8.elementsEqual(content.text.utf8) { content.via = via }
+            let base = MessageSnapshot(content: content, editedAt: snapshot.editedAt, version: snapshot.version)
+            return EditMessage(
+                message, text: text, mentions: named.mentions, broadcast: named.broadcast, base, by: actor, key)
         }
         let absent = Self.absent(named.mentions, in: view.content)
         return (view, await self.known(absent, to: actor))
