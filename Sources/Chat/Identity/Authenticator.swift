@@ -67,7 +67,9 @@ package final class Authenticator: Sendable {
 
     /// Never suspends: nil when the token was not proven lately and `authenticate` must be awaited.
     /// For event loops, before they start a task.
-    package func authenticateIfKnown(token: String) -> Result<Authenticated, AuthFailure>? {
+    package func authenticateIfKnown(token: String, at resource: GrantResource? = nil) -> Result<
+        Authenticated, AuthFailure
+    >? {
         guard token.utf8.count <= AccessTokens.tokenBytesMax else { return .failure(.invalid) }
         let directory = self.directory()
         guard let secrets = directory.secrets else { return .failure(.notReady) }
@@ -81,6 +83,17 @@ package final class Authenticator: Sendable {
             }
             return self.current(claim.authenticated, in: directory)
         }
+        if GrantTokens.mayBeOne(token) {
+            guard let resource, let claim = GrantTokens(secrets).claim(of: token),
+                resource == .mcp || !claim.isForMCPOnly
+            else { return .failure(.invalid) }
+            // A copy of the directory that is older than the grant cannot tell whether it has ended.
+            guard
+                directory.accounts.version >= claim.listedAt
+                    || directory.accounts.grant(of: claim.authenticated.actor) != nil
+            else { return nil }
+            return self.current(claim.authenticated, in: directory)
+        }
         if let token = AppToken(token, .bot) { return self.authenticateIfKnown(token, in: directory) }
         let key = VerifiedTokens.key(token)
         let known = self.state.withLock { state in
@@ -91,8 +104,13 @@ package final class Authenticator: Sendable {
         return self.current(known, in: directory)
     }
 
-    package func authenticate(token: String) async -> Result<Authenticated, AuthFailure> {
-        if let known = self.authenticateIfKnown(token: token) { return known }
+    package func authenticate(token: String, at resource: GrantResource? = nil) async -> Result<
+        Authenticated, AuthFailure
+    > {
+        if let known = self.authenticateIfKnown(token: token, at: resource) { return known }
+        if GrantTokens.mayBeOne(token) {
+            return await self.waiting { self.authenticateIfKnown(token: token, at: resource) } ?? .failure(.notReady)
+        }
         if let token = AppToken(token, .bot) { return await self.authenticate(token) }
         let directory = self.directory()
         guard let secrets = directory.secrets, let tokens = await self.tokens(for: secrets) else {
@@ -123,13 +141,19 @@ package final class Authenticator: Sendable {
         return await self.authenticate(token)
     }
 
-    /// Waits up to a second for a token that another node has just issued.
     private func authenticate(_ token: AppToken) async -> Result<Authenticated, AuthFailure> {
+        await self.waiting { self.authenticateIfKnown(token, in: self.directory()) } ?? .failure(.invalid)
+    }
+
+    /// Waits up to a second for a token that another node has just issued.
+    private func waiting(
+        for check: () -> Result<Authenticated, AuthFailure>?
+    ) async -> Result<Authenticated, AuthFailure>? {
         for _ in 0..<20 {
-            if let known = self.authenticateIfKnown(token, in: self.directory()) { return known }
+            if let known = check() { return known }
             do { try await Task.sleep(for: .milliseconds(50)) } catch { return .failure(.notReady) }
         }
-        return .failure(.invalid)
+        return nil
     }
 
     private func authenticateIfKnown(
@@ -141,10 +165,12 @@ package final class Authenticator: Sendable {
     }
 
     /// Takes the value of an `Authorization` header; the scheme is `Bearer`, in any case (RFC 6750).
-    package func authenticate(authorization header: String?) async -> Result<Authenticated, AuthFailure> {
+    package func authenticate(authorization header: String?, at resource: GrantResource? = nil) async -> Result<
+        Authenticated, AuthFailure
+    > {
         guard let header else { return .failure(.missing) }
         guard let token = Self.bearerToken(header) else { return .failure(.invalid) }
-        return await self.authenticate(token: token)
+        return await self.authenticate(token: token, at: resource)
     }
 
     package static func bearerToken(_ header: String) -> String? {

@@ -3,7 +3,6 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import JSON
 
 /// A notification with what it shows, as its recipient may see it now. All strings are users' plain text.
 package struct ResolvedNotification: Sendable, Hashable {
@@ -107,21 +106,11 @@ package struct NotificationReader: Sendable {
             resolved.author = view.author
             resolved.authorName =
                 accounts[view.author].map { $0.displayName.isEmpty ? $0.username : $0.displayName }
-                ?? Self.webhookName(of: view) ?? ""
+                ?? view.webhookName ?? ""
             resolved.isByGuest = accounts[view.author]?.role == .guest
             resolved.text = PlainText.of(view.content)
             return resolved
         }
-    }
-
-    /// A webhook has no account. Its name is in the message's first attachment.
-    private static func webhookName(of view: MessageView) -> String? {
-        // Anyone can write such an attachment, so it counts only if it names the message's author.
-        guard let sender = (try? JSONValue(parsing: Array(view.content.attachments.utf8)))?.asArray?.first?.asObject,
-            sender["type"]?.asString == "sender",
-            sender["hook_id"]?.asString == HookID(high: view.author.high, low: view.author.low).description
-        else { return nil }
-        return sender["name"]?.asString
     }
 
     /// A seq of 0 names only a channel.

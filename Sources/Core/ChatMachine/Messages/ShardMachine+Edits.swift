@@ -73,7 +73,8 @@ extension ShardMachine {
             thread: found.mark.root.map { MessageID(channel: found.id.channel, seq: $0) },
             mentions: allowed.mentions, broadcast: allowed.broadcast,
             files: self.withoutDeletedFiles(snapshot.content).files,
-            attachments: snapshot.content.attachments, blocks: blocks, isAlsoInChannel: found.mark.isAlsoInChannel)
+            attachments: snapshot.content.attachments, blocks: blocks, isAlsoInChannel: found.mark.isAlsoInChannel,
+            via: snapshot.content.via)
     }
 
     private mutating func apply(

@@ -60,7 +60,7 @@ extension ShardMachine {
                 text: text.text, clientID: known.content.clientID, thread: known.content.thread,
                 mentions: text.mentions, broadcast: text.broadcast, files: known.content.files,
                 attachments: known.content.attachments, blocks: content?.blocks ?? known.content.blocks,
-                isAlsoInChannel: known.content.isAlsoInChannel),
+                isAlsoInChannel: known.content.isAlsoInChannel, via: text.via ?? known.content.via),
             sendAt: sendAt ?? known.sendAt, createdAt: known.createdAt)
         self.users.values[index].extras.scheduled[place] = changed
         let key = RecordKey.of(user, id)
