@@ -88,6 +88,7 @@ extension ShardMachine {
             self.audit("webhook.pause", hook.id.description, [("reason", Restoration.pauseReason)], by: nil, &effects)
         }
         self.inheritApps(later, &effects)
+        self.refoundOAuth(later, &effects)
     }
 
     private mutating func forgetNodes(_ effects: inout ApplyEffects) {

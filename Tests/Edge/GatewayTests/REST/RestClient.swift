@@ -3,6 +3,7 @@ import AppsAPI
 import AuthAPI
 import ChatAPI
 import ChatModel
+import ChatService
 import ClusterModel
 import FilesAPI
 import HTTPTypes
@@ -58,8 +59,9 @@ final class RestNode: Sendable {
         let storage = FileStorage(actions, store: service.chunks, settings: settings.files)
         let (signOn, mail) = (SignOnActions(actions, providers: ProviderSet()), MailAccess(actions, service: nil))
         let signIn = dispatcher.makeSignIn(passwords: Self.passwords, signOn: signOn)
+        let documents = ClientDocuments { _, _ in PostOutcome(status: 404, milliseconds: 0) }
         let table = RouteTable(joining: [
-            .auth(dispatcher, signIn: signIn, signOn: signOn, mail: mail),
+            .auth(dispatcher, signIn: signIn, signOn: signOn, mail: mail, documents: documents),
             .chat(dispatcher, push: nil, links: nil),
             .files(dispatcher, storage: storage),
             .apps(dispatcher, storage: storage, posts: nil, webhooks: nil, apps: nil, socketMode: nil, version: "test"),
