@@ -1,4 +1,5 @@
 import ChatModel
+import ClientProtocol
 import ClusterModel
 import Foundation
 import JSON
@@ -11,8 +12,9 @@ import Synchronization
 package final class Importer: Sendable {
     package struct Options: Sendable {
         package var isDryRun = false
-        /// Existing accounts by the keys of the export's people.
-        package var usernames: [String: String] = [:]
+        package var mappings: [PersonMapping] = []
+        /// People get the accounts that have verified their addresses.
+        package var mapsByEmail = false
         package var publicChoice = PublicChoice()
         /// The administrator vouches for the addresses for which the export does not.
         package var trustsEmails = false
@@ -67,7 +69,11 @@ package final class Importer: Sendable {
         let keys = ImportKeys(source: reader.source, workspace: export.workspace)
         let restricted = try await RestrictedChannels(
             in: export, self.options.publicChoice, server: self.server, keys: keys)
+        let later = try await LaterRoutes(self.server)
         let people = try await self.importPeople(of: export, keys: keys, warnings: restricted.warnings)
+        if reader.hasSlackIDs {
+            self.add(try await later.keep(people.slackIDs + Self.slackIDs(of: export), isDryRun: self.options.isDryRun))
+        }
         self.add(restricted.changes)
         try await restricted.publish(isDryRun: self.options.isDryRun, self.add)
         let accounts = people.accounts
@@ -80,7 +86,8 @@ package final class Importer: Sendable {
         let run = ImportRun(
             reader: reader, server: self.server,
             files: FileImport(server: self.server, archive: reader.archive, downloader: self.options.downloader),
-            spool: export.file, keys: keys, names: RoostNames(accounts: accounts, plans: plans),
+            later: later, spool: export.file, keys: keys,
+            names: RoostNames(accounts: accounts, plans: plans, groups: export.groups),
             isDryRun: self.options.isDryRun, now: now, lastAt: lastAt, isOlderExport: lastAt < importedUntil,
             guests: Set(guests), add: { self.add($0) })
         // The largest channels first, so that none is left to run alone at the end.
@@ -101,6 +108,13 @@ package final class Importer: Sendable {
             links += response.items
         }
         return links.sorted { $0.username < $1.username }
+    }
+
+    /// Of the workspace and its user groups.
+    private static func slackIDs(of export: ExportContents) -> [LaterRoutes.SlackID] {
+        let groups = export.groups.sorted(by: <).filter { TextRule.username.complaint(about: $1) == nil }
+        return groups.map { .init(text: $0, handle: $1) }
+            + (SlackAlias.Kind(of: export.workspace) == .workspace ? [.init(text: export.workspace)] : [])
     }
 
     /// Fails before a long read if the caller or the cluster cannot import.
@@ -163,7 +177,7 @@ package final class Importer: Sendable {
                 ? "Without --fetch-files" : "They are not at the origin of --files-origin, so"
             warnings.append(
                 "the export only links to \(unfetchedFiles) of its files. \(cause) their messages get only their "
-                    + "names. Files cannot be added later.")
+                    + "names. A later run with --fetch-files adds them while the links work.")
         }
         if !namesakes.isEmpty {
             let options = namesakes.prefix(10).map { "--map \($0.key)=\($0.username)" }.joined(separator: " ")
@@ -182,7 +196,16 @@ package final class Importer: Sendable {
         let people = export.people
         var step = PeopleImport(
             server: self.server, keys: keys, isDryRun: self.options.isDryRun, trustsEmails: self.options.trustsEmails)
-        try await step.map(self.options.usernames, among: people)
+        try await step.map(self.options.mappings, among: people)
+        let owners = try await step.addressOwners(among: people)
+        var warnings = warnings
+        if self.options.mapsByEmail {
+            step.map(toOwners: owners)
+        } else if !owners.isEmpty {
+            warnings.append(
+                "accounts in Roost have verified the email addresses of \(owners.count) of the export's people. "
+                    + "To use those accounts instead of new ones, add --map-by-email")
+        }
         try self.confirm(
             unfetchedFiles: export.unfetchedFiles, namesakes: try await step.namesakes(among: people),
             unverified: try await step.countUnverified(among: people), besides: warnings)

@@ -26,22 +26,24 @@ package enum SlackEmoji {
         return "\(name)::skin-tone-\(tone.value - Self.tones.lowerBound + 2)"
     }
 
+    /// Whether a name such as `:wave:` beside this byte would not be drawn.
+    package static func binds(_ byte: UInt8?) -> Bool {
+        guard let byte, byte < 0x80 else { return false }
+        let character = Character(Unicode.Scalar(byte))
+        return character.isLetter || character.isNumber || character == ":"
+    }
+
     /// The text with `:wave:` for 👋. Emoji that touch a word or a colon stay, because an app may post the text again, and
     /// a name there would not be drawn.
     package static func named(in text: String) -> String {
         guard text.utf8.contains(where: { $0 >= 0xE2 }) else { return text }
-        func isBound(_ byte: UInt8?) -> Bool {
-            guard let byte, byte < 0x80 else { return false }
-            let character = Character(Unicode.Scalar(byte))
-            return character.isLetter || character.isNumber || character == ":"
-        }
         var (written, rest) = ("", text[...])
         while let first = rest.first {
             let run = rest.prefix { Self.nameInText(of: $0) != nil }
             rest = rest.dropFirst(max(1, run.count))
             if run.isEmpty {
                 written.append(first)
-            } else if isBound(written.utf8.last) || isBound(rest.utf8.first) {
+            } else if Self.binds(written.utf8.last) || Self.binds(rest.utf8.first) {
                 written += run
             } else {
                 for name in run.compactMap(Self.nameInText) { written += ":\(name):" }

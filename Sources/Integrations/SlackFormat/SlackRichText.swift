@@ -47,7 +47,12 @@ enum SlackRichText {
                 text += MarkdownWriting.link(markdown: Self.styled(label, style, startsLine: false), to: url)
             case "emoji":
                 let tone = element["skin_tone"]?.asInteger.flatMap { (2...6).contains($0) ? ":skin-tone-\($0):" : nil }
-                text += element["name"]?.words.map { ":\($0):\(tone ?? "")" } ?? ""
+                guard let name = element["name"]?.words.map({ ":\($0):\(tone ?? "")" }) else { continue }
+                // Names in a row are drawn.
+                let isBoundBefore = SlackEmoji.binds(text.utf8.last) && elements[index - 1]["type"]?.asString != "emoji"
+                let isBoundAfter = SlackEmoji.binds(next?.utf8.first)
+                let sign = isBoundBefore || isBoundAfter ? SlackEmoji.emoji(named: name) : nil
+                text += sign ?? (isBoundBefore ? " " : "") + name + (isBoundAfter ? " " : "")
             case "user":
                 text += Self.reference("@", element["user_id"], after: text, &context)
                 // A letter would become part of the name.

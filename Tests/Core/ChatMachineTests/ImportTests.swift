@@ -176,6 +176,49 @@ extension Rig {
         #expect(try rig.restored() == rig.machine)
     }
 
+    @Test func `a later file is no edit and no use, and goes with its message`() throws {
+        var rig = Rig.importing(.private)
+        try rig.add(said(10, by: grace))
+        let id = try #require(rig.created.first).messageID
+        try rig.finish(ImportedMember(user(grace)))
+        rig.upload(file(1), by: 9, home: .channel(old), role: .admin)
+        let snapshot = MessageSnapshot(content: content("hello"), editedAt: nil, version: 0)
+        func amend(by actor: Principal) -> AmendImportedMessage {
+            AmendImportedMessage(id, snapshot, .file(file(1), text: ""), by: actor)
+        }
+        #expect(rig.apply(amend(by: actor(grace))) == .refused(.forbidden))
+        #expect(rig.apply(amend(by: importer)) == .done)
+        guard case .messageEdited(let view) = rig.effects.events.first?.body else { return #expect(Bool(false)) }
+        #expect(view.editedAt == nil && view.content.files.map(\.id) == [file(1)] && view.content.text.isEmpty)
+        #expect(rig.machine.files[file(1)]?.uploader == user(grace))
+        #expect(rig.apply(amend(by: importer)) == .refused(.conflict))
+        #expect(try rig.add(said(20)).imported == 1)
+        try rig.finish()
+        #expect(try rig.restored() == rig.machine)
+        rig.apply(DeleteMessage(id, asModerator: false, by: actor(grace), nil))
+        #expect(rig.machine.files[file(1)] == nil)
+    }
+
+    @Test func `a message that was written in Roost cannot be amended`() throws {
+        var rig = Rig.importing()
+        try rig.add(said(10))
+        try rig.finish(ImportedMember(user(ada)))
+        rig.apply(PostMessage(old, content("new"), by: actor(ada), nil))
+        let id = try #require(rig.created.first).messageID
+        let snapshot = MessageSnapshot(content: content("new"), editedAt: nil, version: 0)
+        #expect(rig.apply(AmendImportedMessage(id, snapshot, .microseconds(1), by: importer)) == .refused(.notFound))
+    }
+
+    @Test func `joining a default channel does not shut out a later export`() throws {
+        var rig = Rig.importing()
+        try rig.add(said(10))
+        try rig.finish(ImportedMember(user(ada)))
+        rig.receive(.joinAsImported(old, user(linus)), for: .channel(old))
+        #expect(rig.machine.isMember(user(linus), of: old))
+        #expect(try rig.add(said(20)).imported == 1)
+        #expect(try rig.restored() == rig.machine)
+    }
+
     @Test func `erasing a person reaches channels in which they only wrote`() throws {
         var rig = Rig.importing()
         try rig.add(said(10, by: linus))

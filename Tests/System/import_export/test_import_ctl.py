@@ -1,17 +1,14 @@
 """`roost ctl import`: its options, and the rules that hold for every format of export."""
 import csv
-import http.server
-import threading
 import time
 
 import pytest
 from roostkit import cleartext
 from roostkit.archives import OPTIONS, roost
 from roostkit.exports import DAY, MINUTE, MattermostExport, SlackExport, milliseconds, run_import
-from roostkit.nodes import Cluster, free_ports
+from roostkit.file_origin import TOKEN, FileServer
+from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
-
-TOKEN = "secret-of-the-export"
 
 
 @pytest.fixture(scope="module")
@@ -165,39 +162,6 @@ def test_the_links_file_is_private_and_holds_no_formula(admin, tmp_path):
     ["import", "slack", "x", "--map", "U1"], ["import", "slack", "x", "--files-origin", "http://127.0.0.1/path"]])
 def test_wrong_usage(admin, words):
     roost("ctl", *words, "--server", admin.node.http, status=2)
-
-
-class FileServer(http.server.ThreadingHTTPServer):
-    """Answers each path with its list of (status, headers, body). The last one repeats."""
-
-    def __init__(self):
-        (port,) = free_ports(1)
-        super().__init__(("127.0.0.1", port), FileHandler)
-        self.origin, self.answers, self.asked = f"http://127.0.0.1:{port}", {}, []
-        threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
-
-    def __exit__(self, *_):
-        self.shutdown()
-        self.server_close()
-
-    def link(self, export, name, *answers):
-        self.answers[f"/{name}?t={TOKEN}"] = list(answers)
-        return export.file(name, url_private=f"{self.origin}/{name}?t={TOKEN}", mimetype="text/plain")
-
-
-class FileHandler(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        self.server.asked.append(self.path)
-        answers = self.server.answers[self.path]
-        status, headers, body = answers.pop(0) if len(answers) > 1 else answers[0]
-        self.send_response(status)
-        for name, value in {"Content-Length": len(body), **headers}.items():
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_):
-        pass
 
 
 def test_files_are_fetched_from_one_origin_only(admin, tmp_path):

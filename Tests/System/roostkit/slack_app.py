@@ -124,9 +124,12 @@ class SlackApp:
         self._commands = [{"name": name} for name in commands]
         self._handler = None
 
-    def __enter__(self):
+    def create(self):
         self.id = _done(self.owner.post("/v1/bots", self._bot))["user"]["id"]
         self.keys = _done(self.owner.post(f"/v1/bots/{self.id}/app", self._settings))
+
+    def __enter__(self):
+        self.create()
         if self._commands:
             _done(self.owner.put(f"/v1/bots/{self.id}/commands", {"commands": self._commands}))
         self.client = NodeClient(self.keys["bot_token"], self.nodes)

@@ -52,3 +52,24 @@ def test_a_link_shows_the_username_and_signs_its_person_in(tmp_path):
             page.sees("Your username is ben.o-neil")
             page.click("Continue")
             page.find(".sidebar", "hidden")
+
+
+@pytest.mark.long
+def test_a_manifest_chooses_the_imported_bot_of_its_name(tmp_path):
+    export = SlackExport()
+    bot = export.user("pager", is_bot=True)
+    export.say(export.channel("alerts", [bot]), bot, "db down")
+    with Cluster(1) as cluster:
+        admin = register(cluster.start().nodes[0], "importer")
+        admin.put("/v1/admin/settings", {"name": "Imported"}).raise_for_status()
+        result = run_import(admin, "slack", export.write(tmp_path / "export.zip"))
+        with Browser(cluster.nodes[0].http) as page:
+            page.sign_in(admin.name)
+            page.go("#/settings/integrations")
+            page.click("New Slack app…")
+            page.fill("manifest", "display_information: {name: Pager}")
+            page.until(lambda: page.find("[name=bot_id]").get_attribute("value") == result.user_id(bot))
+            page.click("Create")
+            page.sees("SLACK_BOT_TOKEN")
+            assert page.complaints() == []
+        assert admin.get(f"/v1/bots/{result.user_id(bot)}/app").status_code == 200

@@ -33,6 +33,8 @@ extension MessageDraft {
         let files = fields.fileIDs("file_ids")
         let text = files.isEmpty ? fields.string("text", .postedText) : fields.caption("text")
         let clientID = fields.optionalString("client_id", .idempotencyKey)
+        // It would give the message a `ts` by which no app finds it.
+        if SourceStamp(clientID: clientID) != nil { fields.refuse("client_id", .controlCharacters) }
         let attachments = fields.attachments("attachments")
         let isAlsoInChannel = fields.optionalFlag("also_in_channel") ?? false
         if isAlsoInChannel, thread == nil { fields.refuse("also_in_channel", .requiresField("requires 'thread_id'")) }

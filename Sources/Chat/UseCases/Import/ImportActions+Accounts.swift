@@ -63,6 +63,15 @@ extension ImportActions {
         }
     }
 
+    /// The accounts that have verified the addresses of `accounts`, by the ids of the latter.
+    package func owners(ofAddressesOf accounts: [ImportedAccount]) async throws -> [UserID: UserID] {
+        let pairs = try await self.gather(accounts) { account -> (UserID, UserID)? in
+            guard let address = account.email else { return nil }
+            return try await self.actions.user(withVerifiedAddress: address).map { (account.id, $0) }
+        }
+        return Dictionary(pairs) { first, _ in first }
+    }
+
     /// Those of `users` who have no account.
     package func strangers(among users: Set<UserID>) async throws -> Set<UserID> {
         let accounts = self.actions.chat.directory.accounts

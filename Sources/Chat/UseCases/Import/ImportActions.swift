@@ -45,15 +45,15 @@ package struct ImportActions: Sendable {
         throw Problem(.overloaded, detail: "The cluster is still busy with earlier batches. Repeat the request.")
     }
 
-    /// The results that are not nil, in the order of `users`.
-    func gather<Value: Sendable>(
-        _ users: [UserID], _ read: @escaping @Sendable (UserID) async throws -> Value?
+    /// The results that are not nil, in the order of `items`.
+    func gather<Item: Sendable, Value: Sendable>(
+        _ items: [Item], _ read: @escaping @Sendable (Item) async throws -> Value?
     ) async throws -> [Value] {
         try await withThrowingTaskGroup(of: (Int, Value?).self) { tasks in
-            var values = [Value?](repeating: nil, count: users.count)
-            for (place, user) in users.enumerated() {
+            var values = [Value?](repeating: nil, count: items.count)
+            for (place, item) in items.enumerated() {
                 if place >= Self.readsAtOnce, let (done, value) = try await tasks.next() { values[done] = value }
-                tasks.addTask { (place, try await read(user)) }
+                tasks.addTask { (place, try await read(item)) }
             }
             for try await (done, value) in tasks { values[done] = value }
             return values.compactMap(\.self)

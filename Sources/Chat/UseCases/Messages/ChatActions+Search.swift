@@ -40,6 +40,7 @@ package enum PrefixMatching: Sendable {
 extension ChatActions {
     package func channel(named text: String, _ consistency: Consistency) async throws -> ChannelID? {
         if let id = ChannelID(text) { return id }
+        if case .channel(let id) = self.chat.directory.accounts.slackAliases[text] { return id }
         for form in FoldedName.channelForms(text) {
             let name = UniqueName(kind: .channel, name: form)
             if case .channel(let id) = try await self.answer(GetNameOwner(name), consistency) { return id }

@@ -68,7 +68,6 @@ extension ShardMachine {
         return true
     }
 
-    /// The account joins no default channel: the join would be newer than anything that a later export adds there.
     private mutating func open(
         _ new: ImportedAccount, verifyingAddress: Bool, by importer: UserID, _ effects: inout ApplyEffects
     ) {
@@ -102,6 +101,7 @@ extension ShardMachine {
             profile.isEmailVerified = true
         }
         self.send(.createImportedUser(user, profile), to: .user(new.id), &effects)
+        self.sendToDefaultChannels(new, &effects)
     }
 
     /// From now on a link or a mail gives the account no first password: its provider decides who gets in.

@@ -61,7 +61,8 @@ extension ShardMachine {
         let root = message.root.flatMap { self.root(at: $0, in: index) }
         if root == nil, message.root != nil { counts.missingRoots += 1 }
         var content = MessageContent(
-            text: message.content.text, clientID: nil, thread: root.map { MessageID(channel: channel, seq: $0) },
+            text: message.content.text, clientID: message.content.clientID,
+            thread: root.map { MessageID(channel: channel, seq: $0) },
             mentions: message.content.mentions, broadcast: message.content.broadcast,
             files: self.handOver(message.content.files, to: message.author, in: id, &effects),
             attachments: message.content.attachments, isAlsoInChannel: root != nil && message.isAlsoInChannel)

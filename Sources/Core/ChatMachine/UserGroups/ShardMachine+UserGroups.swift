@@ -114,6 +114,7 @@ extension ShardMachine {
         self.directory.userGroups.replaceSubrange(place..<place + (isPresent ? 1 : 0), with: [group])
         self.record(.put(kind: .userGroup, key: RecordKey.of(group.id), value: group.encoded), &effects)
         effects.directoryChanged = true
+        self.moveAliases(ofGroup: old.handle, to: group.handle, &effects)
         guard group.members != old.members else { return }
         self.sendMembers(group.members, of: group.id, &effects)
         let changes = [

@@ -98,6 +98,8 @@ package struct ImportedMessage: Hashable, Sendable {
         }
     }
 
+    /// Ends the line that stands for a file whose bytes were not available.
+    package static let missingFileMark = "(file not imported)"
     package static let emojiMax = 200
     /// With the limits of the content, this keeps one message within one log entry.
     package static let reactionsMax = 10_000
@@ -125,7 +127,8 @@ package struct ImportedMessage: Hashable, Sendable {
             && Mention.areWellFormed(content.mentions) && content.broadcast.isWellFormed
             && content.files.count <= MessageContent.filesMax
             && content.attachments.fits(0...MessageContent.attachmentsBytesMax)
-            && content.clientID == nil && content.thread == nil && content.root == nil && !content.isAlsoInChannel
+            && (content.clientID == nil || content.sourceStamp != nil) && content.thread == nil && content.root == nil
+            && !content.isAlsoInChannel
             && self.reactions.count <= Self.emojiMax
             && self.reactions.allSatisfy { $0.emoji.fits(1...FormLimits.emojiBytesMax) }
             && self.reactions.reduce(0) { $0 + $1.users.count } <= Self.reactionsMax

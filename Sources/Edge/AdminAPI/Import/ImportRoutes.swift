@@ -54,6 +54,8 @@ struct ImportRoutes: Sendable {
             batch("/v1/admin/import/channels/:id/messages", .importMessages, self.importMessages),
             batch("/v1/admin/import/channels/:id/members", .importMembers, self.importMembers),
             batch("/v1/admin/import/channels/:id/finish", .finishImport, self.finishImport),
+            batch("/v1/admin/import/channels/:id/amendments", .amendImport, self.amendMessages),
+            batch("/v1/admin/import/slack-ids", .importSlackIDs, self.importSlackIDs),
             batch("/v1/admin/import/links", .createImportLinks, self.createLinks),
             RestRoute(
                 .post, "/v1/admin/import/files", .admin(.account), keying: .ignored,
@@ -89,11 +91,14 @@ struct ImportRoutes: Sendable {
         if appliesLosses, !isDryRun { try await importer.applyLosses(of: accounts) }
         var outcomes = try await importer.importAccounts(accounts, unverified: Set(unverified), isDryRun: isDryRun)[...]
         var earlier = reserved.isEmpty ? [] : try await importer.importAccounts(reserved, isDryRun: true)[...]
+        let taken = zip(accounts, outcomes).filter { $1.isAddressTaken }.map(\.0)
+        let owners = isDryRun ? try await importer.owners(ofAddressesOf: taken) : [:]
         return Self.list(of: items) { item, writer in
             switch item {
             case .account(let account, _):
                 let outcome = outcomes.popFirst()
                 writer.fields(of: account.id, outcome)
+                if let owner = owners[account.id] { writer.field("email_user_id", owner) }
                 guard let loss = outcome?.loss, loss != .nothing else { return }
                 writer.field("loss", loss == .due && account.id != caller ? "due" : "disputed")
             case .reserved(let id):
@@ -118,6 +123,15 @@ struct ImportRoutes: Sendable {
             writer.field("email", link.user.email)
             writer.field("url", "\(base)/#/reset/\(link.token)")
         }
+    }
+
+    private func importSlackIDs(_ importer: ImportActions, _ body: JSONObject, _ call: RestCall) async throws
+        -> RestAnswer
+    {
+        let aliases = try NewSlackAlias.list(in: body)
+        try await self.requireAccounts(aliases.compactMap(\.account), in: "ids", importer)
+        let taken = try await importer.importAliases(aliases)
+        return .json { $0.value(JSONValue.object(JSONObject(fields: ["taken": taken]))) }
     }
 
     private static func list<Item>(of items: [Item], _ write: (Item, inout JSONWriter) -> Void) -> RestAnswer {
@@ -182,7 +196,7 @@ struct ImportRoutes: Sendable {
         -> RestAnswer
     {
         let channel: ChannelID = try call.pathID()
-        var batch = try MessageBatch(body, now: self.actions.now())
+        var batch = try MessageBatch(body, now: self.actions.now(), keepsStamps: self.actions.hasFifthVersion)
         batch.remove(try await importer.strangers(among: batch.users))
         let progress: ImportProgress
         do {
@@ -238,6 +252,20 @@ struct ImportRoutes: Sendable {
         let progress = try await importer.finish(
             channel, archivedAt: isArchived ?? (time != nil) ? time ?? .zero : nil, rights: rights)
         return .json(.ok, JSONWriter.object { $0.fields(of: progress) })
+    }
+
+    private func amendMessages(_ importer: ImportActions, _ body: JSONObject, _ call: RestCall) async throws
+        -> RestAnswer
+    {
+        let channel: ChannelID = try call.pathID()
+        let amendments = try MessageAmendment.list(in: body)
+        do {
+            return Self.list(of: try await importer.amend(amendments, in: channel)) { $1.field("status", $0.rawValue) }
+        } catch let problem as Problem where problem == Problem(Refusal.unusableFile) {
+            let violation = Violation.invalidReference(
+                "must be a complete upload of yours to this channel that is not infected and is in no other message")
+            throw Problem([FieldError(field: "file_id", violation)])
+        }
     }
 
     // MARK: Files

@@ -23,7 +23,11 @@ struct MessageBatch: Sendable {
     private(set) var rejected: [(index: Int, detail: String)] = []
     private(set) var droppedReactions: UInt32 = 0
 
-    init(_ object: JSONObject, now: Timestamp) throws(Problem) {
+    private let keepsStamps: Bool
+
+    /// - Parameter keepsStamps: false before data version 5.
+    init(_ object: JSONObject, now: Timestamp, keepsStamps: Bool) throws(Problem) {
+        self.keepsStamps = keepsStamps
         var body = FieldReader(object)
         let objects = body.objects("messages", countMax: ImportLimits.messagesMax)
         if let problem = body.problem { throw problem }
@@ -105,14 +109,16 @@ struct MessageBatch: Sendable {
             let users = reaction.importedUserIDs(count: 0...RestBody.bytesMax)
             return reaction.string("emoji").map { .init(emoji: $0, users: users) }
         }
+        let stamp = fields.microseconds().map { SourceStamp(microseconds: $0) }
         guard fields.errors.isEmpty else { return nil }
         message.reactions = self.fitting(reactions)
         // The text of a deleted message must not reach the log.
         if message.isDeleted { message.content = MessageContent(plain: "", clientID: nil, thread: nil) }
+        if self.keepsStamps { message.content.clientID = stamp?.clientID }
         return Item(index: index, message: message, hasAccount: hasAccount)
     }
 
-    private static func position(_ fields: inout FieldReader) -> ImportPosition? {
+    static func position(_ fields: inout FieldReader) -> ImportPosition? {
         let (at, number) = (fields.milliseconds("at"), fields.integer("n", in: 0...Int64(UInt32.max), default: 0))
         guard let at, let number else { return nil }
         return ImportPosition(at: at, number: UInt32(number))

@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClientProtocol
 import FilesAPI
@@ -36,7 +37,9 @@ extension RouteDoc {
         .init("id", .nullable(Self.importedUser)),
         .init("status", .choice(["created", "exists", "name_taken", "invalid"])), .sometimes("username", .text),
         .sometimes("active", .bool), .sometimes("email_taken", .bool), .sometimes("detail", .text),
-        .sometimes("mapped", .bool), .sometimes("loss", .choice(["due", "disputed"])),
+        .sometimes("mapped", .bool),
+        .sometimes("email_user_id", .described(Self.importedUser, "In a dry run: who has verified the address.")),
+        .sometimes("loss", .choice(["due", "disputed"])),
     ])
 
     static let importUsers = RouteDoc(
@@ -82,6 +85,11 @@ extension RouteDoc {
         answers: [.ok(.object(Self.channelImportOutcome + Self.importProgress))],
         refusals: [.unsupportedVersion, .conflict])
 
+    private static let microseconds = Schema.Field.optional(
+        "microseconds",
+        .described(
+            .integer(SourceStamp.range), "The last three digits of Slack's `ts`, by which apps know the message."))
+
     private static let messageToImport: [Schema.Field] = [
         .optional("user_id", .described(Self.importedUser, "The author. Required without `sender`.")),
         .optional(
@@ -89,6 +97,7 @@ extension RouteDoc {
             .described(.object([.init("name", .text), .optional("icon_url", .text)]), "A bot without an account.")
         ),
         .optional("text", .text(bytesMax: MessageContent.textBytesMax)),
+        Self.microseconds,
         .optional("root", .described(.object(Self.importPosition), "The first message of its thread.")),
         .optional("also_in_channel", .bool), .optional("deleted", .bool), .optional("edited_at", Self.importTime),
         .optional("pin", .object([.optional("at", Self.importTime), .optional("user_id", Self.importedUser)])),
@@ -152,6 +161,44 @@ extension RouteDoc {
             [.optional("archived", .bool), .optional("archived_at", Self.importTime)] + Schema.newChannelRights),
         answers: [.ok(.object(Self.importProgress))], refusals: [.unsupportedVersion, .quota],
         details: .init(subject: "channel"))
+
+    private static let amendment: [Schema.Field] = [
+        Self.microseconds,
+        .optional("note", .described(.text, "The line that stands for a file. Required without `microseconds`.")),
+        .optional("file_id", .described(.id(FileID.self), "The upload that replaces the line. Omit it to only ask.")),
+    ]
+
+    static let amendImport = RouteDoc(
+        "amendImport", .administration, "Add files or Slack's `ts` to the messages of an earlier import.", [.channel],
+        body: .json([
+            .init(
+                "amendments",
+                .array(.object(Self.importPosition + Self.amendment), count: 0...ImportLimits.amendmentsMax))
+        ]),
+        answers: [
+            .ok(
+                .object([
+                    .init(
+                        "items",
+                        .array(.object([.init("status", .choice(MessageAmendment.Outcome.allCases.map(\.rawValue)))])))
+                ]), "One item for each amendment, in order.")
+        ], refusals: [.unsupportedVersion, .quota],
+        details: .init(subject: "channel"))
+
+    private static let slackID = Schema.object([
+        .init("slack_id", .text(SlackAlias.length)),
+        .optional("id", .described(.text, "The account or the channel that it stands for.")),
+        .optional(
+            "handle", .described(TextRule.username.schema, "For the id of a user group, which need not exist yet.")),
+        .optional("new", .described(.bool, "Apps that exist now get this id too, instead of Roost's.")),
+        .optional("replace", .described(.bool, "Take the id from whatever has it.")),
+    ])
+
+    static let importSlackIDs = RouteDoc(
+        "importSlackIDs", .administration, "Let ids of Slack stand for people, bots, channels and user groups.",
+        body: .json([.init("ids", .array(Self.slackID, count: 0...ImportSlackAliases.countMax))]),
+        answers: [.ok(.object([.init("taken", .described(.array(.text), "The ids that stand for something else."))]))],
+        refusals: [.unsupportedVersion])
 
     private static let firstPasswordLink = Schema.object([
         .init("user_id", Self.importedUser), .init("username", .text), .init("email", .nullable(.text)),

@@ -100,8 +100,11 @@ struct HookEntranceRoutes: Sendable {
     /// Posts the message, and the rest of a long text into its thread.
     private func deliver(_ post: HookPost, of hook: IncomingHook, _ token: HookToken, _ call: RestCall) async throws {
         let (channel, creator, record) = (hook.channel, hook.creator, hook.record)
-        var thread: MessageID?
-        if let named = post.thread.flatMap({ MessageID($0) }), named.channel == channel {
+        var (named, thread) = (post.thread.flatMap { MessageID($0) }, MessageID?.none)
+        if named == nil, let ts = post.thread {
+            named = try await SlackActions(self.actions, as: creator.browsing, baseURL: "").find(ts, in: channel)?.id
+        }
+        if let named, named.channel == channel {
             thread = try await self.actions.threadRoot(of: named, for: creator)
         }
         for (part, piece) in ([post] + post.continuations).enumerated() {

@@ -16,13 +16,14 @@ struct ImportCommand {
 
     func run() async throws {
         // Whatever is wrong on this machine shows before a password is asked for, and before anything is written.
-        let reader = try self.openExport()
+        let (reader, mappings) = try self.openInput()
         let reportFile = try self.options.report.map(OutputFile.init)
         let linksFile = try self.options.dryRun ? nil : self.options.links.map(OutputFile.init)
 
         let progress = ImportProgressLine()
         let server = ImportConnection(try await self.ctl.session(), notify: progress.say)
-        let importer = Importer(server: server, options: try self.importOptions(progress), progress: progress.show)
+        let importer = Importer(
+            server: server, options: try self.importOptions(mappings, progress), progress: progress.show)
         if !self.options.dryRun { Self.explainInterruption() }
         var failure: String?
         var linkCount: Int?
@@ -57,12 +58,13 @@ struct ImportCommand {
         guard report.errors.isEmpty else { throw ExitCode(1) }
     }
 
-    private func openExport() throws -> any ExportReader {
+    private func openInput() throws -> (any ExportReader, [PersonMapping]) {
         do {
+            let mappings = try self.options.mappings()
             let archive = try Archive(path: self.path)
             switch self.source {
-            case .slack: return try SlackReader(archive)
-            case .mattermost: return try MattermostReader(archive)
+            case .slack: return (try SlackReader(archive), mappings)
+            case .mattermost: return (try MattermostReader(archive), mappings)
             }
         } catch {
             complain("roost: \(String(describing: error).visible)")
@@ -83,7 +85,7 @@ struct ImportCommand {
         }
     }
 
-    private func importOptions(_ progress: ImportProgressLine) throws -> Importer.Options {
+    private func importOptions(_ mappings: [PersonMapping], _ progress: ImportProgressLine) throws -> Importer.Options {
         var options = Importer.Options()
         options.confirm = { [isDryRun = self.options.dryRun] warnings in
             for warning in warnings { progress.say("roost: warning: \(warning.visible)") }
@@ -94,7 +96,8 @@ struct ImportCommand {
         options.publicChoice.teams = Set(self.options.publicTeams.map { $0.lowercased() })
         options.publicChoice.includesUsed = self.options.publishUsed
         options.trustsEmails = self.options.trustEmails
-        options.usernames = try self.options.usernames()
+        options.mappings = mappings
+        options.mapsByEmail = self.options.mapByEmail
         if self.options.fetchFiles { options.downloader = OriginDownloader(origin: try self.options.origin()) }
         return options
     }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Import
 
 /// The options of `roost ctl import`.
 struct ImportOptions: ParsableArguments {
@@ -19,11 +20,19 @@ struct ImportOptions: ParsableArguments {
     var maps: [String] = []
 
     @Option(
+        help: ArgumentHelp("As --map, for each row of a CSV file with the columns key and username.", valueName: "file")
+    )
+    var mapFile: String?
+
+    @Flag(help: "Use the existing account that has verified a person's email address.")
+    var mapByEmail = false
+
+    @Option(
         help: ArgumentHelp(
             "Write a CSV file with a link for each active person to choose a password.", valueName: "file"))
     var links: String?
 
-    @Flag(help: "Download the files that the export only links to.")
+    @Flag(help: "Download the files that the export only links to, also for messages of earlier runs.")
     var fetchFiles = false
 
     @Option(
@@ -49,7 +58,7 @@ struct ImportOptions: ParsableArguments {
     var isGiven: Bool {
         self.report != nil || self.dryRun || !self.maps.isEmpty || self.links != nil || self.fetchFiles
             || self.filesOrigin != nil || self.keepPublic || !self.publicTeams.isEmpty || self.publishUsed
-            || self.trustEmails
+            || self.trustEmails || self.mapFile != nil || self.mapByEmail
     }
 
     func validate() throws {
@@ -63,8 +72,19 @@ struct ImportOptions: ParsableArguments {
         }
     }
 
+    func mappings() throws -> [PersonMapping] {
+        let given = try self.usernames().sorted(by: <).map {
+            PersonMapping(person: $0, account: $1, origin: "--map \($0)=\($1)")
+        }
+        guard let path = self.mapFile else { return given }
+        guard let bytes = try? FileHandle(forReadingFrom: URL(fileURLWithPath: path)).readToEnd() else {
+            throw ImportFailure("--map-file \(path): the file is missing, empty or unreadable")
+        }
+        return given + (try PeopleMapFile.mappings(in: Array(bytes), path: path))
+    }
+
     /// By the keys of the export.
-    func usernames() throws -> [String: String] {
+    private func usernames() throws -> [String: String] {
         var usernames: [String: String] = [:]
         for map in self.maps {
             guard let sign = map.lastIndex(of: "="), sign > map.startIndex, !map.hasSuffix("=") else {

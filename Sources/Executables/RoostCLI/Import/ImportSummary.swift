@@ -31,6 +31,12 @@ struct ImportSummary {
         "user_not_restricted": "people who have more in Roost than in the export; check them under Administration",
         "member_removed": "members removed, as in the export",
         "member_not_removed": "members whom the export does not list, left in their channels; check them",
+        "user_mapped": "people who got the account with their email address",
+        "user_only_invited": "people who were invited and never came, added as deactivated accounts",
+        "user_not_reactivated": "people who are active in the export and deactivated in Roost",
+        "name_shortened": "display names shortened",
+        "slack_id_taken": "ids of Slack that stand for something else in Roost",
+        "slack_id_not_kept": "ids of Slack that this cluster cannot keep yet",
         "email_taken": "email addresses that another account has",
         "channel_renamed": "channels with a new name",
         "channel_made_private": "channels made private",
@@ -49,6 +55,9 @@ struct ImportSummary {
         "reply_without_root": "replies without a root, now messages",
         "reply_moved_after_root": "replies older than their root, now with its time",
         "file_missing": "files not available, named in the text",
+        "file_added": "files added to messages of an earlier run",
+        "file_without_room": "files not added, because their message has ten",
+        "file_not_checked": "files of an earlier run that this cluster cannot add yet, if they are missing",
         "file_too_large": "files over the size limit, named in the text",
         "link_preview_dropped": "link previews dropped",
         "custom_emoji_not_imported": "custom emoji without their image",
@@ -86,8 +95,8 @@ struct ImportSummary {
         if let links, let path = self.options.links {
             lines.append("Password links in \(path): \(links). Each works once, for 14 days. Keep the file secret.")
         }
-        if self.options.fetchFiles, self.report.skipped["already_imported"] != nil {
-            lines.append("Messages that an earlier run imported do not get files that they lack.")
+        if self.report.changed["slack_id_not_kept"] != nil || self.report.changed["file_not_checked"] != nil {
+            lines.append("After 'roost ctl upgrade finalize', run the same command again to add Slack's ids and files.")
         }
         if self.options.dryRun {
             if self.options.fetchFiles {

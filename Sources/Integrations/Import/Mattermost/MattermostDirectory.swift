@@ -10,7 +10,8 @@ struct MattermostDirectory {
     private var closedTeams: Set<String> = []
     private var audiences = TeamAudiences()
     private var channels: [ExportChannel] = []
-    private var directChannels: Set<String> = []
+    private var directChannels: [String: ExportChannel] = [:]
+    private var directHeaders: [String: String] = [:]
     private var people: [ExportPerson] = []
     private var places: [String: Int] = [:]
     private var memberships: [(person: String, team: String)] = []
@@ -40,7 +41,7 @@ struct MattermostDirectory {
             self.addPerson(json, key: key, isBot: type == "bot")
         case "direct_channel":
             let members = json["participants"].items.isEmpty ? json["members"].items : json["participants"].items
-            _ = self.directChannel(members)
+            _ = self.directChannel(members, header: json["header"].text)
         case "emoji": self.sink.changed("custom_emoji_not_imported")
         case "version", "scheme", "role": break
         default: self.sink.changed("unknown_line_ignored")
@@ -49,22 +50,27 @@ struct MattermostDirectory {
     }
 
     /// Adds the channel of these people if it is new, and returns its key.
-    mutating func directChannel(_ listed: [ExportJSON]) -> String {
+    mutating func directChannel(_ listed: [ExportJSON], header: String? = nil) -> String {
         let members = listed.compactMap { entry in
             Self.key(entry).map { ExportMember($0, readUntil: entry["last_viewed_at"].milliseconds) }
         }
         let names = Set(members.map(\.person)).sorted()
         let key = names.joined(separator: ",")
-        if self.directChannels.insert(key).inserted {
+        if let header { self.directHeaders[key] = header }
+        if self.directChannels[key] == nil {
             var channel = ExportChannel(key: key, name: key, type: .direct)
             channel.members = names.compactMap { name in members.first { $0.person == name } }
-            self.sink.add(channel)
+            self.directChannels[key] = channel
         }
         return key
     }
 
     mutating func finish() {
         for person in self.people { self.sink.add(person) }
+        for (key, var channel) in self.directChannels.sorted(by: { $0.key < $1.key }) {
+            channel.topic = MattermostText.body(self.directHeaders[key] ?? "", teams: self.teams)
+            self.sink.add(channel)
+        }
         for (key, team) in self.memberships {
             guard let person = self.places[key].map({ self.people[$0] }) else { continue }
             if !person.isDeactivated, !person.isBot, person.role != .guest { self.audiences.add(key, to: team) }
@@ -88,8 +94,10 @@ struct MattermostDirectory {
         let isMadeUp =
             name.utf8.count >= 26 && name.allSatisfy { $0.isLetter || $0.isNumber } && name.contains(where: \.isNumber)
         let types: [String?: ChannelType] = ["O": .public, "P": .private]
-        var channel = ExportChannel(
-            key: key, name: isMadeUp ? json["display_name"].text ?? name : name, type: types[json["type"].text])
+        // People see the display name. Renaming a channel keeps the name in its URL.
+        let shown = json["display_name"].text.flatMap { isMadeUp || !Self.isName(name, of: $0) ? $0 : nil }
+        var channel = ExportChannel(key: key, name: shown ?? name, type: types[json["type"].text])
+        if shown != nil, !isMadeUp { channel.formerName = name }
         channel.qualifier = team
         channel.topic = MattermostText.body(json["header"].text ?? "", teams: [team])
         channel.purpose = MattermostText.body(json["purpose"].text ?? "", teams: [team])
@@ -98,10 +106,16 @@ struct MattermostDirectory {
         return channel
     }
 
+    private static func isName(_ name: String, of displayName: String) -> Bool {
+        func letters(_ text: String) -> String { text.lowercased().filter { $0.isLetter || $0.isNumber } }
+        return letters(name) == letters(displayName)
+    }
+
     private mutating func addPerson(_ json: ExportJSON, key: String, isBot: Bool) {
         var person = ExportPerson(key: key, username: key)
         let realName = [json["first_name"].text, json["last_name"].text].compactMap { $0 }.joined(separator: " ")
-        person.displayName = json["nickname"].text ?? json["display_name"].text ?? realName
+        person.displayName = PersonName.joined(
+            chosen: json["nickname"].text ?? json["display_name"].text, real: realName, username: key)
         person.email = json["email"].text
         // Mattermost lets people type any address, unless a directory or a provider supplies it.
         person.isEmailVerified = json["email_verified"].flag ?? ![nil, "email"].contains(json["auth_service"].text)

@@ -3,6 +3,7 @@ import Archives
 /// Reads Mattermost's bulk export: one JSON Lines file, and the attachments in `data/` next to it.
 package struct MattermostReader: ExportReader {
     package let source = "mattermost"
+    package let hasSlackIDs = false
     /// Paths of files are relative to this.
     package let archive: Archive
     private let paths: [String]

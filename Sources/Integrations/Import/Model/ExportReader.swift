@@ -10,6 +10,9 @@ package protocol ExportReader: Sendable {
     /// The product, as in `roost ctl import slack`. Ids in Roost are derived from it.
     var source: String { get }
 
+    /// Whether keys are Slack's ids, and `ExportMessage.id` is its `ts` in microseconds.
+    var hasSlackIDs: Bool { get }
+
     /// What `ExportFile.path` refers to.
     var archive: Archive { get }
 
@@ -33,6 +36,9 @@ package protocol ExportSink: AnyObject {
     func add(_ channel: ExportChannel)
     /// A membership that is not in `ExportChannel.members`. It is ignored if the channel is never added.
     func add(_ member: ExportMember, to channel: String)
+    /// The newest with a key counts.
+    func add(_ group: ExportGroup)
+
     /// Repeated records, missing roots and unknown authors need no special treatment by the reader.
     func add(_ message: ExportMessage) throws
     /// Counts a message record that is not imported. `reason` is a key of the report, such as `notice`.
@@ -46,6 +52,7 @@ package protocol ExportSink: AnyObject {
 /// The names that people and channels have in Roost. Keys are those of the export.
 package protocol ImportNames: Sendable {
     func username(of key: String) -> String?
+    func groupHandle(of key: String) -> String?
     /// nil for unknown channels and direct messages.
     func channelName(of key: String) -> String?
     /// nil for unknown channels and direct messages.

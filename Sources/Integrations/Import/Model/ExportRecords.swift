@@ -6,7 +6,7 @@ import ChatModel
 package struct ExportPerson: Sendable {
     package let key: String
     package var username: String
-    /// The chosen name, else the real name. If it is empty, the user name is used.
+    /// From `PersonName`. If it is empty, the user name is used.
     package var displayName = ""
     package var email: String?
     /// The source vouches that the address is this person's.
@@ -14,6 +14,10 @@ package struct ExportPerson: Sendable {
     package var role = Role.member
     package var isDeactivated = false
     package var isBot = false
+    /// Was invited and never came, so nobody is waiting for the account.
+    package var isOnlyInvited = false
+    /// The ids by which Slack's apps know the person, or the bot and its app.
+    package var slackIDs: [String] = []
     /// Known only from a message, not from the list of users. Becomes a deactivated account if anything refers to it.
     package var isUnlisted = false
     package var title: String?
@@ -52,6 +56,9 @@ package struct ExportChannel: Sendable {
     /// It was public at the source, but is not here unless the administrator says so: it was open to one team of
     /// several, or the export has only public channels and does not list it.
     package var isRestricted = false
+    package var slackID: String?
+    /// The name in its URL, if people knew it by another one.
+    package var formerName: String?
     /// Added to the name if another channel has it, such as the name of the team.
     package var qualifier: String?
     /// Translated like messages, and joined to one topic.
@@ -73,6 +80,14 @@ package struct ExportChannel: Sendable {
         self.name = name
         self.type = type
     }
+}
+
+/// A user group as a mention names it. Exports have no list of them.
+package struct ExportGroup: Sendable {
+    package let key: String
+    package let handle: String
+    /// The time of the mention.
+    package let at: Int64
 }
 
 package struct ExportPin: Sendable {

@@ -42,8 +42,9 @@ struct ChannelNaming {
                 }
                 plans[index].id = id
                 plans[index].name = state.name ?? plans[index].name
-                if plans[index].name != plans[index].channel.name {
-                    let old = RepairedName.line(plans[index].channel.name.prefix(bytes: 256))
+                let names = [plans[index].channel.name, plans[index].channel.formerName].compactMap(\.self)
+                if let other = names.first(where: { $0 != plans[index].name }) {
+                    let old = RepairedName.line(other.prefix(bytes: 256))
                     self.changes.change("channel_renamed", naming: "#\(old) is \(plans[index].label)")
                 }
             }

@@ -13,6 +13,7 @@ struct ChannelPlan: Sendable {
 
     /// Several only for direct messages between the same people.
     private(set) var keys: [String]
+    private(set) var slackIDs: [String]
     private(set) var channel: ExportChannel
     private(set) var type: ChannelType
     private(set) var members: [Member] = []
@@ -87,6 +88,7 @@ struct ChannelPlan: Sendable {
         let name = source.key.split(separator: "/").last.map(String.init) ?? ""
         self.keys = [source.key]
         self.channel = source.listed ?? ExportChannel(key: source.key, name: name, type: nil)
+        self.slackIDs = [source.listed?.slackID].compactMap(\.self).filter { SlackAlias.Kind(of: $0) == .channel }
         self.type = self.channel.type ?? .private
         self.lastAt = source.lastAt
         self.records = source.records
@@ -113,6 +115,7 @@ struct ChannelPlan: Sendable {
         var channel = ExportChannel(
             key: "direct/\(id)", name: "conversation-\(id.description.suffix(6))", type: .private)
         channel.pins = self.channel.pins
+        channel.topic = self.channel.topic
         self.channel = channel
         for index in self.members.indices { self.members[index].isOwner = false }
     }
@@ -131,6 +134,7 @@ struct ChannelPlan: Sendable {
 
     private mutating func merge(_ other: ChannelPlan) {
         self.keys += other.keys
+        self.slackIDs += other.slackIDs
         self.channel.pins.merge(other.channel.pins) { first, _ in first }
         self.createdAt = min(self.createdAt, other.createdAt)
         self.lastAt = max(self.lastAt, other.lastAt)
@@ -191,6 +195,7 @@ extension ChannelPlan {
         JSONWriter.object { writer in
             writer.field("dry_run", isDryRun)
             writer.field("created_at", self.createdAt)
+            writer.field("topic", topic)
             guard !self.type.isDirectOrGroup else {
                 writer.field("type", "direct")
                 return writer.array("user_ids", self.members) { $0.value($1.id) }
@@ -198,7 +203,6 @@ extension ChannelPlan {
             writer.field("key", keys.channel(self.channel.key + (self.publicUntil == nil ? "" : "/private")))
             writer.field("type", self.type.name)
             writer.field("name", self.name)
-            writer.field("topic", topic)
             if listsMembers { writer.field("list_members", true) }
             if let after { writer.field("members_after", after) }
             if let creator { writer.field("created_by", creator) }

@@ -1,5 +1,6 @@
 import ChatModel
 import ClientProtocol
+import ClusterModel
 import Foundation
 import JSON
 
@@ -25,6 +26,7 @@ struct PeopleImport {
             let username: String?
             let active: Bool?
             let email_taken: Bool?
+            let email_user_id: String?
             let detail: String?
             let mapped: Bool?
             let loss: String?
@@ -39,11 +41,13 @@ struct PeopleImport {
     private let trustsEmails: Bool
     private(set) var accounts: [String: ImportedPerson] = [:]
     private(set) var changes = ImportReport()
+    private(set) var slackIDs: [LaterRoutes.SlackID] = []
     /// Active in Roost, or about to be deactivated, although the export has them as deactivated.
     private(set) var leavers: Set<UserID> = []
     /// Those to whom the export gives less than an earlier one did.
     private var losses: [(person: ExportPerson, isDue: Bool)] = []
     private var mapped: [String: UserID] = [:]
+    private var mappedByEmail: Set<String> = []
     private var claims = NameClaims()
 
     init(server: any ImportServer, keys: ImportKeys, isDryRun: Bool, trustsEmails: Bool) {
@@ -53,26 +57,68 @@ struct PeopleImport {
         self.isDryRun = isDryRun
     }
 
-    /// Applies `--map`. Writes nothing.
-    mutating func map(_ usernames: [String: String], among people: [ExportPerson]) async throws {
-        for (key, username) in usernames.sorted(by: <) {
-            guard people.contains(where: { $0.key == key }) else {
-                let hint = people.first { $0.username == key }.map { "; the key of that user is \($0.key)" } ?? ""
-                throw ImportFailure("--map \(key)=\(username): the export has no user with the key \(key)\(hint)")
+    /// Applies `--map` and `--map-file`. Writes nothing.
+    mutating func map(_ mappings: [PersonMapping], among people: [ExportPerson]) async throws {
+        guard !mappings.isEmpty else { return }
+        let accounts = try await AccountLookup(server: self.server).accounts(named: Set(mappings.map(\.account)))
+        let keys = Set(people.map(\.key))
+        var keysByName: [String: Set<String>] = [:]
+        for person in people {
+            for name in [person.key, person.username, person.email].compactMap(\.self) {
+                keysByName[name.lowercased(), default: []].insert(person.key)
             }
-            guard let account = try await self.account(named: username) else {
-                throw ImportFailure("--map \(key)=\(username): Roost has no user named \(username)")
+        }
+        var origins: [String: String] = [:]
+        for mapping in mappings {
+            let (name, origin) = (mapping.person, mapping.origin)
+            let found = keys.contains(name) ? [name] : keysByName[name.lowercased()]?.sorted() ?? []
+            guard let key = found.first, key == name || mapping.takesNames else {
+                let hint = found.first.map { "; the key of that user is \($0)" } ?? ""
+                throw ImportFailure("\(origin): the export has no user with the key \(name)\(hint)")
             }
-            self.mapped[key] = account.id
+            guard found.count == 1 else {
+                throw ImportFailure(
+                    "\(origin): several users of the export are \(name); give one of the keys \(found.prefix(5).joined(separator: ", "))"
+                )
+            }
+            guard let account = accounts[mapping.account] else {
+                let what = mapping.account.contains("@") ? "with the verified address" : "named"
+                throw ImportFailure("\(origin): Roost has no user \(what) \(mapping.account)")
+            }
+            guard self.mapped.updateValue(account, forKey: key) ?? account == account else {
+                throw ImportFailure("\(origin): \(name) has another account in \(origins[key] ?? "")")
+            }
+            origins[key] = origin
         }
         let candidates = people.filter { self.mapped[$0.key] != nil }.map(Self.known)
         for (candidate, item) in zip(candidates, try await self.send(candidates, isDryRun: true)) {
             let key = candidate.person.key
             guard item.id != self.mapped[key]?.description else { continue }
             throw ImportFailure(
-                "--map \(key)=\(usernames[key] ?? ""): an earlier run imported this person as "
+                "\(origins[key] ?? key): an earlier run imported this person as "
                     + "\(item.username ?? "another account"), which cannot be changed; leave this mapping out")
         }
+    }
+
+    /// The accounts that have verified the addresses of people who have no account yet, by their keys. Writes nothing.
+    ///
+    /// The export must vouch for the address too. That of someone who has left may be another person's by now.
+    func addressOwners(among people: [ExportPerson]) async throws -> [String: UserID] {
+        let candidates = people.filter {
+            $0.email != nil && ($0.isEmailVerified || self.trustsEmails) && !$0.isDeactivated && !$0.isBot
+                && self.mapped[$0.key] == nil
+        }.map(Self.known)
+        var owners: [String: UserID] = [:]
+        for (candidate, item) in zip(candidates, try await self.send(candidates, isDryRun: true)) {
+            owners[candidate.person.key] = item.email_user_id.flatMap { UserID($0) }
+        }
+        return owners
+    }
+
+    /// Applies `--map-by-email`.
+    mutating func map(toOwners owners: [String: UserID]) {
+        self.mapped.merge(owners) { given, _ in given }
+        self.mappedByEmail = Set(owners.keys)
     }
 
     /// The active people who would get a second account beside one with their name. Writes nothing.
@@ -179,13 +225,15 @@ struct PeopleImport {
         let username = item.username ?? candidate.username
         self.accounts[person.key] = ImportedPerson(
             id: id, username: username, isActive: item.active != false && !person.isDeactivated)
+        self.slackIDs += person.slackIDs.map { .init(text: $0, id: id.description, isNew: item.status == "created") }
         guard !person.isUnlisted else {
             // That a list lacks somebody does not say that they have left.
             if item.status == "created" { self.changes.change("unknown_user_added", naming: username) }
             return nil
         }
         if let loss = item.loss {
-            self.losses.append((person, loss == "due"))
+            // An earlier release gave an invited person an active account, which they may have begun to use.
+            self.losses.append((person, loss == "due" && !person.isOnlyInvited))
             if person.isDeactivated { self.leavers.insert(id) }
         }
         if item.mapped != true, FoldedName.username(username) != FoldedName.username(person.username) {
@@ -195,7 +243,20 @@ struct PeopleImport {
         if item.status == "created", person.hasUnverifiedEmail, !self.trustsEmails {
             self.changes.change("email_not_verified", naming: username)
         }
-        if item.email_taken == true { self.changes.change("email_taken", naming: username) }
+        if self.mappedByEmail.contains(person.key) {
+            self.changes.change("user_mapped", naming: "\(person.key) is \(username)")
+        }
+        if item.status == "created", person.isOnlyInvited { self.changes.change("user_only_invited", naming: username) }
+        if item.status == "exists", item.active == false, !person.isDeactivated, !person.isBot {
+            self.changes.change("user_not_reactivated", naming: username)
+        }
+        if item.status == "created", let shown = RepairedName.shown(person.displayName),
+            PersonName.words(shown) != PersonName.words(person.displayName)
+        {
+            self.changes.change(
+                "name_shortened", naming: "\(username): \(RepairedName.line(person.displayName.prefix(bytes: 256)))")
+        }
+        if item.email_taken == true, item.status == "created" { self.changes.change("email_taken", naming: username) }
         return nil
     }
 
@@ -223,31 +284,6 @@ struct PeopleImport {
                 }
                 if let zone = person.timeZone, zone.utf8.count <= 64 { writer.field("time_zone", zone) }
             }
-        }
-    }
-
-    private func account(named username: String) async throws -> ImportedPerson? {
-        struct Page: Decodable {
-            struct User: Decodable {
-                let id: String
-                let username: String
-            }
-            let items: [User]
-            let next_cursor: String?
-        }
-        guard TextRule.username.complaint(about: username) == nil else { return nil }
-        let folded = FoldedName.username(username)
-        var cursor = ""
-        // The list is in the order of user names, and also has matches in display names.
-        while true {
-            let page: Page = try await self.server.get("/v1/users?deactivated=true&limit=200&query=\(folded)\(cursor)")
-            if let user = page.items.first(where: { FoldedName.username($0.username) == folded }) {
-                return UserID(user.id).map { ImportedPerson(id: $0, username: user.username) }
-            }
-            guard let last = page.items.last, FoldedName.username(last.username) < folded,
-                let next = page.next_cursor?.addingPercentEncoding(withAllowedCharacters: .alphanumerics)
-            else { return nil }
-            cursor = "&cursor=" + next
         }
     }
 }

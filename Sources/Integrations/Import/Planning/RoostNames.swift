@@ -7,9 +7,11 @@ final class RoostNames: ImportNames {
     private let idsByUsername: [String: UserID]
     private let usernames: [UserID: String]
     private let channels: [String: (id: ChannelID, name: String)]
+    private let groups: [String: String]
     private let publicNames: [ChannelID: String]
 
-    init(accounts: [String: ImportedPerson], plans: [ChannelPlan]) {
+    init(accounts: [String: ImportedPerson], plans: [ChannelPlan], groups: [String: String]) {
+        self.groups = groups
         self.accounts = accounts
         self.idsByUsername = Dictionary(accounts.values.map { (FoldedName.username($0.username), $0.id) }) { id, _ in id
         }
@@ -26,6 +28,7 @@ final class RoostNames: ImportNames {
     }
 
     func username(of key: String) -> String? { self.accounts[key]?.username }
+    func groupHandle(of key: String) -> String? { self.groups[key] }
     func channelName(of key: String) -> String? { self.channels[key]?.name }
     func channelID(of key: String) -> ChannelID? { self.channels[key]?.id }
 

@@ -35,6 +35,13 @@ struct ChannelImport: Sendable {
         guard state.status == "created" || state.status == "exists" else {
             throw ImportFailure("somebody else has just created the channel for \(self.plan.keys[0])")
         }
+        let ids = self.plan.slackIDs.map {
+            // What apps send to a channel that has become private must not reach the public one.
+            LaterRoutes.SlackID(
+                text: $0, id: self.id.description, isNew: state.status == "created",
+                replaces: self.plan.publicUntil != nil)
+        }
+        self.run.add(try await self.run.later.keep(ids, isDryRun: self.run.isDryRun))
         let verdict = try await ChannelAudience(plan: self.plan, id: self.id, run: self.run).restrict(state)
         var messages = try ChannelMessages(self.plan, state: state, isWithheld: !verdict.takesMessages, run: self.run)
         var next = try messages.next()
@@ -72,6 +79,7 @@ struct ChannelImport: Sendable {
 
     private func store(_ batch: ChannelMessages.Batch) async throws -> ImportReport {
         var report = batch.report
+        report.add(try await ChannelAmendments(plan: self.plan, id: self.id, run: self.run).send(batch.amendments))
         var messages = batch.messages
         guard !self.run.isDryRun, !messages.isEmpty else {
             report.imported += messages.count(where: \.endsRecord)

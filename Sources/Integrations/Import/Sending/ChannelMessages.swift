@@ -7,6 +7,7 @@ import SlackFormat
 struct ChannelMessages {
     struct Batch: Sendable {
         var messages: [OutgoingMessage] = []
+        var amendments: [Amendment] = []
         /// What was skipped or changed on the way.
         var report = ImportReport()
     }
@@ -31,6 +32,9 @@ struct ChannelMessages {
     /// In reverse order.
     private var waiting: [OutgoingMessage] = []
     private var report = ImportReport()
+    private var amendments: [Amendment] = []
+    /// Of the last record of an earlier run, while it is alone in its millisecond.
+    private var loneStamp: Amendment?
 
     init(_ plan: ChannelPlan, state: ChannelState, isWithheld: Bool, run: ImportRun) throws {
         self.plan = plan
@@ -62,6 +66,7 @@ struct ChannelMessages {
             batch.messages.append(self.waiting.removeLast())
         }
         swap(&batch.report, &self.report)
+        swap(&batch.amendments, &self.amendments)
         return batch.messages.isEmpty && batch.report.finished == 0 && self.waiting.isEmpty ? nil : batch
     }
 
@@ -109,6 +114,7 @@ struct ChannelMessages {
             // An earlier run may have had an export that begins later.
             if at < self.state.start ?? 0 { return self.lose("older_than_channel_end") }
             self.report.skip("already_imported")
+            self.amend(record, from: MessagePlace(at: at, n: first), isAlone: last.n == 0)
             return []
         }
         if let end = self.state.end, at < end { return self.lose("older_than_channel_end") }
@@ -129,6 +135,7 @@ struct ChannelMessages {
             message.endsRecord = index == parts.count - 1
             return message
         }
+        messages[0].microseconds = self.microseconds(of: record)
         if !record.isDeleted {
             messages[0].reactions = self.reactions(of: record, &changes)
             messages[0].pin = (record.pin ?? self.pins[record.id]).map { pin in
@@ -137,6 +144,27 @@ struct ChannelMessages {
         }
         self.report.add(changes)
         return messages.filter { message in self.state.position.map { message.place > $0 } ?? true }
+    }
+
+    /// nil if the message does not have the time of Slack's `ts`.
+    private func microseconds(of record: ExportMessage) -> Int64? {
+        guard self.run.reader.hasSlackIDs, let time = Int64(record.id), time / 1_000 == record.position.at else {
+            return nil
+        }
+        return time % 1_000
+    }
+
+    /// For a record that an earlier run has imported.
+    private mutating func amend(_ record: ExportMessage, from place: MessagePlace, isAlone: Bool) {
+        let stamp = self.microseconds(of: record).map { Amendment(place: place, content: .microseconds($0)) }
+        if !isAlone {
+            self.amendments += [self.loneStamp, stamp].compactMap(\.self).filter { $0.place.at == place.at }
+        }
+        self.loneStamp = isAlone ? stamp : nil
+        guard !self.isWithheld else { return }
+        for file in record.files where file.path != nil || file.url != nil {
+            self.amendments.append(Amendment(place: place, content: .file(file, upload: nil)))
+        }
     }
 
     private mutating func lose(_ reason: String) -> [OutgoingMessage] {

@@ -5,6 +5,7 @@ struct ImportRun: Sendable {
     let reader: any ExportReader
     let server: any ImportServer
     let files: FileImport
+    let later: LaterRoutes
     let spool: ScratchFile
     let keys: ImportKeys
     let names: RoostNames

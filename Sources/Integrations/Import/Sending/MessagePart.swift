@@ -37,8 +37,8 @@ struct MessagePart: Sendable {
 
     /// What the text says in place of a file.
     static func note(for file: ExportFile) -> String {
-        file.name.isEmpty
-            ? "(file not imported)" : MarkdownWriting.plain(RepairedName.file(file.name)) + " (file not imported)"
+        (file.name.isEmpty ? "" : MarkdownWriting.plain(RepairedName.file(file.name)) + " ")
+            + ImportedMessage.missingFileMark
     }
 }
 

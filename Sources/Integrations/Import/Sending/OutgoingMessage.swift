@@ -17,6 +17,8 @@ struct OutgoingMessage: Sendable {
     let place: MessagePlace
     let author: Author
     var part: MessagePart
+    /// The end of Slack's `ts`.
+    var microseconds: Int64?
     var root: MessagePlace?
     var isAlsoInChannel = false
     var isDeleted = false
@@ -34,13 +36,14 @@ struct OutgoingMessage: Sendable {
         let layout = self.part.post.layoutAttachment == nil ? 0 : MessageContent.attachmentsBytesMax
         let lists = 1_200 * self.part.files.count + 400 * self.mentions.count
         let reactions = self.reactions.reduce(0) { $0 + 160 + 34 * $1.users.count }
-        guard case .sender(let name, let icon) = self.author else { return 320 + text + layout + lists + reactions }
-        return 320 + text + layout + lists + reactions + 6 * (name.utf8.count + (icon?.utf8.count ?? 0))
+        guard case .sender(let name, let icon) = self.author else { return 340 + text + layout + lists + reactions }
+        return 340 + text + layout + lists + reactions + 6 * (name.utf8.count + (icon?.utf8.count ?? 0))
     }
 
     func write(to writer: inout JSONWriter) {
         writer.field("at", self.place.at)
         if self.place.n > 0 { writer.field("n", self.place.n) }
+        if let microseconds { writer.field("microseconds", microseconds) }
         switch self.author {
         case .user(let id): writer.field("user_id", id)
         case .sender(let name, let icon):

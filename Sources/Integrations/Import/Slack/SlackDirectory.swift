@@ -43,6 +43,7 @@ struct SlackDirectory {
             name.utf8.count >= 9 && name.utf8.allSatisfy { (0x30...0x39).contains($0) || (0x41...0x5A).contains($0) }
         let isDirect = name.hasPrefix("mpdm-") || isID && name.hasPrefix("D")
         var channel = ExportChannel(key: folder, name: name, type: isDirect ? .direct : nil)
+        if isID { channel.slackID = name }
         channel.isRestricted = !isDirect && self.listedTypes == [.public]
         self.sink.add(channel)
         return folder
@@ -102,7 +103,7 @@ struct SlackDirectory {
         guard let key = entry["id"].text else { return nil }
         let profile = entry["profile"]
         var person = ExportPerson(key: key, username: entry["name"].text ?? profile["display_name"].text ?? key)
-        person.displayName = Self.displayName(profile, realName: entry["real_name"].text)
+        person.displayName = Self.displayName(profile, realName: entry["real_name"].text, username: entry["name"].text)
         person.email = profile["email"].text
         // Slack confirms every address. Older exports of Roost, known by their ids, do not say which are verified.
         person.isEmailVerified =
@@ -111,6 +112,12 @@ struct SlackDirectory {
         person.timeZone = entry["tz"].text
         person.isBot = entry["is_bot"].isTrue || entry["is_app_user"].isTrue || key == "USLACKBOT"
         person.isDeactivated = entry["deleted"].isTrue || entry["is_stranger"].isTrue
+        person.isOnlyInvited = entry["is_invited_user"].isTrue && !person.isDeactivated
+        if person.isOnlyInvited { person.isDeactivated = true }
+        let ids: [(text: String?, kind: SlackAlias.Kind)] =
+            [(key, .user), (entry["enterprise_user"]["id"].text, .user)]
+            + (person.isBot ? [(profile["bot_id"].text, .bot), (profile["api_app_id"].text, .app)] : [])
+        person.slackIDs = ids.compactMap { id, kind in id.flatMap { SlackAlias.Kind(of: $0) == kind ? $0 : nil } }
         if entry["is_restricted"].isTrue || entry["is_ultra_restricted"].isTrue {
             person.role = .guest
         } else if !person.isBot, ["is_admin", "is_owner", "is_primary_owner"].contains(where: { entry[$0].isTrue }) {
@@ -119,9 +126,11 @@ struct SlackDirectory {
         return person
     }
 
-    static func displayName(_ profile: ExportJSON, realName: String? = nil) -> String {
-        profile["display_name"].text ?? profile["real_name"].text ?? realName
+    static func displayName(_ profile: ExportJSON, realName: String? = nil, username: String?) -> String {
+        let real =
+            profile["real_name"].text ?? realName
             ?? [profile["first_name"].text, profile["last_name"].text].compactMap { $0 }.joined(separator: " ")
+        return PersonName.joined(chosen: profile["display_name"].text, real: real, username: username)
     }
 
     // MARK: Channels
@@ -163,14 +172,17 @@ struct SlackDirectory {
             || list == "groups.json" && name.hasPrefix("mpdm-") && entry["is_mpim"].flag == nil
         let isPrivate = list == "groups.json" || entry["is_private"].isTrue || entry["is_group"].isTrue
         var channel = ExportChannel(key: key, name: name, type: isDirect ? .direct : isPrivate ? .private : .public)
+        channel.slackID = entry["id"].text
         channel.creator = entry["creator"].text
         channel.createdAt = SlackTimestamp(entry["created"])?.milliseconds
         channel.isArchived = entry["is_archived"].isTrue
         channel.members = entry["members"].items.compactMap { $0.text ?? $0["id"].text }.map {
             ExportMember($0, isOwner: !isDirect && $0 == entry["creator"].text)
         }
+        // Slack itself writes the purpose of a direct message, and this topic.
+        let topic = entry["topic"]["value"].text ?? entry["topic"].text ?? ""
+        channel.topic = SlackText.body(isDirect && topic == "Group messaging" ? "" : topic)
         if !isDirect {
-            channel.topic = SlackText.body(entry["topic"]["value"].text ?? entry["topic"].text ?? "")
             channel.purpose = SlackText.body(entry["purpose"]["value"].text ?? entry["purpose"].text ?? "")
             channel.ownersOnly = entry["roost_rights"]["owners_only"].items.compactMap(\.text)
             channel.posters = entry["roost_rights"]["posters"].items.compactMap(\.text)

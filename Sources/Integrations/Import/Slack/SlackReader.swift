@@ -4,6 +4,7 @@ import ChatModel
 /// Reads Slack's workspace export in JSON, and what other tools write in that format.
 package struct SlackReader: ExportReader {
     package let source = "slack"
+    package let hasSlackIDs = true
     /// Paths of files are relative to this.
     package let archive: Archive
 
@@ -42,6 +43,7 @@ private final class IgnoringSink: ExportSink {
     func identify(workspace: String) {}
     func add(_ person: ExportPerson) {}
     func add(_ channel: ExportChannel) {}
+    func add(_ group: ExportGroup) {}
     func add(_ member: ExportMember, to channel: String) {}
     func add(_ message: ExportMessage) {}
     func skip(_ reason: String) {}

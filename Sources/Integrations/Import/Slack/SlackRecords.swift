@@ -1,3 +1,4 @@
+import ChatModel
 import JSON
 import Markdown
 import SlackFormat
@@ -42,6 +43,7 @@ struct SlackRecords {
             channel: self.channel, id: time.id + idSuffix, at: time.milliseconds, author: Self.author(of: json),
             body: self.body(of: json, files: files))
         if let author = message.author { self.addUnlisted(author, profile: json["user_profile"]) }
+        self.addGroups(in: message.body.text, at: message.at)
         if let root = SlackTimestamp(json["thread_ts"]) ?? SlackTimestamp(json["root"]["ts"]), root != time {
             message.root = ExportMessage.Root(id: root.id, at: root.milliseconds)
             message.isAlsoInChannel =
@@ -67,8 +69,9 @@ struct SlackRecords {
     private func addUnlisted(_ key: String, profile: ExportJSON) {
         guard profile.isObject else { return }
         var person = ExportPerson(key: key, username: profile["name"].text ?? key)
-        person.displayName = SlackDirectory.displayName(profile)
+        person.displayName = SlackDirectory.displayName(profile, username: profile["name"].text)
         person.isUnlisted = true
+        if SlackAlias.Kind(of: key) == .user { person.slackIDs = [key] }
         self.sink.add(person)
     }
 
@@ -82,6 +85,18 @@ struct SlackRecords {
     }
 
     // MARK: Content
+
+    /// Mentions are all that an export has of user groups, and only some have the handle.
+    private func addGroups(in text: String, at time: Int64) {
+        guard text.utf8.contains(UInt8(ascii: "^")) else { return }
+        for mention in text.split(separator: "<!subteam^", omittingEmptySubsequences: false).dropFirst() {
+            let fields = mention.prefix { $0 != ">" }.split(separator: "|")
+            guard fields.count == 2, SlackAlias.Kind(of: String(fields[0])) == .group else { continue }
+            let handle = String(fields[1].trimmingPrefix("@"))
+            guard handle.utf8.count <= 256 else { continue }
+            self.sink.add(ExportGroup(key: String(fields[0]), handle: handle, at: time))
+        }
+    }
 
     func body(of json: ExportJSON, files: [ExportJSON]) -> ExportBody {
         var text = json["text"].text ?? ""

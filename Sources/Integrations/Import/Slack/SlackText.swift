@@ -22,11 +22,22 @@ enum SlackText {
         let hasMarks = text.utf8.contains { $0 == 0x2A || $0 == 0x5F || $0 == 0x60 || $0 == 0x7E }
         let hasList = blocks.contains { $0["elements"].items.contains { $0["type"].text == "rich_text_list" } }
         // An app's `text` may be only a summary.
-        return hasMarks || hasList || blocks.reduce(0) { $0 + Self.length(of: $1) } > text.utf8.count
+        return hasMarks || hasList || blocks.contains(where: Self.hasBoundEmoji)
+            || blocks.reduce(0) { $0 + Self.length(of: $1) } > text.utf8.count
     }
 
     private static func isOrdinary(_ element: ExportJSON) -> Bool {
         Self.richTextTypes.contains(element["type"].text ?? "") && element["elements"].items.allSatisfy(Self.isOrdinary)
+    }
+
+    /// In `text`, an emoji's name that touches a word reads as part of that word.
+    private static func hasBoundEmoji(_ element: ExportJSON) -> Bool {
+        let items = element["elements"].items
+        let isBound = zip(items, items.dropFirst()).contains { left, right in
+            left["type"].text == "emoji" && SlackEmoji.binds(right["text"].value.asString?.utf8.first)
+                || right["type"].text == "emoji" && SlackEmoji.binds(left["text"].value.asString?.utf8.last)
+        }
+        return isBound || items.contains(where: Self.hasBoundEmoji)
     }
 
     private static func length(of element: ExportJSON) -> Int {
@@ -48,7 +59,8 @@ enum SlackText {
             "mrkdwn": details["mrkdwn"].value,
         ])
         let resolvers = MrkdwnNames(
-            user: { id, _ in names.username(of: id) }, channel: { id, _ in names.channelID(of: id) })
+            user: { id, _ in names.username(of: id) }, channel: { id, _ in names.channelID(of: id) },
+            group: { id, label in label == nil ? names.groupHandle(of: id) : nil })
         var post = HookPost(imported: message, names: resolvers, dialect: .mrkdwn)
         for appendix in details["appendix"].items.compactMap(\.text) {
             post.text += post.text.isEmpty ? appendix : "\n" + appendix

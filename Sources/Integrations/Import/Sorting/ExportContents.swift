@@ -18,6 +18,8 @@ struct ExportContents: Sendable {
     /// In the order of the export, then the unlisted people to whom something refers.
     let people: [ExportPerson]
     let channels: [Channel]
+    /// Handles by key.
+    let groups: [String: String]
     let file: ScratchFile
     let report: ImportReport
     /// Files that the export only links to, and that this run may not download.
@@ -35,6 +37,7 @@ final class ExportCollector: ExportSink {
     /// Authors, and those who reacted or pinned.
     private var participants: Set<String> = []
     private var channels: [ExportContents.Channel] = []
+    private var groups: [String: ExportGroup] = [:]
     private var channelNumbers: [String: Int] = [:]
     private var spool: MessageSpool
     private var report = ImportReport()
@@ -63,6 +66,10 @@ final class ExportCollector: ExportSink {
     func add(_ channel: ExportChannel) {
         let number = self.number(of: channel.key)
         if self.channels[number].listed == nil { self.channels[number].listed = channel }
+    }
+
+    func add(_ group: ExportGroup) {
+        if group.at > self.groups[group.key]?.at ?? 0 { self.groups[group.key] = group }
     }
 
     func add(_ member: ExportMember, to channel: String) {
@@ -123,7 +130,8 @@ final class ExportCollector: ExportSink {
         }
         return ExportContents(
             workspace: self.workspace, people: self.listedPeople.compactMap { self.people[$0] } + unlisted,
-            channels: self.channels, file: self.spool.file, report: self.report, unfetchedFiles: self.unfetchedFiles)
+            channels: self.channels, groups: self.groups.mapValues(\.handle), file: self.spool.file,
+            report: self.report, unfetchedFiles: self.unfetchedFiles)
     }
 
     private func countRecord() {

@@ -59,20 +59,22 @@ package struct BlockControl: Sendable {
     }
 
     /// The initial value, in the form in which a client sends values.
-    package var initial: JSONValue? {
+    package func initial(_ ids: SlackIDs) -> JSONValue? {
         guard self.hasState, let given = self.element["initial_" + self.kind.noun], given != .null else { return nil }
-        guard self.kind.isMultiple else { return self.clientForm(of: given) }
-        return .array(given.asArray?.compactMap(self.clientForm) ?? [])
+        guard self.kind.isMultiple else { return self.clientForm(of: given, ids) }
+        return .array(given.asArray?.compactMap { self.clientForm(of: $0, ids) } ?? [])
     }
 
-    private func clientForm(of value: JSONValue) -> JSONValue? {
+    package var initial: JSONValue? { self.initial(.native) }
+
+    private func clientForm(of value: JSONValue, _ ids: SlackIDs) -> JSONValue? {
         switch self.kind.source {
         case .options:
             let chosen = value.asObject?["value"]
             return self.options.contains { $0["value"] == chosen } ? chosen : nil
         case .users, .channels, .conversations:
             guard let text = value.asString else { return nil }
-            return (UserID(slack: text)?.description ?? ChannelID(slack: text)?.description).map(JSONValue.string)
+            return (ids.userID(text)?.description ?? ids.channelID(text)?.description).map(JSONValue.string)
         case .richText: return .string(Self.plainText(of: value))
         case .number: return value.asInteger.map { .string(String($0)) } ?? value
         default: return value

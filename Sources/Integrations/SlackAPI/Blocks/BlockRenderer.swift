@@ -42,7 +42,7 @@ package struct BlockRenderer: Sendable {
             if object["type"]?.asString == "mrkdwn", let text = object["text"]?.asString {
                 object.put("markdown", self.markdown(of: JSONObject(fields: ["text": text])))
             } else if let control = BlockControl(object, in: JSONObject()) {
-                object.put("initial", control.initial)
+                object.put("initial", control.initial(SlackIDs.native.knowing(self.directory, for: nil)))
             }
         }
     }

@@ -16,12 +16,14 @@ extension MrkdwnNames {
     package init(_ accounts: AccountTable, groups: [UserGroup] = []) {
         self.init(
             user: { id, _ in
-                (UserID(slack: id).flatMap { accounts[$0] } ?? Self.name(id).flatMap(accounts.account(mentionedAs:)))?
+                (accounts.slackAliases.userID(id).flatMap { accounts[$0] }
+                    ?? Self.name(id).flatMap(accounts.account(mentionedAs:)))?
                     .username
             },
-            channel: { id, _ in ChannelID(slack: id) },
+            channel: { id, _ in accounts.slackAliases.channelID(id) },
             group: { id, label in
                 UserGroupID(slack: id).flatMap { id in groups.first { $0.id == id }?.handle }
+                    ?? accounts.slackAliases.groupHandle(id)
                     ?? label.flatMap(Self.name) ?? (id.contains(where: \.isUppercase) ? nil : Self.name(id))
             })
     }

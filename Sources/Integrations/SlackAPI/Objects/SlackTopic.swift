@@ -39,11 +39,11 @@ extension SlackActions {
         let target = reference.prefix { $0 != "|" }
         let (label, id) = (reference.dropFirst(target.count + 1), String(target.dropFirst()))
         if target.first == "@", self.actor.role > .guest,
-            let account = UserID(slack: id).flatMap({ self.encoder.directory.accounts[$0] })
+            let account = self.encoder.ids.userID(id).flatMap({ self.encoder.directory.accounts[$0] })
         {
             return "@" + account.username
         }
-        if target.first == "#", let id = ChannelID(slack: id),
+        if target.first == "#", let id = self.encoder.ids.channelID(id),
             let view = try await self.actions.channels([id], viewer: self.actor.browsing, .linearizable).first,
             view.channel.type == .public
         {

@@ -55,7 +55,7 @@ package enum InteractionMethods {
         let claim = try Self.trigger(of: call)
         let view = try store.validated(try call.arguments.json("view"), isHome: false)
         return try await Self.open(
-            Self.choosing(claim.channel, in: view), for: claim, store, at: call.slack.actions.now())
+            Self.choosing(claim.channel, in: view, call.ids), for: claim, store, at: call.slack.actions.now())
     }
 
     private static func open(_ view: JSONObject, for claim: InteractionClaim, _ store: ViewStore, at now: Timestamp)
@@ -70,9 +70,9 @@ package enum InteractionMethods {
     }
 
     /// Applies `default_to_current_conversation`.
-    private static func choosing(_ channel: ChannelID?, in view: JSONObject) -> JSONObject {
+    private static func choosing(_ channel: ChannelID?, in view: JSONObject, _ ids: SlackIDs) -> JSONObject {
         guard let channel else { return view }
-        let id = SlackIDs.slack.channel(channel, .public)
+        let id = ids.channel(channel, .public)
         return view.json.changingObjects { element in
             guard element.isSet("default_to_current_conversation"),
                 let kind = element["type"]?.asString.flatMap(ControlKind.init), kind.source == .conversations,

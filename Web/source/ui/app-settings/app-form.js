@@ -11,6 +11,7 @@ import { openForm } from "../widgets/form-dialog.js"
 import { field } from "../widgets/form.js"
 import { copyable, showOnce } from "../widgets/once.js"
 import { eventNames } from "./event-names.js"
+import { importedBotField } from "./imported-bots.js"
 import { itemList } from "./item-list.js"
 import { manifestField } from "./manifest-field.js"
 import { publicURLWarning } from "./public-url-warning.js"
@@ -20,8 +21,11 @@ const scopes = { read: phrases.mayRead, write: phrases.mayWrite, manage: phrases
 const urls = ["request_url", "interactivity_url", "options_url"]
 const usual = { scopes: ["read", "write"], events: ["app_mention"], commands: [], shortcuts: [] }
 
-/** `save` gets the body of the request, and throws when it is refused. With `makesBot` it includes the bot's fields. */
-export function openAppForm({ app: known, makesBot = false, verb, save }) {
+/**
+ * `save` gets the body of the request, and throws when it is refused. With `makesBot` it includes the bot's fields, or the id
+ * of one of the `imported` bots.
+ */
+export function openAppForm({ app: known, makesBot = false, imported = [], verb, save }) {
   const app = { ...usual, ...known }
   const commands = commandList()
   const shortcuts = shortcutList()
@@ -41,7 +45,7 @@ export function openAppForm({ app: known, makesBot = false, verb, save }) {
   const events = [...new Set([...eventNames, ...app.events])]
   const fields = [
     manifest.parts,
-    makesBot ? botFields() : [],
+    makesBot ? botFields(imported) : [],
     field(texts.requestURL, url("request_url"), texts.requestURLHint),
     otherURLs,
     checks(phrases.events, events.map((name) => check("events", name, element("code", {}, name)))),
@@ -72,6 +76,7 @@ export function openAppForm({ app: known, makesBot = false, verb, save }) {
     await save({
       ...(makesBot &&
         { username: text("username"), display_name: text("display_name"), scopes: values.getAll("scopes") }),
+      ...(values.get("bot_id") && { bot_id: values.get("bot_id") }),
       ...Object.fromEntries(urls.map((name) => [name, ifHTTP(text(name))])),
       events: values.getAll("events"),
       commands: commands.items().map((each) => ({
@@ -91,7 +96,7 @@ export function openAppForm({ app: known, makesBot = false, verb, save }) {
 }
 
 /** The username follows the name until it is given a value of its own. */
-function botFields() {
+function botFields(imported) {
   const username = element("input", {
     name: "username",
     required: true,
@@ -107,9 +112,13 @@ function botFields() {
     username.value = derived
     username.dispatchEvent(new Event("input", { bubbles: true })) // Clears an earlier error.
   }
-  return [
+  const names = [
     field(phrases.name, element("input", { name: "display_name", maxlength: 64, dir: "auto", oninput })),
     field(phrases.username, username, phrases.fieldErrors.usernameLetters),
+  ]
+  return [
+    ...[importedBotField(imported, username, names)].flat(),
+    ...names,
     checks(phrases.botMay, Object.entries(scopes).map(([value, text]) => check("scopes", value, text))),
     element("p.field-hint", {}, phrases.readingCovers),
   ]

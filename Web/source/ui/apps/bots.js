@@ -98,11 +98,12 @@ function create(done) {
 
 async function createApp(done) {
   const { openAppForm, showSecrets } = await import("../app-settings/app-form.js")
+  const { importedBots } = await import("../app-settings/imported-bots.js")
   const save = async (fields) => {
     showSecrets(await post("/v1/apps", fields))
     done()
   }
-  openAppForm({ makesBot: true, verb: phrases.create, save })
+  openAppForm({ makesBot: true, imported: await importedBots(), verb: phrases.create, save })
 }
 
 function row({ user, scopes: allowed, has_app, state }, reload) {
