@@ -1231,6 +1231,7 @@ export default {
     "import.users": "{actor} hat {count} importiert.",
     "import.role": "{actor} hat {target} mit der Rolle {role} importiert.",
     "import.channel": "{actor} hat einen Verlauf in {target} importiert.",
+    "import.slack_id": "{actor} hat die Slack-ID {slack_id} auf {target} übertragen.",
     "import.links": "{actor} hat Anmeldelinks für {count} erstellt.",
     "scim.token_create": "{actor} hat ein SCIM-Token erstellt.",
     "scim.token_revoke": "{actor} hat das SCIM-Token widerrufen.",
@@ -2018,6 +2019,9 @@ export default {
   // Settings of Slack apps
   appSettings: {
     app: "Slack-App",
+    bot: "Bot",
+    newBot: "Ein neuer Bot",
+    importedBotHint: "Ein importierter Bot behält seinen Namen, seine Nachrichten, seine Kanäle und seine Slack-IDs.",
     newApp: "Neue Slack-App",
     askForApp: "Neue Slack-App …",
     open: "Einstellungen der Slack-App",

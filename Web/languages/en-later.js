@@ -795,6 +795,7 @@ export default {
     "import.users": "{actor} imported {count}.",
     "import.role": "{actor} imported {target} with the role {role}.",
     "import.channel": "{actor} imported history into {target}.",
+    "import.slack_id": "{actor} moved the Slack ID {slack_id} to {target}.",
     "import.links": "{actor} created sign-in links for {count}.",
     "scim.token_create": "{actor} created a SCIM token.",
     "scim.token_revoke": "{actor} revoked the SCIM token.",
@@ -1603,6 +1604,9 @@ export default {
   // Settings of Slack apps
   appSettings: {
     app: "Slack app",
+    bot: "Bot",
+    newBot: "A new bot",
+    importedBotHint: "An imported bot keeps its name, its messages, its channels and its Slack IDs.",
     newApp: "New Slack app",
     askForApp: "New Slack app…",
     open: "Slack app settings",

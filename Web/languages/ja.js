@@ -1186,6 +1186,7 @@ export default {
     "import.users": "{actor} が {count}をインポートしました。",
     "import.role": "{actor} が {target} をロール「{role}」でインポートしました。",
     "import.channel": "{actor} が {target} に履歴をインポートしました。",
+    "import.slack_id": "{actor} が Slack ID {slack_id} を {target} に移しました。",
     "import.links": "{actor} が {count}のサインインリンクを作成しました。",
     "scim.token_create": "{actor} が SCIM トークンを作成しました。",
     "scim.token_revoke": "{actor} が SCIM トークンを無効にしました。",
@@ -1941,6 +1942,9 @@ export default {
   // Settings of Slack apps
   appSettings: {
     app: "Slack アプリ",
+    bot: "ボット",
+    newBot: "新しいボット",
+    importedBotHint: "インポートしたボットは、名前、メッセージ、チャンネル、Slack ID をそのまま引き継ぎます。",
     newApp: "新しい Slack アプリ",
     askForApp: "新しい Slack アプリ…",
     open: "Slack アプリの設定",

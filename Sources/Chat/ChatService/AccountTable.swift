@@ -16,6 +16,7 @@ package struct AccountTable: Sendable {
     private let identityTable: IdentityTable
     private let traits: AccountTraits
     package let oauth: OAuthTable
+    package let slackAliases: SlackAliases
     package let hasSCIMToken: Bool
     package let scimActivity: SCIMActivity
 
@@ -34,7 +35,7 @@ package struct AccountTable: Sendable {
         verifiedSessions: TreeDictionary<UserID, [SessionID]> = [:],
         identities: IdentityTable = IdentityTable(), hasSCIMToken: Bool = false,
         scimActivity: SCIMActivity = SCIMActivity(), traits: AccountTraits = AccountTraits(),
-        oauth: OAuthTable = OAuthTable(), version: UInt64
+        oauth: OAuthTable = OAuthTable(), slackAliases: SlackAliases = SlackAliases(), version: UInt64
     ) {
         self.byID = accounts
         self.byName = usernames
@@ -45,6 +46,7 @@ package struct AccountTable: Sendable {
         self.identityTable = identities
         self.traits = traits
         self.oauth = oauth
+        self.slackAliases = slackAliases
         self.hasSCIMToken = hasSCIMToken
         self.scimActivity = scimActivity
         self.version = version

@@ -127,7 +127,7 @@ extension ShardRouter: ReplicationObserver {
                     approvals: machine.approvals,
                     verifiedSessions: machine.verifiedSessions, identities: machine.identities,
                     hasSCIMToken: machine.scimToken != nil, scimActivity: machine.scimActivity,
-                    traits: machine.accountTraits, oauth: machine.oauth,
+                    traits: machine.accountTraits, oauth: machine.oauth, slackAliases: machine.slackAliases,
                     version: machine.lastApplied.rawValue)
                 : self.directory.accounts,
             workspace: machine.workspace, emoji: machine.emoji, userGroups: machine.userGroups,

@@ -131,6 +131,9 @@ extension ValueGenerator {
         case .importMessages: return ImportSamples.importMessages
         case .importMembers: return ImportSamples.importMembers
         case .finishImport: return ImportSamples.finishImport
+        case .importSlackAliases: return ImportSamples.aliases
+        case .amendImportedMessage: return ImportSamples.amend
+        case .adoptImportedBot: return ImportSamples.adopt
         case .publishImportedChannel: return ImportSamples.publish
         case .claimPushAddress: return ClaimPushAddress(Self.pushClaim)
         case .claimBackupLease:

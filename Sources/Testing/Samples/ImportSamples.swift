@@ -33,6 +33,13 @@ enum ImportSamples {
         channel, [ImportedMember(person, role: .owner, readUntil: time)], by: actor)
     static let finishImport = FinishImport(channel, archivedAt: time, by: actor)
     static let publish = PublishImportedChannel(channel, evenIfUsed: true, by: actor)
+    static let aliases = ImportSlackAliases([NewSlackAlias("U1", for: .user(person))], by: actor)
+    static let amend = AmendImportedMessage(
+        MessageID(channel: channel, seq: 1), MessageSnapshot(content: message.content, editedAt: nil, version: 0),
+        .microseconds(5), by: actor)
+    static let adopt = AdoptImportedBot(person, [.read], by: actor)
+    static let importedMessages = GetImportedMessages(channel, at: time, viewer: actor)
+    static let importedBots = ListImportedBots(viewer: actor, after: nil, limit: 1)
     static let planAccountImport = PlanAccountImport([account])
     static let importProgress = GetImportProgress(channel, by: actor)
     static let unclaimedAccounts = FindUnclaimedAccounts([person])
@@ -48,6 +55,11 @@ enum ImportSamples {
             Sample("importAccounts", importAccounts), Sample("importChannel", importChannel),
             Sample("importMessages", importMessages), Sample("importMembers", importMembers),
             Sample("finishImport", finishImport), Sample("publishImportedChannel", publish),
+            Sample("importSlackAliases", aliases), Sample("amendImportedMessage", amend),
+            Sample("adoptImportedBot", adopt), Sample("importedMessages", importedMessages),
+            Sample("importedBots", importedBots),
+            Sample("passOnImportedJoins", ShardEffect.passOnImportedJoins(person, [channel])),
+            Sample("joinAsImported", ShardEffect.joinAsImported(channel, person)),
             Sample("planAccountImport", planAccountImport),
             Sample("importProgress", importProgress), Sample("unclaimedAccounts", unclaimedAccounts),
             Sample("accountImports", CommandResult.accountImports(outcomes)),

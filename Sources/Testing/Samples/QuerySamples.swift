@@ -72,6 +72,8 @@ extension ValueGenerator {
         case .addressClaim: return GetAddressClaim(AddressKey("a@b"))
         case .planAccountImport: return ImportSamples.planAccountImport
         case .importProgress: return ImportSamples.importProgress
+        case .importedMessages: return ImportSamples.importedMessages
+        case .importedBots: return ImportSamples.importedBots
         case .unclaimedAccounts: return ImportSamples.unclaimedAccounts
         case .backupLease: return GetBackupLease()
         case .botApp: return BotAppSamples.get

@@ -41,6 +41,7 @@ extension ShardMachine {
         self.forgetSCIMUser(SCIMID(user), &effects)
         self.releaseIdentities(of: user, &effects)
         self.markClaimed(user, &effects)
+        self.forgetAliases(of: user, &effects)
         self.putAccountEnd(nil, of: user, &effects)
         let addresses = self.directory.addresses.claims.filter { $0.value.user == user }.keys
         for address in addresses.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {

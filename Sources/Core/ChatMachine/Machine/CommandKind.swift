@@ -31,6 +31,9 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case importMembers = 125
     case finishImport = 126
     case publishImportedChannel = 141
+    case importSlackAliases = 155
+    case amendImportedMessage = 156
+    case adoptImportedBot = 157
     case reserveAccount = 16
     case setStanding = 17
     case createInvite = 19
@@ -221,6 +224,9 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .importMembers: ImportMembers.self
         case .finishImport: FinishImport.self
         case .publishImportedChannel: PublishImportedChannel.self
+        case .importSlackAliases: ImportSlackAliases.self
+        case .amendImportedMessage: AmendImportedMessage.self
+        case .adoptImportedBot: AdoptImportedBot.self
         case .reserveAccount: ReserveAccount.self
         case .setStanding: SetStanding.self
         case .createInvite: CreateInvite.self

@@ -35,6 +35,7 @@ struct DirectoryState: Sendable, Equatable {
     /// Imported people who have never been linked to a provider.
     var unclaimed: Set<UserID> = []
     var importedPeople: [UserID: ImportedPerson] = [:]
+    var slackAliases = SlackAliases()
     var reservations: [UserID: Reservation] = [:]
     var invites: [InviteID: InviteRecord] = [:]
     /// Only of invites that have some.

@@ -13,6 +13,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case planAccountImport = 122
     case importProgress = 123
     case unclaimedAccounts = 124
+    case importedMessages = 46
+    case importedBots = 47
     case checkInvite = 130
     case inviteTerms = 20
     case accountEnds = 21
@@ -117,6 +119,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .planAccountImport: PlanAccountImport.self
         case .importProgress: GetImportProgress.self
         case .unclaimedAccounts: FindUnclaimedAccounts.self
+        case .importedMessages: GetImportedMessages.self
+        case .importedBots: ListImportedBots.self
         case .checkInvite: CheckInvite.self
         case .inviteTerms: GetInviteTerms.self
         case .accountEnds: GetAccountEnds.self

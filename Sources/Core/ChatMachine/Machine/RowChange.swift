@@ -36,6 +36,7 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     /// An imported account that no provider has been linked to.
     case unclaimedAccount = 122
     case importedPerson = 124
+    case slackAlias = 92
     case reservation = 20
     case workspace = 21
     case emoji = 22

@@ -122,6 +122,8 @@ extension ShardMachine {
         case .releasePushAddress(let claim): self.releasePushAddress(claim, &effects)
         case .dropDevice(let user, let device): self.removeDevices(of: user, &effects) { $0.id == device }
         case .workspaceChanged(let copy): try self.workspaceChanged(copy, &effects)
+        case .passOnImportedJoins(let user, let channels): self.passOnImportedJoins(of: user, to: channels, &effects)
+        case .joinAsImported(let channel, let user): try self.joinAsImported(channel, user, &effects)
         case .joinDefaultChannel(let channel, let user): try self.joinDefaultChannel(channel, user, &effects)
         case .joinInvitedChannel(let channel, let user, let inviter):
             try self.joinInvitedChannel(channel, user, by: inviter, &effects)

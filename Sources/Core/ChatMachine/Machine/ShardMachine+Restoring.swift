@@ -164,6 +164,7 @@ extension ShardMachine {
             guard let user: UserID = RecordKey.id(key) else { return false }
             self.directory.unclaimed.insert(user)
         case .importedPerson: return try self.restoreImportedPerson(key, value)
+        case .slackAlias: self.directory.slackAliases.insert(try SlackAlias(encoded: value))
         case .channelImport: return try self.restoreChannelImport(key, value)
         case .mailState: return try self.restoreMailState(key, value)
         case .reservation: return try self.restoreDirectory(.reservation, key, value)

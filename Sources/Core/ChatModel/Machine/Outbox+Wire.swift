@@ -58,6 +58,8 @@ extension ShardEffect: Wire {
         case hold = 31
         case workspaceChanged = 15
         case joinDefaultChannel = 130
+        case passOnImportedJoins = 44
+        case joinAsImported = 45
         case joinInvitedChannel = 22
         case keepName = 16
         case leaveName = 17
@@ -229,6 +231,14 @@ extension ShardEffect: Wire {
             writer.write(channel)
             writer.write(user)
             writer.write(inviter)
+        case .passOnImportedJoins(let user, let channels):
+            writer.write(Kind.passOnImportedJoins)
+            writer.write(user)
+            writer.write(channels)
+        case .joinAsImported(let channel, let user):
+            writer.write(Kind.joinAsImported)
+            writer.write(channel)
+            writer.write(user)
         case .joinDefaultChannel(let channel, let user):
             writer.write(Kind.joinDefaultChannel)
             writer.write(channel)
@@ -317,6 +327,8 @@ extension ShardEffect: Wire {
         case .dropDevice: self = .dropDevice(try reader.read(), try reader.read())
         case .hold: self = .hold(try reader.read())
         case .workspaceChanged: self = .workspaceChanged(try reader.read())
+        case .passOnImportedJoins: self = .passOnImportedJoins(try reader.read(), try reader.readArray(bytesEach: 16))
+        case .joinAsImported: self = .joinAsImported(try reader.read(), try reader.read())
         case .joinDefaultChannel: self = .joinDefaultChannel(try reader.read(), try reader.read())
         case .joinInvitedChannel:
             self = .joinInvitedChannel(try reader.read(), try reader.read(), by: try reader.read())

@@ -95,6 +95,9 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case userGroupChanged(UserGroupID, members: [UserID])
     /// A new member joins this channel, if it is still public and not archived.
     case joinDefaultChannel(ChannelID, UserID)
+    /// To the shard of an imported user, which sends `joinAsImported` to these default channels. Since data version 5.
+    indirect case passOnImportedJoins(UserID, [ChannelID])
+    case joinAsImported(ChannelID, UserID)
     /// A new account joins a channel of its invite, if the invite's creator may still add people. Since data version 5.
     indirect case joinInvitedChannel(ChannelID, UserID, by: Principal)
     /// One that the shard has no channel of is over there.

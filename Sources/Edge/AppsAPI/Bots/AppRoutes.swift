@@ -49,11 +49,23 @@ struct AppRoutes: Sendable {
     private func createApp(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         try actor.requireNotGuest()
-        let object = try await call.object()
+        var object = try await call.object()
+        let imported = try Self.importedBot(in: &object)
         let request = try AppRequest(object, botScopes: nil, by: actor, posts: self.posts)
         let (bot, secrets) = try await self.actions.createApp(
-            request, with: try request.bot(object), by: actor, call.context.logger)
+            request, with: try request.bot(object), imported: imported, by: actor, call.context.logger)
         return try await self.shownApp(bot, to: call, .created, secrets: secrets, manifest: request.manifest)
+    }
+
+    /// Such a bot keeps its names, so those of the request and its manifest do not count.
+    private static func importedBot(in object: inout JSONObject) throws(Problem) -> UserID? {
+        guard let value = object["bot_id"], value != .null else { return nil }
+        guard let bot = value.asString.flatMap({ UserID($0) }) else {
+            throw Problem([FieldError(field: "bot_id", .invalidFormat("must be a user id"))])
+        }
+        object.members.removeAll { $0.name == "username" || $0.name == "display_name" }
+        object.members += ["username", "display_name"].map { .init(name: $0, value: .string("imported")) }
+        return bot
     }
 
     private func readManifest(_ call: RestCall) async throws -> RestAnswer {

@@ -62,8 +62,10 @@ struct BotRoutes: Sendable {
         let limit = try call.limit()
         let page = ListPage(name: "bots", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))
         let after = try page.position(call.query["cursor"]) { UserID($0) }
-        let bots = try await self.actions.bots(
-            ListBots(viewer: actor, after: after, limit: limit), call.consistency)
+        let bots =
+            try call.flag("imported")
+            ? await self.actions.importedBots(after: after, limit: limit, viewer: actor)
+            : await self.actions.bots(ListBots(viewer: actor, after: after, limit: limit), call.consistency)
         let people = try await withThrowingTaskGroup(of: GetProfile.Answer.self) { tasks in
             for bot in bots { tasks.addTask { try await self.actions.profile(of: bot.id, call.consistency) } }
             return try await tasks.reduce(into: [UserID: GetProfile.Answer]()) { $0[$1.user.id] = $1 }

@@ -89,6 +89,9 @@ extension RouteDoc {
         body: .json(
             [
                 .optional("username", .described(TextRule.newUsername, "Required unless the manifest has a name.")),
+                .optional(
+                    "bot_id",
+                    .described(.id(UserID.self), "An imported bot to use, with its names. For administrators.")),
                 .optional("display_name", TextRule.displayName.schema), .optional("scopes", appScopes),
             ] + appChanges),
         answers: [.created(appWithSecrets)],

@@ -31,7 +31,10 @@ extension RouteDoc {
             quota: "You can have at most \(CountLimits.botsPerUser) bots. Delete one first."))
 
     static let listBots = RouteDoc(
-        "listBots", .bots, "List your bots. Administrators see all bots.", Parameter.page,
+        "listBots", .bots, "List your bots. Administrators see all bots.",
+        Parameter.page + [
+            .query("imported", .bool, "List the imported bots that can become apps. For administrators.")
+        ],
         answers: [
             .ok(
                 .object([

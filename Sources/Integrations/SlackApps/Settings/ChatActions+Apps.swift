@@ -34,12 +34,18 @@ extension ChatActions {
     }
 
     /// Creates a bot with its app. A deleted bot keeps its username, so whatever could refuse the app is checked first.
+    ///
+    /// - Parameter imported: a bot of an import to use instead of a new one. It keeps its names.
     package func createApp(
-        _ request: AppRequest, with bot: BotRequest, by actor: Principal, _ logger: Logger
+        _ request: AppRequest, with bot: BotRequest, imported: UserID? = nil, by actor: Principal, _ logger: Logger
     ) async throws -> (bot: UserID, secrets: IssuedAppSecrets) {
         try self.requireApps()
         guard self.chat.directory.accounts.apps.count < BotApp.countMax else { throw Self.tooManyApps }
         try await self.checkCommands(request.commands, of: nil, actor)
+        if let imported {
+            try await self.adoptImportedBot(imported, scopes: bot.scopes, by: actor)
+            return (imported, try await self.createApp(request, of: imported, by: actor))
+        }
         let id = try await self.createBot(self.newID(), bot, by: actor, logger).id
         return (id, try await self.createApp(request, of: id, by: actor))
     }
