@@ -13,7 +13,8 @@ package struct SlackActions: Sendable {
     package let encoder: SlackEncoder
 
     package init(_ actions: ChatActions, as actor: Principal, baseURL: String, ids: SlackIDs = .slack) {
-        var encoder = SlackEncoder(actions.chat, baseURL: baseURL, ids: ids)
+        var encoder = SlackEncoder(
+            actions.chat, baseURL: baseURL, ids: ids.knowing(actions.chat.directory, for: actor.user))
         encoder.resolvesNames = actor.role > .guest
         self.actions = actions
         self.actor = actor
@@ -36,7 +37,7 @@ package struct SlackActions: Sendable {
     /// By its id, by its name with or without `#`, or by the other user of a direct message. It checks no rights.
     package func channelID(_ text: String?) async throws -> ChannelID? {
         guard let text else { return nil }
-        if let id = ChannelID(slack: text) { return id }
+        if let id = self.encoder.ids.channelID(text) { return id }
         if let user = try await self.userID(text) { return ChannelID.direct(of: [user, self.actor.user]) }
         let name = FoldedName.channel(text.hasPrefix("#") ? String(text.dropFirst()) : text)
         guard TextRule.channelName.complaint(about: name) == nil,
@@ -48,7 +49,7 @@ package struct SlackActions: Sendable {
     /// By id or `@username`. A guest cannot look up users.
     package func userID(_ text: String) async throws -> UserID? {
         guard self.actor.role > .guest else { return nil }
-        guard text.hasPrefix("@") else { return UserID(slack: text) }
+        guard text.hasPrefix("@") else { return self.encoder.ids.userID(text) }
         let name = text.dropFirst().lowercased()
         if let account = self.encoder.directory.accounts.account(mentionedAs: name) { return account.id }
         guard TextRule.username.complaint(about: name) == nil,
@@ -74,7 +75,10 @@ package struct SlackActions: Sendable {
             return id.channel == channel ? try await self.messages([id.seq], in: channel).first : nil
         }
         guard let stamp = SlackTimestamp(ts) else { return nil }
-        return try await self.find(stamp, in: channel)
+        let imported = try await self.importedMessages(at: stamp, in: channel)
+        if let view = imported.shown(as: stamp) { return view }
+        if let view = try await self.find(stamp, in: channel), view.sourceTime == nil { return view }
+        return imported.known(as: stamp)
     }
 
     /// The root of the thread that the message is in, or the message itself.

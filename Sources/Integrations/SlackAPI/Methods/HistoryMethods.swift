@@ -113,7 +113,9 @@ private struct TimeSpan {
     init(_ call: SlackCall, in channel: ChannelID) async throws {
         func bound(_ name: String) async throws -> SlackTimestamp? {
             guard let text = call.arguments.text(name), text != "now" else { return nil }
-            if let stamp = SlackTimestamp(text) { return stamp.seconds == 0 ? nil : stamp }
+            if let stamp = SlackTimestamp(text) {
+                return stamp.seconds == 0 ? nil : try await call.slack.bound(stamp, in: channel)
+            }
             guard let message = try await call.slack.find(text, in: channel) else {
                 throw SlackRefusal("invalid_ts_\(name)", "'\(name)' must be a message's 'ts' or a Unix time.")
             }

@@ -19,7 +19,7 @@ enum TeamMethods {
             JSONObject(fields: ["profile": JSONObject(fields: ["fields": [JSONValue](), "sections": [JSONValue]()])])
         },
         SlackMethod("bots.info", .read) { call in
-            let id = call.arguments.text("bot").map { UserID(slack: $0) } ?? call.actor.user
+            let id = call.arguments.text("bot").map(call.ids.userID) ?? call.actor.user
             guard let id, let bot = try await Self.bot(id, call) else {
                 throw SlackRefusal("bot_not_found", "There is no such bot.")
             }
@@ -34,7 +34,7 @@ enum TeamMethods {
             ])
         },
         SlackMethod("usergroups.users.list", .read) { call in
-            let id = UserGroupID(slack: try call.arguments.required("usergroup"))
+            let id = call.ids.groupID(try call.arguments.required("usergroup"))
             guard let group = call.slack.actions.userGroups(viewer: call.actor).first(where: { $0.id == id }) else {
                 throw SlackRefusal("no_such_subteam", "There is no such user group.")
             }

@@ -89,7 +89,7 @@ extension SlackCall {
     }
 
     package func user(named text: String) async throws -> UserID {
-        let id = if let id = UserID(slack: text) { id } else { try await self.slack.userID(text) }
+        let id = if let id = self.ids.userID(text) { id } else { try await self.slack.userID(text) }
         guard let id, try await self.knows(id) else { throw SlackRefusal.noUser }
         return id
     }

@@ -61,7 +61,9 @@ extension SlackEncoder {
         self.ids == .native ? message.id.description : self.stamp(message).description
     }
 
-    func stamp(_ message: MessageView) -> SlackTimestamp { self.stamp(message.id, message.createdAt) }
+    func stamp(_ message: MessageView) -> SlackTimestamp {
+        message.sourceTime.map(SlackTimestamp.init(microseconds:)) ?? self.stamp(message.id, message.createdAt)
+    }
 
     /// Of a message, or of any other event of a channel.
     package func stamp(_ event: MessageID, _ time: Timestamp) -> SlackTimestamp {

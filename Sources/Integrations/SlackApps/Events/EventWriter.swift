@@ -14,9 +14,12 @@ struct EventWriter: Sendable {
     /// The text that an edit has replaced.
     private var previous: MessageEdit?
     private var account: GetProfile.Answer?
+    /// Those at the time of the earlier message that the event is about.
+    private var imported: ImportedMessages?
 
     private var event: DurableEvent { self.source.event }
     private var ids: SlackIDs { self.encoder.ids }
+    private var subject: MessageView? { self.source.subject.map(self.stamped) }
     private var channel: String { self.ids.channel(self.event.channel, self.source.channelType) }
     private var actor: String { self.ids.user(self.event.actor) }
     private var ts: String { self.encoder.stamp(self.event.messageID, self.event.at).description }
@@ -26,6 +29,9 @@ struct EventWriter: Sendable {
         self.source = source
         self.encoder = encoder
         do throws(ServiceError) {
+            let deleted: MessageView? = if case .messageDeleted(let view) = source.event.body { view } else { nil }
+            self.imported = try await ImportedMessages(
+                of: [source.subject, deleted].compactMap(\.self), viewer: Principal(source.app.bot, as: .member), chat)
             if source.event.channel == .accounts {
                 self.account = try await chat.answer(GetProfile(source.event.actor))
             } else if case .messageEdited(let view) = source.event.body {
@@ -51,9 +57,9 @@ struct EventWriter: Sendable {
         switch self.event.body {
         case .messageCreated: return MessageView(created: self.event).map { self.created($0, as: part) }
         case .messageEdited(let view): return part.type == .appMention ? self.addedMention(view) : self.changed(view)
-        case .messageDeleted(let view): return self.deleted(view)
+        case .messageDeleted(let view): return self.deleted(self.stamped(view))
         case .reactionAdded(_, let emoji, let user), .reactionRemoved(_, let emoji, let user):
-            return self.source.subject.map { self.reaction(emoji, by: user, to: $0) }
+            return self.subject.map { self.reaction(emoji, by: user, to: $0) }
         case .messagePinned(let view), .messageUnpinned(let view): return self.pin(view)
         case .channelUpdated(let record, _):
             return part.type == .message
@@ -79,8 +85,10 @@ struct EventWriter: Sendable {
 
     // MARK: Messages
 
+    private func stamped(_ outline: MessageView) -> MessageView { self.imported?.stamping(outline) ?? outline }
+
     private func message(_ view: MessageView) -> JSONObject {
-        self.encoder.message(view, in: self.source.channelType, root: self.source.subject)
+        self.encoder.message(view, in: self.source.channelType, root: self.subject)
     }
 
     private func placed(_ message: JSONObject) -> JSONObject {
@@ -116,7 +124,8 @@ struct EventWriter: Sendable {
         let before = self.previous.map { edit in
             var old = view
             old.content = MessageContent(
-                text: edit.text, clientID: nil, thread: view.content.thread, mentions: view.content.mentions,
+                text: edit.text, clientID: view.content.clientID, thread: view.content.thread,
+                mentions: view.content.mentions,
                 files: view.content.files, isAlsoInChannel: view.content.isAlsoInChannel)
             (old.editedAt, old.version) = edit.seq == view.id.seq ? (nil, 0) : (edit.at, edit.seq)
             return self.message(old)
@@ -142,7 +151,7 @@ struct EventWriter: Sendable {
     private func deleted(_ view: MessageView) -> JSONObject {
         let outline = MessageView(
             id: view.id, author: view.author, createdAt: view.createdAt,
-            content: MessageContent(plain: "", clientID: nil, thread: view.content.thread))
+            content: MessageContent(plain: "", clientID: view.content.clientID, thread: view.content.thread))
         return self.placed(
             JSONObject(fields: [
                 "subtype": "message_deleted", "hidden": true, "ts": self.ts, "deleted_ts": self.encoder.ts(view),

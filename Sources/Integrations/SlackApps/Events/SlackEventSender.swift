@@ -23,7 +23,9 @@ package struct SlackEventSender: AppEventSender {
         let parts = source.parts
         var receipt = earlier.map { EventReceipt(stored: $0.answer) } ?? EventReceipt(parts)
         let base = chat.directory.workspace.publicURL ?? self.nodeURL
-        let encoder = SlackEncoder(chat, baseURL: base.hasSuffix("/") ? String(base.dropLast()) : base)
+        let encoder = SlackEncoder(
+            chat, baseURL: base.hasSuffix("/") ? String(base.dropLast()) : base,
+            ids: .slack.knowing(chat.directory, for: source.app.bot))
         let writer: EventWriter
         do {
             writer = try await EventWriter(source, encoder: encoder, chat: chat)

@@ -36,7 +36,7 @@ struct ControlValues {
 
     /// The values of one control. One that the client left out has its initial value.
     private func items(of control: BlockControl) -> [JSONValue] {
-        let value = self.given.childObject(control.blockID)?[control.actionID] ?? control.initial ?? .null
+        let value = self.given.childObject(control.blockID)?[control.actionID] ?? control.initial(self.ids) ?? .null
         return (value.asArray ?? [value]).filter { $0 != .null && $0 != .string("") }
     }
 
@@ -120,7 +120,7 @@ struct ControlValues {
             return isExcluded || !Self.filter(of: control, includes: .direct) ? nil : .string(self.ids.user(user))
         }
         guard control.kind.source != .users, let channel = ChannelID(slack: text) else { return nil }
-        let initial = control.initial.map { $0.asArray ?? [$0] } ?? []
+        let initial = control.initial(self.ids).map { $0.asArray ?? [$0] } ?? []
         if let type = self.channels[channel], !Self.filter(of: control, includes: type) { return nil }
         let type = self.channels[channel] ?? (initial.contains(.string(channel.description)) ? .private : nil)
         return type.map { .string(self.ids.channel(channel, $0)) }
