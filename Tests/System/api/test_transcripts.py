@@ -54,7 +54,7 @@ ELSEWHERE = {
     # These are for `roost ctl import`; import.md describes them.
     *(("POST", f"/v1/admin/import/{path}") for path in (
         "users", "links", "channels", "channels/{id}/messages", "channels/{id}/members", "channels/{id}/finish",
-        "files", "files/{id}/complete")),
+        "files", "files/{id}/complete", "slack-ids", "channels/{id}/amendments")),
     # These are for `roost ctl export`; export.md describes them.
     ("POST", "/v1/admin/export"), *(("GET", f"/v1/admin/export/{path}") for path in (
         "users", "channels", "channels/{id}/members", "channels/{id}/messages", "channels/{id}/events", "files/{id}")),

@@ -77,7 +77,7 @@ extension JSONWriter {
         // A deletion is told in one form to all, so a tombstone has no author's form anywhere.
         if showsClientID, view.deletedAt == nil {
             let start = self.bytes.count
-            self.field("client_id", view.content.clientID)
+            self.field("client_id", view.content.sourceStamp == nil ? view.content.clientID : nil)
             self.authorsPart = start..<self.bytes.count
         }
         if !absent.isEmpty { self.users("not_in_channel", absent) }

@@ -55,7 +55,7 @@ struct MCPRoutes: Sendable {
         // Each tool needs its own scope, and the token may have been revoked while the body arrived.
         let caller: Authenticated
         let authorization = call.request.headers[.authorization]
-        switch await self.dispatcher.authenticator.authenticate(authorization: authorization) {
+        switch await self.dispatcher.authenticator.authenticate(authorization: authorization, at: .mcp) {
         case .success(let authenticated): caller = authenticated
         case .failure(let failure): throw failure.problem
         }

@@ -52,13 +52,13 @@ extension SocketLoop {
     }
 
     private func check(_ token: String, for socket: ClientSocket) {
-        if let known = self.services.authenticator.authenticateIfKnown(token: token) {
+        if let known = self.services.authenticator.authenticateIfKnown(token: token, at: .api) {
             return socket.step(.verified(known))
         }
         let id = socket.id
         let authenticator = self.services.authenticator
         self.services.run {
-            let result = await authenticator.authenticate(token: token)
+            let result = await authenticator.authenticate(token: token, at: .api)
             self.call { $0.sockets[id]?.step(.verified(result)) }
         }
     }

@@ -84,7 +84,8 @@ package struct RouteDispatcher: Sendable {
         _ request: Request, _ context: RestContext, for operation: RouteOperation
     ) async throws -> (Principal, Scopes) {
         let header = request.headers[.authorization]
-        switch await self.authenticator.authenticate(authorization: header) {
+        let resource: GrantResource = operation.traits.contains(.acceptsMCPTokens) ? .mcp : .api
+        switch await self.authenticator.authenticate(authorization: header, at: resource) {
         case .failure(.invalid) where header.flatMap(Authenticator.bearerToken) == nil:
             throw Problem(.invalidToken, detail: "The Authorization header must have the form 'Bearer <access token>'.")
         case .failure(let failure):
