@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import HashTreeCollections
 import Testing
 
 @testable import ChatMachine
