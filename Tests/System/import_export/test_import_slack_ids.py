@@ -127,11 +127,18 @@ def test_webhooks_blocks_and_mcp_take_the_ids(admin, tmp_path):
         assert shown["accessory"]["initial"] == result.user_id(team.ann)
         assert shown["text"]["markdown"]["text"] == f"@{bo.name}"
 
-        call = {"name": "read_messages", "arguments": {"channel": team.room}}
-        answer = cleartext.post(
-            admin.node.http + "/mcp", json={"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call},
-            headers={"Authorization": f"Bearer {app.keys['bot_token']}"})
-        assert "disk full" in answer.json()["result"]["content"][0]["text"]
+        def read(channel):
+            call = {"name": "read_messages", "arguments": {"channel": channel}}
+            answer = cleartext.post(
+                admin.node.http + "/mcp", json={"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call},
+                headers={"Authorization": f"Bearer {app.keys['bot_token']}"})
+            return answer.json()["result"]["content"][0]["text"]
+
+        assert "disk full" in read(team.room)
+        link = "https://acme.slack.example/archives/{}/p" + team.second.replace(".", "")
+        thread = read(link.format(team.room))
+        assert thread.count("db down") == 2 and "disk full" not in thread
+        assert read(link.format(team.secret)) == read("no-such-channel")
 
 
 def test_only_an_administrator_makes_an_imported_bot_an_app(admin, tmp_path):

@@ -65,8 +65,6 @@ package struct BlockControl: Sendable {
         return .array(given.asArray?.compactMap { self.clientForm(of: $0, ids) } ?? [])
     }
 
-    package var initial: JSONValue? { self.initial(.native) }
-
     private func clientForm(of value: JSONValue, _ ids: SlackIDs) -> JSONValue? {
         switch self.kind.source {
         case .options:

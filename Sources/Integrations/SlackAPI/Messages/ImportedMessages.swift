@@ -57,6 +57,22 @@ extension SlackActions {
         }
     }
 
+    /// The web client's address for one of Slack's, `https://…/archives/CHANNEL/p1622538000000200`, with or without the
+    /// message. nil for any other text.
+    package func link(replacing text: String) async throws -> String? {
+        guard text.hasPrefix("http"), text.utf8.count <= FormLimits.urlBytesMax else { return nil }
+        let parts = text.prefix { $0 != "?" }.split(separator: "/").dropFirst(2).map(String.init)
+        guard parts.count >= 2, parts[0] == "archives", let channel = self.encoder.ids.channelID(parts[1]) else {
+            return nil
+        }
+        guard parts.count > 2 else { return "\(self.encoder.baseURL)/#/c/\(channel)" }
+        let digits = parts[2].dropFirst()
+        guard let message = try await self.find("\(digits.dropLast(6)).\(digits.suffix(6))", in: channel) else {
+            throw Problem(.notFound)
+        }
+        return self.encoder.permalink(message.id, thread: message.content.thread)
+    }
+
     /// `oldest` or `latest` in the form that the message has, if it is Slack's `ts` of a message that apps get with Roost's.
     func bound(_ stamp: SlackTimestamp, in channel: ChannelID) async throws -> SlackTimestamp {
         guard try await self.importedMessages(at: stamp, in: channel).known(as: stamp) != nil else { return stamp }
