@@ -11,14 +11,18 @@ package struct ChatTools: Sendable {
     /// What the tools share with the search route.
     package struct Lookups: Sendable {
         let channel: @Sendable (_ nameOrID: String) async throws -> ChannelID?
+        /// Turns a link of Slack into one of Roost. nil for any other text.
+        let link: @Sendable (String) async throws -> String?
         /// Counts against the caller's search limit.
         let search: @Sendable (SearchText, _ limit: UInt32) async throws -> FoundMessages
 
         package init(
             channel: @escaping @Sendable (String) async throws -> ChannelID?,
+            link: @escaping @Sendable (String) async throws -> String?,
             search: @escaping @Sendable (SearchText, UInt32) async throws -> FoundMessages
         ) {
             self.channel = channel
+            self.link = link
             self.search = search
         }
     }
@@ -45,8 +49,13 @@ package struct ChatTools: Sendable {
         if let problem = Problem(of: self.scopes, without: tool.scope) { throw problem }
         try tool.checkNames(of: arguments)
         // Models often send null or an empty string for an argument that they do not need.
-        let fields = FieldReader(JSONObject(arguments.members.filter { ![.null, .string("")].contains($0.value) }))
+        var given = arguments.members.filter { ![.null, .string("")].contains($0.value) }
         do {
+            for (place, member) in given.enumerated() where ["channel", "thread", "before"].contains(member.name) {
+                guard let text = member.value.asString, let link = try await self.lookups.link(text) else { continue }
+                given[place] = .init(name: member.name, value: .string(link))
+            }
+            let fields = FieldReader(JSONObject(given))
             return switch tool {
             case .listChannels: try await self.listChannels(fields)
             case .readMessages: try await self.readMessages(fields)

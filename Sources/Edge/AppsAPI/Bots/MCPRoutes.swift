@@ -9,6 +9,7 @@ import Identity
 import MCP
 import NIOCore
 import RouteKit
+import SlackAPI
 import UseCases
 
 struct MCPRoutes: Sendable {
@@ -61,6 +62,8 @@ struct MCPRoutes: Sendable {
         }
         let lookups = ChatTools.Lookups(
             channel: { try await self.actions.channel(named: $0, .linearizable) },
+            link: { [caller] in try await SlackActions(self.actions, as: caller.actor, baseURL: "").link(replacing: $0)
+            },
             search: { try await self.hits(for: $0, limit: $1, call) })
         let tools = ChatTools(self.actions, actor: caller.actor, scopes: caller.scopes, lookups: lookups)
         let headers = MCPHeaders { name in HTTPField.Name(name).flatMap { call.request.headers[$0] } }
