@@ -1,6 +1,6 @@
 """The part of a stored sample that an import writes."""
 
-from roostkit import mail
+from roostkit import cleartext, mail
 from roostkit.rest import PASSWORD, login
 from roostkit.rights import ok
 
@@ -26,6 +26,30 @@ def fill(admin):
     send(admin, f"channels/{channel}/members", members=[{"user_id": jo["id"]}])
     send(admin, f"channels/{channel}/finish")
     return {"user": jo["id"], "channel": channel, "mapped": admin.id}
+
+
+def fill_slack_ids(admin):
+    """Adds Slack's ids and `ts`, a later file, and a bot that can become an app. Returns the questions."""
+    [bot] = send(admin, "users", users=[{"key": "sample/U3", "username": "pager", "bot": True}])["items"]
+    channel = send(admin, "channels", **{**CHANNEL, "key": "sample/C2", "name": "paged"})["id"]
+    note = "log.txt (file not imported)"
+    said = [{"microseconds": 100, "text": "disk full"}, {"n": 1, "text": "db down"}, {"n": 2, "text": note}]
+    send(admin, f"channels/{channel}/messages", messages=[{"at": START, "user_id": admin.id, **each} for each in said])
+    send(admin, f"channels/{channel}/members", members=[{"user_id": admin.id}])
+    send(admin, f"channels/{channel}/finish")
+    send(admin, "slack-ids", ids=[
+        {"slack_id": "C0SAMPLE", "id": channel}, {"slack_id": "B0SAMPLE", "id": bot["id"], "new": True},
+        {"slack_id": "S0SAMPLE", "handle": "oncall"}])
+    begun = send(admin, "files", name="log.txt", size=4, channel_id=channel)
+    cleartext.request("PUT", begun["upload"]["url"], content=b"oops").raise_for_status()
+    send(admin, f"files/{begun['file']['id']}/complete")
+    added = send(admin, f"channels/{channel}/amendments", amendments=[
+        {"at": START, "n": 1, "microseconds": 200},
+        {"at": START, "n": 2, "note": note, "file_id": begun["file"]["id"]}])
+    assert [each["status"] for each in added["items"]] == ["added", "added"]
+    replies = f"/api/conversations.replies?channel=C0SAMPLE&ts={START // 1000}"
+    paths = (f"{replies}.000100", f"{replies}.000200", f"/v1/messages?channel_id={channel}", "/v1/bots?imported=true")
+    return [f"{admin.name} {path}" for path in paths]
 
 
 def check(admin, kept):

@@ -13,7 +13,7 @@ from urllib.parse import quote
 
 from websockets.sync.client import connect
 
-from roostkit import cleartext, erasing, factors, files, load, sample_fourth
+from roostkit import cleartext, erasing, factors, files, load, sample_fourth, sample_import
 from roostkit.nodes import Node, binary, free_ports
 from roostkit.rest import PASSWORD, login, register
 
@@ -250,6 +250,8 @@ def fill(node):
     done(ivy.delete(f"/v1/messages/{regretted['id']}"))
     done(ada.post(f"/v1/admin/users/{ivy.id}/deactivate", {"policy": "anonymise"}))
 
+    imported = sample_import.fill_slack_ids(ada)
+
     # What falls due one day is Eve's, and nobody else sees that it does.
     due = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 110 * 86_400))
     shed = eve.channel("shed", "private")["id"]
@@ -266,7 +268,7 @@ def fill(node):
     until = {f"eve /v1/{path}": due for path in ("scheduled", "reminders", "users/me", "users/me/channels")}
     rooms = (room, cellar, pair, trio)
     return [
-        *until, *more,
+        *until, *more, *imported,
         *(f"ada /v1/admin/{part}" for part in ("settings", "audit?limit=200", "flags", "invites")),
         *(f"{name} /v1/users/me/{part}" for name in ("ada", "ben", "carl") for part in ("channels", "drafts", "settings")),
         *(f"ben /v1/messages?channel_id={channel}&limit=200" for channel in rooms),
