@@ -75,7 +75,7 @@ struct BotCheck: Sendable {
         // The bot joined while the channel was public, or the owner had another bot add it.
         let query = GetEvents(view.channel.id, viewer: self.actor, after: member.joinedSeq - 1, limit: 1)
         guard let event = try await self.actions.answer(query, .local).events.first else { return false }
-        return event.seq == member.joinedSeq && self.hasSameOwner(event.actor)
+        return event.seq == member.joinedSeq && self.hasSameOwner(event.shownActor)
     }
 
     private func hasSameOwner(_ user: UserID) -> Bool {

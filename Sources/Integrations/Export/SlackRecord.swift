@@ -83,8 +83,10 @@ struct SlackRecord {
     }
 
     /// An edit of the message that was posted at `original`, or without `new` its deletion.
-    init(revisionBy editor: String, at time: Int64, of original: Int64, author: String, from old: Self?, to new: Self?)
-    {
+    init(
+        revisionBy editor: String?, cause: JSONValue?, at time: Int64, of original: Int64, author: String,
+        from old: Self?, to new: Self?
+    ) {
         self.time = time
         self.isRevision = true
         self.uploads = new?.uploads ?? []
@@ -93,7 +95,8 @@ struct SlackRecord {
             "subtype": .string(new == nil ? "message_deleted" : "message_changed"), "hidden": .bool(true),
             "ts": SlackClock.text(time), "user": .string(SlackID.form(of: author)),
             "text": new?.json["text"] ?? .string(""), "original_ts": SlackClock.text(original),
-            "deleted_ts": new == nil ? SlackClock.text(original) : nil, "editor_id": .string(SlackID.form(of: editor)),
+            "deleted_ts": new == nil ? SlackClock.text(original) : nil,
+            "editor_id": editor.map { .string(SlackID.form(of: $0)) }, "roost_cause": cause,
             "message": new.map { .object($0.json) }, "previous_message": old.map { .object($0.json) },
         ])
         self.people += old?.people ?? []

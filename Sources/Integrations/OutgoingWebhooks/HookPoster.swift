@@ -40,7 +40,7 @@ struct HookPoster: Sendable {
     ) async -> (HookDelivery, PostOutcome) {
         let at = errand.now
         let hook = hearing.hook
-        let account = errand.router.directory.accounts[event.actor]
+        let account = errand.router.directory.accounts[event.shownActor]
         let outcome = await self.posts.send(
             OutgoingPost(
                 id: HookPayload.id(of: event.messageID, after: errand.router.directory.restoration),

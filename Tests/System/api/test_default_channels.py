@@ -60,7 +60,8 @@ def test_anyone_can_check_an_invite_and_read_the_name(boss):
     assert cleartext.get(f"{boss.node.http}/auth/options").json()["workspace_name"] == "Harbor Labs"
     fresh = boss.post("/v1/admin/invites", {"role": "guest"}).json()
     for _ in range(2):
-        assert check(boss.node, fresh["invite"]).json() == {"role": "guest", "expires_at": fresh["expires_at"]}
+        terms = {"role": "guest", "expires_at": fresh["expires_at"], "account_days": None}
+        assert check(boss.node, fresh["invite"]).json() == terms
     brief = boss.post("/v1/admin/invites", {"expires_in": 1}).json()["invite"]
     used = invited(boss)[1]
     boss.delete(f"/v1/admin/invites/{fresh['invite']}")

@@ -71,7 +71,8 @@ def test_creating_and_converting_channels_follows_the_settings(team):
     check_problem(ben.post("/v1/channels", {"name": name, "type": "public"}), 403, "forbidden")
     carl.channel(name)
     path = f"/v1/channels/{ben.channel(kind='private')['id']}"
-    check_problem(ben.patch(path, {"type": "public"}), 403, "forbidden")
+    refusal = check_problem(ben.patch(path, {"type": "public"}), 403, "forbidden")
+    assert refusal["detail"] == "Only moderators and administrators can make a channel public in this workspace."
     assert ok(ben.get(path))["type"] == "private"
 
 
@@ -108,6 +109,8 @@ def test_a_guest_arrives_in_the_invites_channels_and_leaves_at_the_end(team):
     assert [each["id"] for each in ok(guest.get("/v1/users/me/channels"))["items"]] == [project]
     guest.say(project, "Hello from outside")
     assert in_seconds(3 * 86_400 - 60) < row_of(ada, guest)["expires_at"] <= in_seconds(3 * 86_400)
+    ends = [ok(person.get(PERMISSIONS))["account_expires_at"] for person in (guest, ben)]
+    assert ends == [row_of(ada, guest)["expires_at"], None]
 
     path = f"/v1/admin/users/{guest.id}/expiry"
     check_problem(ben.put(path, {"at": None}), 403, "forbidden")

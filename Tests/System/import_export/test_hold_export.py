@@ -227,7 +227,7 @@ def test_an_erased_author_and_a_webhook_keep_their_names():
         hook = ok(admin.post("/v1/webhooks/incoming", {"channel_id": alerts, "name": "Alerts"}))
         hold = held.place(admin, channel_ids=[direct, alerts])
         url = f"{node.http}/api/v1/hooks.incoming/{hook['token']}"
-        cleartext.post(url, json={"text": "Disk full"}).raise_for_status()
+        cleartext.post(url, json={"text": "Disk full", "attachments": [{"text": "on db-7"}]}).raise_for_status()
         eve.say(direct, "Forget me")
         ok(eve.put(f"/v1/messages/{admin.say(direct, 'Sure?')['id']}/reactions/👍"))
         held.erase(admin, eve.id)
@@ -241,7 +241,8 @@ def test_an_erased_author_and_a_webhook_keep_their_names():
             ("eve", "eve@corp.example", ""),
         ]
         assert export.rows("reactions")[0]["user"] == "eve"
-        assert [row["author"] for row in export.rows("messages", channel_id=alerts)] == ["Alerts"]
+        assert [row["author"] for row in export.rows("messages", channel_id=alerts)] == ["Alerts (integration)"]
+        assert "on db-7" in export.rows("messages", channel_id=alerts)[0]["attachments"]
         assert "Eve Moneypenny" in [user["real_name"] for user in export.json("users.json")]
         assert len(export.json("dms.json")[0]["members"]) == 2
 

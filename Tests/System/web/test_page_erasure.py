@@ -1,7 +1,7 @@
 """An administrator erases a person and deletes channels."""
 
 import pytest
-from roostkit import erasing
+from roostkit import erasing, held
 from roostkit.browser import Browser
 from roostkit.channel_panel import open_panel
 from roostkit.nodes import Cluster
@@ -36,9 +36,12 @@ def test_a_person_is_erased_in_the_list_of_people(scene):
     ben = register(ada.node, "ben")
     channel = ben.channel()["id"]
     ben.say(channel, "mine")
+    direct = ok(ben.post("/v1/dms", {"user_ids": [ada.id]}))["id"]
     page.go("#/admin/people")
     choose(page, "ben", "Erase…")
     page.sees("remove the person at the provider first", "dialog")
+    page.click("Erase", "dialog button.grave")
+    page.sees("Select this checkbox to continue.", "dialog")
     agree(page, "Erase")
     page.sees("Their messages were kept.", "dialog")
     page.sees("Backups until they expire", "dialog")
@@ -54,6 +57,8 @@ def test_a_person_is_erased_in_the_list_of_people(scene):
     page.click("Close", "dialog .buttons button")
     page.go("#/admin/audit")
     page.sees("and deleted their messages", "main.admin")
+    page.go(f"#/c/{direct}")
+    page.sees("This account was deleted and cannot receive messages.")
     assert page.complaints() == []
 
 
@@ -77,7 +82,17 @@ def test_a_channel_is_deleted_in_the_table_in_its_panel_or_by_someone_else(scene
     page.go(f"#/c/{watched}")
     open_panel(page)
     ok(erasing.delete_channel(ada, watched))
-    page.sees("This page does not exist")
+    page.sees("#watched is no longer available")
     page.until(lambda: not page.all("dialog") and "watched" not in page.find("nav").text)
     page.go("#/admin/audit")
     page.sees("deleted the channel #", "main.admin")
+
+    kept = ada.channel("kept")["id"]
+    held.place(ada, "Northwind", channel_ids=[kept])
+    refusal = check_problem(erasing.delete_channel(ada, kept), 409, "on_hold")
+    assert "'Northwind' covers this channel" in refusal["detail"]
+    page.go("#/admin/channels")
+    choose(page, "kept", "Delete channel…")
+    agree(page, "Delete channel")
+    page.sees("It can be deleted when no hold covers it. See Administration", "dialog")
+    page.click("Cancel", "dialog button")

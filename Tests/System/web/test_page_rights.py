@@ -135,3 +135,18 @@ def test_an_administrator_sets_the_rules_and_a_guests_end(ada):
         for sentence in ("removed the end date of", "to end on", "Guest for 30 days", "Workspace default → 500 days"):
             page.sees(sentence)
         inspect(page, "audit")
+
+
+@pytest.mark.long
+def test_a_guest_is_told_when_the_account_ends(ada):
+    invite = ok(ada.post(INVITES, {"role": "guest", "account_days": 30}))["invite"]
+    with Browser(ada.node.http) as page:
+        page.go(f"#/join/{invite}")
+        page.sees("It ends 30 days after you create it.")
+        inspect(page, "guest-sign-up")
+        page.fill("username", "visitor")
+        page.fill("password", "a long enough password\n")
+        page.find(".frame")
+        page.go("#/settings/profile")
+        page.sees("Your access ends: ")
+        inspect(page, "guest-profile")

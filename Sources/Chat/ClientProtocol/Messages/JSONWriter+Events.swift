@@ -15,7 +15,7 @@ extension JSONWriter {
         self.field("channel_id", event.channel)
         self.field("seq", event.seq)
         self.field("at", event.at)
-        self.field("actor_id", event.actor)
+        self.field("actor_id", event.shownActor)
         switch event.body {
         case .messageCreated(let content):
             self.key("message")
@@ -66,7 +66,7 @@ extension DurableEvent {
         case .messageEdited(let view), .messagePinned(let view), .messageUnpinned(let view): view.author
         case .messageCreated, .messageDeleted, .reactionAdded, .reactionRemoved, .channelUpdated, .channelArchived,
             .channelUnarchived, .memberJoined, .memberLeft, .memberUpdated:
-            self.actor
+            self.shownActor
         }
     }
 

@@ -20,7 +20,7 @@ package enum HookPayload {
             writer.endObject()
             writer.key("actor")
             writer.beginObject()
-            writer.field("id", event.actor)
+            writer.field("id", event.shownActor)
             writer.field("username", actor?.username)
             writer.field("display_name", actor?.displayName)
             writer.endObject()

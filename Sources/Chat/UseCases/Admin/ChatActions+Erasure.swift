@@ -27,7 +27,9 @@ extension ChatActions {
             throw Problem(
                 .conflict, detail: "This is the last active administrator. Make another user an administrator first.")
         } catch let problem as Problem where problem.code == .onHold {
-            throw Problem(.onHold, detail: "A legal hold names this person. They can be erased when it has ended.")
+            throw Problem(
+                .onHold,
+                detail: "A legal hold names this person. They can be erased when it has ended. \(Self.seeHolds)")
         }
         try await self.delete(flags, by: actor)
     }
@@ -61,10 +63,33 @@ extension ChatActions {
         do {
             try await self.performRepeatedly(DeleteChannel(channel, by: actor))
         } catch let problem as Problem where problem.code == .onHold {
-            throw Problem(.onHold, detail: "A legal hold covers this channel, or a new hold is still pending.")
+            let reason = try await self.whyHeld(channel, by: actor)
+            throw Problem(.onHold, detail: "\(reason) \(Self.seeHolds)")
         }
         let flags = try await self.flags(by: actor) { $0.message.channel == channel }
         try await self.delete(flags, by: actor)
+    }
+
+    // MARK: Holds
+
+    private static let seeHolds = "See Administration → Legal holds."
+
+    private func whyHeld(_ channel: ChannelID, by actor: Principal) async throws -> String {
+        let list = try await self.answer(ListHolds(by: actor))
+        var reads = ReadSet()
+        // Only a hold that covers the channel may read it, and nothing comes after the last seq.
+        let asked = list.holds.map { (hold: $0, read: reads.add(GetHeldEvents($0.id, channel, after: .max, limit: 1))) }
+        let results = await self.chat.results(of: reads)
+        for (hold, read) in asked {
+            guard case .success = results[read] else { continue }
+            return "The legal hold '\(hold.name)' covers this channel. It can be deleted when no hold covers it."
+        }
+        if list.keepsEverything { return "Deleting is paused, because a restore has undone a change of a legal hold." }
+        // The shard may learn a moment after the directory that a hold is active or over.
+        guard let hold = list.holds.first(where: \.isPending) else {
+            return "The legal holds are being updated. Try again in a moment."
+        }
+        return "The legal hold '\(hold.name)' is still pending. No channel can be deleted until it is active."
     }
 
     // MARK: Reports

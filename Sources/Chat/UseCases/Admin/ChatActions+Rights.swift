@@ -25,6 +25,25 @@ extension ChatActions {
         throw Problem(right, "create \(type.name) channels")
     }
 
+    /// The channel's shard decides this too. Checking first tells someone who manages the channel which right is missing.
+    package func checkType(of patch: ChannelPatch, in channel: ChannelID, by actor: Principal) async throws {
+        guard let type = patch.type,
+            let policy = try await self.refusingPolicy({ $0.allows(actor.role, toCreate: type) })
+        else { return }
+        let view = try await self.channel(channel, viewer: actor)
+        guard view.channel.type != type, !view.channel.type.isDirectOrGroup,
+            actor.role.manages(view.channel.type, as: view.member?.role)
+        else { return }
+        let right = type == .public ? policy.publicChannelRight : policy.privateChannelRight
+        throw Problem(right, "make a channel \(type.name) in this workspace")
+    }
+
+    /// nil for an account without an end. Only a guest's can have one.
+    package func accountEnd(of actor: Principal, _ consistency: Consistency) async throws -> Timestamp? {
+        guard actor.role == .guest, self.hasFifthVersion else { return nil }
+        return try await self.answer(GetAccountEnds([actor.user]), consistency).first?.at
+    }
+
     /// The channel's shard decides this too. Checking first names the bounds.
     package func checkRetention(of patch: ChannelPatch) async throws {
         guard case .set(let days) = patch.retentionDays,

@@ -13,6 +13,8 @@ package enum GetExportPart: Query {
     case messages(ChannelID, after: UInt64, limit: UInt32)
     /// With all users. Answers with `reactions`.
     case reactions(MessageID)
+    /// What one event changed about its channel. Answers as `ListChannelChanges` does. Since data version 5.
+    case changes(MessageID)
 
     package static let kind = QueryKind.exportPart
     package static var result: AnswerCase<QueryAnswer> { AnswerCase(wrap: { $0 }, unwrap: { $0 }) }
@@ -21,7 +23,7 @@ package enum GetExportPart: Query {
         switch self {
         case .channels(let shard, _, _): .shard(shard)
         case .channel(let channel), .members(let channel, _, _), .messages(let channel, _, _): .channel(channel)
-        case .reactions(let message): .channel(message.channel)
+        case .reactions(let message), .changes(let message): .channel(message.channel)
         }
     }
 
@@ -31,6 +33,7 @@ package enum GetExportPart: Query {
         case members = 3
         case messages = 4
         case reactions = 5
+        case changes = 6
         static var wireName: StaticStringName { "ExportPart" }
     }
 
@@ -57,6 +60,9 @@ package enum GetExportPart: Query {
         case .reactions(let message):
             writer.write(Part.reactions)
             writer.write(message)
+        case .changes(let event):
+            writer.write(Part.changes)
+            writer.write(event)
         }
     }
 
@@ -67,6 +73,7 @@ package enum GetExportPart: Query {
         case .members: self = .members(try reader.read(), after: try reader.readOptional(), limit: try reader.read())
         case .messages: self = .messages(try reader.read(), after: try reader.readVariable(), limit: try reader.read())
         case .reactions: self = .reactions(try reader.read())
+        case .changes: self = .changes(try reader.read())
         }
     }
 
@@ -96,6 +103,13 @@ package enum GetExportPart: Query {
         case .reactions(let message):
             let reactions = try entry(message.channel).content.reactions(to: message.seq)
             return .answer(.reactions(reactions.views(usersMax: .max, machine.emojiNames)))
+        case .changes(let event):
+            guard event.seq <= (try entry(event.channel)).record.seq else { throw .notFound }
+            let page = ItemPage(
+                kind: .channelChange, from: ItemKey.of(event),
+                to: ItemKey.of(MessageID(channel: event.channel, seq: event.seq + 1)),
+                limit: ShardMachine.pageMax, isDescending: false)
+            return .needsHistory(.items(page, as: .channelChanges))
         }
     }
 }

@@ -121,7 +121,7 @@ extension ShardMachine {
         guard entry.record.archivedAt == nil else { throw .channelArchived }
         guard !entry.isFull else { throw .quota }
         guard !entry.isLastOwner(member) else { throw .lastOwner }
-        let event = self.give(role, to: member, in: index, by: actor.user, key: key, &effects)
+        let event = self.give(role, to: member, in: index, by: self.actor(actor, changing: user), key: key, &effects)
         return (self.channels.values[index].record, seq: event.seq)
     }
 

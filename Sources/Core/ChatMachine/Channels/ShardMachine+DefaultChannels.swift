@@ -21,6 +21,6 @@ extension ShardMachine {
         guard let record = self.channels[channel]?.record, record.type == .public else { throw .notFound }
         guard record.archivedAt == nil else { throw .channelArchived }
         guard self.channels[channel]?.isFull == false else { throw .quota }
-        self.admit(user, .member, to: channel, by: user, key: nil, &effects)
+        self.admit(user, .member, to: channel, by: self.actor(.defaultChannel, for: user), key: nil, &effects)
     }
 }

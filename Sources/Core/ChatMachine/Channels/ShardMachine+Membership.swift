@@ -60,7 +60,7 @@ extension ShardMachine {
             return (record, seq: record.seq)
         }
         guard !self.isCongested else { throw .congested }
-        let result = self.dismiss(member, at: index, by: actor.user, key: key, &effects)
+        let result = self.dismiss(member, at: index, by: self.actor(actor, changing: user), key: key, &effects)
         self.keepChange(.memberRemoved, in: index, by: actor.user, user: user, &effects)
         return result
     }

@@ -66,7 +66,7 @@ extension ShardMachine {
             !self.channels.values[index].isFull
         else { return true }
         if !self.channels.values[index].isDirectOrGroup, let member = self.channels.values[index].member(user) {
-            _ = self.dismiss(member, at: index, by: user, key: nil, &effects)
+            _ = self.dismiss(member, at: index, by: EventCause.erasure.actor, key: nil, &effects)
             budget.changes -= 1
         }
         guard erasure.messages == .delete else { return true }
@@ -80,7 +80,7 @@ extension ShardMachine {
                 continue
             }
             if found.author == user {
-                _ = self.erase(found, by: user, nil, &effects)
+                _ = self.erase(found, by: EventCause.erasure.actor, nil, &effects)
                 budget.changes -= 1
             } else {
                 budget.changes -= self.removeReactions(of: user, to: found, &effects)
@@ -98,7 +98,9 @@ extension ShardMachine {
         for group in reactions.groups where group.entries.contains(where: { $0.user == user }) {
             guard !self.channels.values[index].isFull else { break }
             reactions.remove(group.emoji, by: user)
-            self.emit(.reactionRemoved(seq: seq, emoji: group.emoji, user), in: index, by: user, key: nil, &effects)
+            self.emit(
+                .reactionRemoved(seq: seq, emoji: group.emoji, user), in: index, by: EventCause.erasure.actor, key: nil,
+                &effects)
             let key = MessageRecordKey.of(found.id.channel, seq, user, emoji: group.emoji)
             self.record(.delete(kind: .reaction, key: key), &effects)
             count += 1

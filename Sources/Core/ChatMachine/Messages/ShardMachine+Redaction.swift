@@ -55,7 +55,7 @@ extension ShardMachine {
         for seq in seqs {
             guard !self.channels.values[index].isFull, let found = self.find(MessageID(channel: channel, seq: seq))
             else { break }
-            _ = self.erase(found, by: user, nil, &effects)
+            _ = self.erase(found, by: self.actor(.redaction, for: user), nil, &effects)
         }
         progress.through = reached
         if progress.through < progress.end, !self.channels.values[index].isFull {

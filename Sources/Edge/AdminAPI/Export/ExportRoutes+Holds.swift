@@ -76,6 +76,7 @@ extension ExportRoutes {
         }
         let end: UInt64 = next ?? .max
         let missing = found.lost.filter { $0 <= end }
+        let origins = try await self.origins(of: events, under: hold, by: try call.actor)
         return await .json(texts: bytes + 512 * events.count) { [events, next] writer in
             writer.beginObject()
             page.writeFields(events, next: next.map { "\($0)" }, lacks: nil, to: &writer) { writer, event in
@@ -83,6 +84,8 @@ extension ExportRoutes {
                 writer.key("event")
                 writer.event(event, showsClientID: false)
                 if let content = event.content { writer.field("mrkdwn", content.exportedMrkdwn) }
+                if let cause = origins.causes[event.seq] { writer.field("cause", cause) }
+                if let name = origins.previousNames[event.seq] { writer.field("previous_name", name) }
                 writer.endObject()
             }
             writer.key("missing")
@@ -92,9 +95,40 @@ extension ExportRoutes {
             writer.endObject()
         }
     }
+
+    /// What the events do not show, by their seqs.
+    private func origins(of events: [DurableEvent], under hold: HoldID, by actor: Principal) async throws -> (
+        causes: [UInt64: String], previousNames: [UInt64: String]
+    ) {
+        var (causes, names): ([UInt64: String], [UInt64: String]) = ([:], [:])
+        var start: Timestamp?
+        if events.contains(where: \.isOwnDeletion) {
+            start = try await self.actions.answer(ListHolds(only: hold, by: actor)).holds.first?.createdAt
+        }
+        for event in events {
+            // Before data version 5, a redaction named the author. A hold proves that version from its start on.
+            let isUnsure = event.isOwnDeletion && start.map { event.at < $0 } ?? true
+            causes[event.seq] = isUnsure ? "unknown" : event.cause?.name
+            names[event.seq] = try await self.name(before: event)
+        }
+        return (causes, names)
+    }
+
+    /// nil unless it is a `channel.updated` of which Roost still knows that.
+    private func name(before event: DurableEvent) async throws -> String? {
+        guard case .channelUpdated(let channel, let extra) = event.body else { return nil }
+        guard extra.nameEpoch > 0 else { return channel.name }
+        let answer = try await self.actions.answer(GetExportPart.changes(event.messageID))
+        guard let change = ListChannelChanges.result.unwrap(answer)?.first else { return nil }
+        return change.kind == .renamed ? change.previous : channel.name
+    }
 }
 
 extension DurableEvent {
+    fileprivate var isOwnDeletion: Bool {
+        if case .messageDeleted(let view) = self.body { view.author == self.actor } else { false }
+    }
+
     fileprivate var content: MessageContent? {
         switch self.body {
         case .messageCreated(let content): content

@@ -1,3 +1,4 @@
+import AuthAPI
 import ChatMachine
 import ChatModel
 import ChatService
@@ -16,6 +17,7 @@ import UseCases
 /// An export needs two requests or more for each channel, so the administrator's rate limit does not apply.
 struct ExportRoutes: Sendable {
     let actions: ChatActions
+    let signIn: SignInActions
     let storage: FileStorage
 
     var routes: [RestRoute] {
@@ -63,7 +65,8 @@ struct ExportRoutes: Sendable {
 
     private func startExport(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
-        let scope = try self.requestedScope(try await RestBody.optionalObject(call.request))
+        let body = try await RestBody.optionalObject(call.request)
+        let scope = try self.requestedScope(body)
         guard self.actions.chat.directory.registry.activeVersion >= (scope.needsFifthVersion ? .fifth : .fourth) else {
             throw Problem(ProblemCode.unsupportedVersion)
         }
@@ -71,6 +74,9 @@ struct ExportRoutes: Sendable {
             (scope.user == nil ? "workspace" : "user") + (scope.includesPrivate ? ".export_private" : ".export")
         var details: [AuditDetail] = []
         if let id = scope.hold {
+            // It opens deleted private messages, so an old or stolen session is not enough.
+            try await self.signIn.confirmIdentity(
+                of: actor, password: try ConfirmationRequest(body).password, from: call.client)
             action = "hold.export"
             details.append(AuditDetail(name: "name", value: try await self.exportableHold(id, by: actor).name))
         }

@@ -13,6 +13,7 @@ extension RouteDoc {
             .optional("hold_id", .described(.id(HoldID.self), "Export what this legal hold covers.")),
             .optional("since", .described(.time, "Leave out what is older.")),
             .optional("until", .described(.time, "Leave out what happened at this time or later.")),
+            .optional("password", .described(.text, "Yours. `hold_id` needs it, unless you have just signed in.")),
         ]),
         answers: [
             .ok(
@@ -21,7 +22,7 @@ extension RouteDoc {
                     .init("user_id", .nullable(.id(UserID.self))), .init("hold_id", .nullable(.id(HoldID.self))),
                     .init("since", .nullable(.time)), .init("until", .nullable(.time)),
                 ]))
-        ], refusals: [.unsupportedVersion, .conflict])
+        ], refusals: [.unsupportedVersion, .conflict, .passwordRequired])
 
     static let exportUsers = RouteDoc(
         "exportUsers", .administration, "List all users for an export.", [Self.export, .cursor],
@@ -68,6 +69,8 @@ extension RouteDoc {
     private static let exportedEvent = Schema.object([
         .init("event", .described(.map(.any), "As the socket sent it.")),
         .sometimes("mrkdwn", .described(.text, "Its message's text as it is in a Slack export.")),
+        .sometimes("cause", .described(.text, "Why it happened, if the event's `actor_id` does not say who acted.")),
+        .sometimes("previous_name", .described(.text, "The channel's name before a `channel.updated`, if known.")),
     ])
 
     static let exportEvents = RouteDoc(

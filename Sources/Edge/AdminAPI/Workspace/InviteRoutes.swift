@@ -62,10 +62,12 @@ struct InviteRoutes: Sendable {
         // A guess costs as much of the address's allowance as a sign-up with it would.
         try self.limits.registrations.spend(call.client.address.limitKey, call.context)
         let invite = try await self.actions.checkInvite(try InviteCheckRequest(try await call.object()).invite)
+        let days = try await self.actions.terms(of: [invite.id]).first?.accountDays
         return .json { writer in
             writer.beginObject()
             writer.field("role", invite.role.name)
             writer.field("expires_at", invite.expiresAt)
+            writer.number("account_days", days)
             writer.endObject()
         }
     }

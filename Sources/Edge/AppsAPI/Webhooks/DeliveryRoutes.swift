@@ -69,7 +69,7 @@ struct DeliveryRoutes: Sendable {
     private func getDelivery(_ call: RestCall) async throws -> RestAnswer {
         let (delivery, event, channel) = try await self.actions.delivery(
             of: try call.pathEvent(after: self.restoration), toHook: try call.pathID(), viewer: try call.actor)
-        let account = self.actions.chat.directory.accounts[event.actor]
+        let account = self.actions.chat.directory.accounts[event.shownActor]
         return .json { writer in
             writer.delivery(
                 delivery, after: self.restoration,

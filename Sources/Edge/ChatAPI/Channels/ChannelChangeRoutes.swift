@@ -35,6 +35,7 @@ struct ChannelChangeRoutes: Sendable {
         let actor = try call.actor
         let request = try ChangeChannelRequest(try await call.object())
         try await self.actions.checkRetention(of: request.patch)
+        try await self.actions.checkType(of: request.patch, in: channel, by: actor)
         try self.actions.requireVersion(for: request.rights)
         if let name = request.name { try await self.actions.rename(channel, to: name, by: actor) }
         guard request.changesMore else {

@@ -12,9 +12,12 @@ struct CtlSession {
     let api: APIClient
     private(set) var token: String
     private var source: Source
+    /// For a request that asks for it again. nil without `--user`.
+    private(set) var password: String?
 
-    init(api: APIClient, grant: TokenGrant) {
+    init(api: APIClient, grant: TokenGrant, password: String? = nil) {
         self.api = api
+        self.password = password
         self.token = grant.accessToken
         self.source = .grant(grant)
     }
@@ -95,7 +98,8 @@ struct CtlOptions: ParsableArguments {
             let password =
                 try self.passwordFile.map { try SecretInput.file($0) }
                 ?? SecretInput.terminal(prompt: "Password for \(user): ")
-            return CtlSession(api: api, grant: try await api.signIn(user: user, password: password, code: self.code))
+            let grant = try await api.signIn(user: user, password: password, code: self.code)
+            return CtlSession(api: api, grant: grant, password: password)
         }
         if let path = self.tokenPath, self.login.sessionFile == nil { return try CtlSession(api: api, tokenFile: path) }
         guard let file = self.login.saved else {

@@ -54,7 +54,7 @@ final class ClusterExport: ExportSource {
 
     /// Waits for a hold that is still pending.
     private static func begin(_ request: ExportRequest, on connection: ImportConnection) async throws -> Start {
-        var waitsLeft = Self.pendingHoldWaitsMax
+        var (request, waitsLeft) = (request, Self.pendingHoldWaitsMax)
         while true {
             do {
                 let response = try await connection.request("/v1/admin/export", body: request.bytes)
@@ -69,6 +69,11 @@ final class ClusterExport: ExportSource {
             } catch let refusal as ImportRefusal where refusal.code == "conflict" && waitsLeft > 0 {
                 waitsLeft -= 1
                 try await Task.sleep(for: .seconds(1))
+            } catch let refusal as ImportRefusal where refusal.code == "password_required" {
+                guard request.password == nil, let password = await connection.password else {
+                    throw ExportFailure("--hold needs your password or a recent sign-in; use --user, or sign in again")
+                }
+                request.password = password
             }
         }
     }

@@ -54,6 +54,7 @@ struct ExportRequest {
     let hold: String?
     let since: Timestamp?
     let until: Timestamp?
+    var password: String?
 
     var bytes: [UInt8] {
         var writer = JSONWriter()
@@ -63,6 +64,7 @@ struct ExportRequest {
         writer.field("hold_id", self.hold)
         writer.field("since", self.since.map { CalendarTime($0).text })
         writer.field("until", self.until.map { CalendarTime($0).text })
+        if let password = self.password { writer.field("password", password) }
         writer.endObject()
         return writer.bytes
     }

@@ -18,6 +18,8 @@ final class HeldHistory: ChannelHistory {
         var reactions: [(emoji: String, users: [String])] = []
     }
 
+    private static let unknownName = "(not recorded)"
+
     let route = "events"
     /// Whom the events name, and who of them joined or left. Both in Slack's form.
     private(set) var (people, members): (Set<String>, Set<String>) = ([], [])
@@ -32,6 +34,8 @@ final class HeldHistory: ChannelHistory {
     private var threads = SlackThreads()
     private var (previewClock, clock) = (SlackClock(), SlackClock())
     private var joined: Set<String> = []
+    /// As of the channel's last change.
+    private var name: String?
 
     /// - Parameter channel: its id in Slack's form.
     init(of channel: String, _ tables: HoldTables) {
@@ -74,7 +78,7 @@ final class HeldHistory: ChannelHistory {
     // MARK: The second pass
 
     func record(of item: JSONObject) throws -> SlackRecord? {
-        let event = item.object("event")
+        let event = Self.event(of: item)
         let type = event.text("type")
         // `added`, `joined`, `archived` and so on.
         let action = String(type.drop { $0 != "." }.dropFirst())
@@ -89,10 +93,23 @@ final class HeldHistory: ChannelHistory {
             self.members.insert(SlackID.form(of: user))
             try self.addRow(of: event, action, event.object("member"), to: .members)
         case "channel.updated", "channel.archived", "channel.unarchived":
-            try self.addRow(of: event, action, event.object("channel"), to: .channels)
+            var cells = event.object("channel")
+            let previous = item["previous_name"]?.asString ?? self.name ?? Self.unknownName
+            self.name = cells.text("name")
+            if action == "updated", previous != self.name { cells.append(["previous_name": .string(previous)]) }
+            try self.addRow(of: event, action, cells, to: .channels)
         default: break
         }
         return nil
+    }
+
+    /// With a cause, the event's `actor_id` is only the person concerned, who must not be named as having acted.
+    private static func event(of item: JSONObject) -> JSONObject {
+        var event = item.object("event")
+        guard let cause = item["cause"] else { return event }
+        event.replace(["actor_id": nil])
+        event.append(["cause": cause])
+        return event
     }
 
     /// Adds the joins of present members that have no event, because retention erased it before the hold began.
@@ -129,7 +146,7 @@ final class HeldHistory: ChannelHistory {
     }
 
     private func revision(_ item: JSONObject, isDeletion: Bool) throws -> SlackRecord {
-        let event = item.object("event")
+        let event = Self.event(of: item)
         let message = event.object("message")
         let seq = UInt64(message["seq"]?.asInteger ?? 0)
         let earlier = try self.versions.removeValue(forKey: seq).map(JSONObject.init(parsing:))
@@ -154,7 +171,8 @@ final class HeldHistory: ChannelHistory {
             return self.record(message, mrkdwn: item.text("mrkdwn"), at: original, threads: SlackThreads())
         }
         return SlackRecord(
-            revisionBy: event.text("actor_id"), at: self.clock.next(at: event.time("at")), of: original,
+            revisionBy: event["actor_id"]?.asString, cause: event["cause"], at: self.clock.next(at: event.time("at")),
+            of: original,
             author: message.text("user_id"), from: earlier.flatMap(version), to: isDeletion ? nil : version(item))
     }
 
@@ -174,7 +192,7 @@ final class HeldHistory: ChannelHistory {
         var row = cells
         row.append([
             "time": time ?? event["at"], "action": .string(action), "channel_id": event["channel_id"],
-            "actor_id": event["actor_id"],
+            "actor_id": event["actor_id"], "cause": event["cause"],
         ])
         for id in [row["user_id"], row["actor_id"]].compactMap({ $0?.asString }) {
             self.people.insert(SlackID.form(of: id))
@@ -186,8 +204,17 @@ final class HeldHistory: ChannelHistory {
         JSONObject(fields: [
             "user_id": message["user_id"], "sender": SlackRecord.sender(of: message)?["name"], "text": message["text"],
             "files": .string(Self.fileNames(of: message).joined(separator: "\n")), "message_id": message["id"],
-            "thread_id": message["thread_id"],
+            "thread_id": message["thread_id"], "attachments": Self.attachments(of: message),
         ])
+    }
+
+    /// As JSON text. A bot's or a webhook's message may say all that it says in these.
+    private static func attachments(of message: JSONObject) -> JSONValue? {
+        let attachments = message.objects("attachments").filter { $0.text("type") != "sender" }
+        let parts = JSONObject(fields: [
+            "attachments": .list(attachments.map(JSONValue.object)), "blocks": message["blocks"],
+        ])
+        return parts.members.isEmpty ? nil : .string(String(decoding: parts.bytes, as: UTF8.self))
     }
 
     private static func fileNames(of message: JSONObject) -> [String] {

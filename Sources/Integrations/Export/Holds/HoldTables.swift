@@ -14,10 +14,13 @@ final class HoldTables {
             let own =
                 switch self {
                 case .messages:
-                    ["author", "address", "text", "files", "actor", "message_id", "thread_id", "author_id"]
-                case .reactions: ["user", "address", "emoji", "message_id", "user_id"]
-                case .members: ["user", "address", "role", "actor", "user_id"]
-                case .channels: ["name", "type", "topic", "actor"]
+                    [
+                        "author", "address", "text", "files", "attachments", "actor", "cause", "message_id",
+                        "thread_id", "author_id",
+                    ]
+                case .reactions: ["user", "address", "emoji", "actor", "cause", "message_id", "user_id"]
+                case .members: ["user", "address", "role", "actor", "cause", "user_id"]
+                case .channels: ["name", "previous_name", "type", "topic", "actor", "cause"]
                 }
             return ["time", "action", "channel"] + own + ["channel_id"]
         }
@@ -76,12 +79,13 @@ final class HoldTables {
 
     private func cell(_ column: String, of row: JSONObject, _ channels: [String: String]) -> String {
         func person(_ field: String) -> Person? { self.people[SlackID.form(of: row.text(field))] }
-        let sender = row["sender"]?.asString
+        // A webhook or an app chooses this name freely, and no username has a space.
+        let sender = row["sender"]?.asString.map { "\($0) (integration)" }
         return switch column {
         case "channel": channels[row.text("channel_id")] ?? ""
         case "author", "user": sender ?? person("user_id")?.name ?? row.text("user_id")
         case "address": sender == nil ? person("user_id")?.address ?? "" : ""
-        case "actor": person("actor_id")?.name ?? sender ?? row.text("actor_id")
+        case "actor": row["cause"] == nil ? person("actor_id")?.name ?? sender ?? row.text("actor_id") : ""
         case "author_id": row.text("user_id")
         default: row.text(column)
         }

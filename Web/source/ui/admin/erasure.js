@@ -68,7 +68,7 @@ async function ask(id, onchange, question) {
   /** @param {{ messages?: string }} values */
   const act = async ({ messages = "delete" }) => {
     /** @param {object} body */
-    const send = (body) => post(pathOf(id), { ...body, messages }).catch(explainHold(texts.onHold))
+    const send = (body) => post(pathOf(id), { ...body, messages }).catch(explainHold)
     erasure = await withPassword(send)
   }
   await confirm({ ...question, act })
@@ -167,7 +167,7 @@ export const understood = () =>
     texts.understood,
   )
 
-/** @type {(message: string) => (problem: any) => never} */
-export const explainHold = (message) => (problem) => {
-  throw problem.code === "on_hold" ? Object.assign(problem, { message }) : problem
+/** @param {any} problem */
+function explainHold(problem) {
+  throw problem.code === "on_hold" ? Object.assign(problem, { message: `${texts.onHold} ${texts.seeHolds}` }) : problem
 }

@@ -57,9 +57,9 @@ export function integrationsPart(filters, keep) {
     const hidden = incoming.counts?.hidden
     note.textContent = hidden === undefined ? texts.incomingAfterUpgrade : hidden ? texts.hiddenHooks(hidden) : ""
     const words = (filters.query ?? "").toLowerCase().split(/\s+/)
-    const found = all.filter(({ name, place, owner, review }) =>
+    const found = all.filter(({ name, place, owner, review, isOn }) =>
       words.every((word) => `${name} ${place} ${people.name(owner)}`.toLowerCase().includes(word)) &&
-      (!filters.state || filters.state === (review?.state ?? "active"))
+      (!filters.state || filters.state === (review?.state ?? "active")) && (isOn || filters.state !== "active")
     )
     /** @param {string} wanted */
     const ofKind = (wanted) => found.filter(({ kind }) => wanted === "all" || kind === wanted)

@@ -2,9 +2,9 @@
 // Deleting a channel, for administrators.
 
 import { me } from "../../state/people.js"
-import { remove } from "../../state/rest.js"
+import { get, remove } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
-import { explainHold, understood } from "../admin/erasure.js"
+import { understood } from "../admin/erasure.js"
 import { withPassword } from "../factors/with-password.js"
 import { go, route } from "../shell/route.js"
 import { confirm } from "../widgets/confirm.js"
@@ -22,7 +22,7 @@ export async function deleteChannel({ id, name }) {
   let isDeleted = false
   /** @param {object} body */
   const send = async (body) => {
-    await remove(`/v1/admin/channels/${id}`, body).catch(explainHold(texts.onHold))
+    await remove(`/v1/admin/channels/${id}`, body).catch(explainHold)
     isDeleted = true
   }
   await confirm({
@@ -37,6 +37,19 @@ export async function deleteChannel({ id, name }) {
   say(texts.done(`#${name}`))
   if (isOpen) go("browse")
   return true
+}
+
+/**
+ * The code does not say which of three reasons it has. The first two stop the deletion of every channel.
+ * @param {any} problem
+ */
+async function explainHold(problem) {
+  if (problem.code !== "on_hold") throw problem
+  /** @type {{ items: { state: string }[], keeps_everything: boolean }} */
+  const { items, keeps_everything } = await get("/v1/admin/holds")
+  const isPending = items.some(({ state }) => state === "pending")
+  const message = keeps_everything ? texts.pausedByRestore : isPending ? texts.holdPending : texts.onHold
+  throw Object.assign(problem, { message: `${message} ${phrases.erasure.seeHolds}` })
 }
 
 /**

@@ -52,7 +52,8 @@ function whyClosed(channel, threadId) {
     return threadId ? phrases.onlySomeReply : phrases.onlySomePost(allows(channel, "reply"))
   }
   if (!isDeserted) return ""
-  return others.length > 1 ? phrases.partnersDeactivated : phrases.partnerDeactivated(people.name(others[0]))
+  if (others.length > 1) return phrases.partnersDeactivated
+  return people.get(others[0]).isNameless ? phrases.partnerDeleted : phrases.partnerDeactivated(people.name(others[0]))
 }
 
 /**

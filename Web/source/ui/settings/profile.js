@@ -3,7 +3,7 @@
 
 import { watch } from "../../state/changes.js"
 import { me, people } from "../../state/people.js"
-import { patch } from "../../state/rest.js"
+import { get, patch } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { select } from "../admin/select.js"
 import { faceButton } from "../files/face.js"
@@ -11,6 +11,7 @@ import { avatar } from "../people/avatar.js"
 import { openStatusDialog } from "../people/own-status.js"
 import { statusLine, statusOf } from "../people/status.js"
 import { element } from "../widgets/element.js"
+import { exactTime } from "../widgets/times.js"
 import { actionRow, button, group, setting } from "./rows.js"
 
 const texts = phrases.settingsTexts
@@ -21,6 +22,7 @@ const textField = (maxlength) => element("input", { maxlength, dir: "auto", auto
 export const profileSection = () =>
   group(
     phrases.profile,
+    me.role === "guest" && guestRow(),
     pictureRow(),
     profileSetting("display_name", phrases.name, textField(64), texts.signsInAs(me.username)),
     profileSetting("title", phrases.jobTitle, textField(100)),
@@ -47,6 +49,14 @@ function profileSetting(name, label, control, hint) {
       people.learn(await patch("/v1/users/me", { [name]: typed.trim() }))
     },
   })
+}
+
+function guestRow() {
+  const end = element("span")
+  get("/v1/users/me/permissions").then(({ account_expires_at: at }) => {
+    end.textContent = at ? phrases.rights.ownEnd(exactTime(at)) : phrases.rights.noOwnEnd
+  }, (problem) => (end.textContent = problem.message))
+  return actionRow(phrases.rights.guestAccount, end)
 }
 
 function pictureRow() {

@@ -108,7 +108,8 @@ export function openFrame() {
     const make = channel ? () => channelPage(channel) : await (channelId ? visit(channelId, reopen) : makerOf(page))
     frame.ariaBusy = null
     if (place !== shown.place) return // One has gone on meanwhile.
-    replace("page", make() ?? missingPage())
+    const before = shown.page?.list?.channel
+    replace("page", make() ?? (before && before.id === channelId ? lostPage(before) : missingPage()))
     if (shown.page?.list) rememberPlace(channelId)
     shown.seq = route.seq
     shown.awaitsThread = Boolean(route.threadSeq)
@@ -179,12 +180,15 @@ const emptyPage = (parts, foot) =>
     foot,
   )
 
-const missingPage = () =>
+const missingPage = (title = phrases.thereIsNothing, text = phrases.wrongAddress) =>
   emptyPage({
-    title: phrases.thereIsNothing,
-    text: phrases.wrongAddress,
+    title,
+    text,
     action: { text: phrases.allChannels, href: "#/browse" },
   }, route.channelId && keptDrafts(route.channelId))
+
+/** For the channel that was open. A node does not say whether a channel that one cannot see still exists. */
+const lostPage = ({ sign }) => missingPage(phrases.channelLost(sign), phrases.channelLostAbout)
 
 const unloadedPage = (again) =>
   afterReconnect(emptyPage({ title: phrases.notLoaded, action: { text: phrases.tryAgain, act: again } }), again)

@@ -50,10 +50,10 @@ async function askOptions(wait) {
 async function showInvite(flow) {
   const { invite } = route
   const check = exchange("POST", "/auth/invites/check", { body: { invite }, timeout: 3_000 })
-  const problem = await check.then(() => null, (problem) => problem)
+  const { problem, account_days } = await check.catch((problem) => ({ problem }))
   if (invite !== route.invite) return
   if (problem?.code === "password_login_disabled") return showSignIn(flow) // Only a provider creates this account.
-  if (!["invite_invalid", "registration_closed"].includes(problem?.code)) return showSignUp(flow, invite)
+  if (!["invite_invalid", "registration_closed"].includes(problem?.code)) return showSignUp(flow, invite, account_days)
   flow.show(
     phrases.joinWorkspace(workspaceName()),
     element(
@@ -148,8 +148,8 @@ function showLinkChoice(flow, credentials, back) {
   flow.show(phrases.signOn.isItYours, form(parts, link(phrases.back, back), send))
 }
 
-/** `invite` comes from a link. Without one the form asks for it, if the workspace needs one. */
-function showSignUp(flow, invite) {
+/** `invite` comes from a link. Without one the form asks for it, if the workspace needs one. A guest's account may end after `days`. */
+function showSignUp(flow, invite, days) {
   const { options, show, done } = flow
   const isFirst = options.first_account
   const needsCode = options.setup_code_required
@@ -174,6 +174,7 @@ function showSignUp(flow, invite) {
   const needsInvite = !invite && !isFirst && options.registration === "invite"
   const fields = [
     element("p.quiet", {}, isFirst ? phrases.firstAccount : phrases.welcome),
+    days && element("p.caution", {}, phrases.accountEndsAfter(days)),
     needsCode && element("p.caution", {}, phrases.earlierWorkspace),
     needsCode &&
     field(

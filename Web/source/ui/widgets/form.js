@@ -105,7 +105,7 @@ function complaint(control) {
   const { validity, min, max, minLength, maxLength, type } = control
   const texts = phrases.fieldErrors
   const hint = document.getElementById(control.getAttribute("aria-describedby"))?.textContent
-  if (validity.valueMissing) return texts.required
+  if (validity.valueMissing) return type === "checkbox" ? texts.unchecked : texts.required
   if (validity.tooShort) return texts.tooShort(minLength)
   if (validity.tooLong) return texts.tooLong(maxLength)
   if (validity.patternMismatch && hint) return hint
