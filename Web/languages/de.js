@@ -26,8 +26,11 @@ export default {
   mayNotCopy: (text) => `Kopieren ist hier nicht erlaubt. Bitte markiere den Text: ${text}`,
   thereIsNothing: "Seite nicht gefunden",
   wrongAddress: "Diese Seite existiert nicht, oder du hast keinen Zugriff darauf.",
+  channelLost: (name) => `${name} ist nicht mehr verfügbar`,
+  channelLostAbout: "Ein Administrator hat den Kanal gelöscht, oder du bist kein Mitglied mehr.",
   fieldErrors: {
     required: "Bitte dieses Feld ausfüllen.",
+    unchecked: "Bitte dieses Kästchen ankreuzen, um fortzufahren.",
     tooShort: (min) => `Mindestens ${min} Zeichen verwenden.`,
     tooLong: (max) => `Höchstens ${max} Zeichen verwenden.`,
     tooManyBytes: (max) => `Das ist zu lang. Erlaubt sind ${max} Bytes.`,
@@ -67,6 +70,11 @@ export default {
   askAdminForPassword: "Passwort vergessen? Bitte einen Administrator um ein neues.",
   welcome: "Erstelle ein Konto, um loszulegen.",
   createAccount: "Konto erstellen",
+  accountEndsAfter: (days) =>
+    count(days, {
+      one: "Dies ist ein Gastkonto. Es endet # Tag, nachdem du es erstellt hast.",
+      other: "Dies ist ein Gastkonto. Es endet # Tage, nachdem du es erstellt hast.",
+    }),
   signIn: "Anmelden",
   signOut: "Abmelden",
   signOutUnsent: "Einige Nachrichten wurden noch nicht gesendet. Beim Abmelden werden sie verworfen.",
@@ -469,6 +477,7 @@ export default {
   onlySomeReply: "Hier können nur Inhaber des Kanals und ausgewählte Personen antworten.",
   partnerDeactivated: (name) => `${name} wurde deaktiviert und kann keine Nachrichten empfangen.`,
   partnersDeactivated: "Alle anderen in dieser Unterhaltung wurden deaktiviert.",
+  partnerDeleted: "Dieses Konto wurde gelöscht und kann keine Nachrichten empfangen.",
   unknownPerson: "Jemand",
   otherPeople: (number) => count(number, { one: "# weitere Person", other: "# weitere Personen" }),
   changeRenamed: (who, from, to) => [who, " hat den Kanal von ", from, " in ", to, " umbenannt"],
@@ -1156,6 +1165,7 @@ export default {
     understood: "Mir ist klar, dass sich das nicht rückgängig machen lässt",
     verb: "Daten löschen",
     onHold: "Ein Legal Hold nennt diese Person. Ihre Daten lassen sich löschen, sobald er beendet ist.",
+    seeHolds: "Siehe Verwaltung → Legal Holds.",
     show: "Löschung anzeigen",
     fullList: "Vollständige Liste im Handbuch (Englisch)",
     progressTitle: "Löschung",
@@ -1194,7 +1204,10 @@ export default {
     about:
       "Alle Nachrichten und Dateien darin werden für alle gelöscht, und der Name wird frei. Wenn der Verlauf bleiben soll, archiviere den Kanal stattdessen.",
     verb: "Kanal löschen",
-    onHold: "Ein Legal Hold umfasst diesen Kanal, oder ein neuer wird gerade erst wirksam.",
+    onHold: "Ein Legal Hold umfasst diesen Kanal. Er lässt sich löschen, sobald ihn keiner mehr umfasst.",
+    holdPending: "Ein Legal Hold wird gerade erst wirksam. Bis er aktiv ist, lässt sich kein Kanal löschen.",
+    pausedByRestore:
+      "Das Löschen ist angehalten, weil eine Wiederherstellung eine Änderung an einem Legal Hold rückgängig gemacht hat.",
     done: (name) => `${name} wurde gelöscht.`,
   },
   whatPersonWrote: "Nachrichten dieser Person",
@@ -1571,6 +1584,9 @@ export default {
     askForEnd: "Enddatum festlegen …",
     accessOf: (name) => `Enddatum für ${name}`,
     endAbout: "Nach diesem Tag wird das Konto deaktiviert. Seine Nachrichten bleiben.",
+    guestAccount: "Gastkonto",
+    ownEnd: (time) => `Dein Zugang endet: ${time}. Ein Administrator kann ihn verlängern.`,
+    noOwnEnd: "Dein Zugang hat kein Enddatum.",
     lastDay: "Letzter Tag",
     lastDayHint: "Für ein unbefristetes Konto leer lassen.",
   },
@@ -1754,7 +1770,7 @@ export default {
   },
   approval: {
     allStates: "Jeder Status",
-    states: { waiting: "Wartet auf Freigabe", active: "Zugelassen", blocked: "Gesperrt" },
+    states: { waiting: "Wartet auf Freigabe", active: "Aktiv", blocked: "Gesperrt" },
     isBlocked: "gesperrt",
     waitingAbout:
       "Die Integration läuft, sobald ein Administrator sie freigibt. Die Administratoren sind benachrichtigt.",

@@ -18,8 +18,11 @@ export default {
   mayNotCopy: (text) => `Copying is not allowed in this browser. Select it here: ${text}`,
   thereIsNothing: "Page not found",
   wrongAddress: "This page does not exist, or you do not have access to it.",
+  channelLost: (name) => `${name} is no longer available`,
+  channelLostAbout: "An administrator has deleted it, or you are no longer a member.",
   fieldErrors: {
     required: "Fill in this field.",
+    unchecked: "Select this checkbox to continue.",
     tooShort: (min) => `Use at least ${min} characters.`,
     tooLong: (max) => `Use at most ${max} characters.`,
     tooManyBytes: (max) => `This is too long. The limit is ${max} bytes.`,
@@ -59,6 +62,11 @@ export default {
   askAdminForPassword: "Forgot your password? Ask an administrator for a new one.",
   welcome: "Create an account to get started.",
   createAccount: "Create account",
+  accountEndsAfter: (days) =>
+    count(days, {
+      one: "This is a guest account. It ends # day after you create it.",
+      other: "This is a guest account. It ends # days after you create it.",
+    }),
   signIn: "Sign in",
   signInAfterEnd: "Your session has ended. Sign in again.",
   notAvailable: "Temporarily unavailable",
@@ -199,6 +207,7 @@ export default {
   onlySomeReply: "Only channel owners and people they choose can reply here.",
   partnerDeactivated: (name) => `${name} was deactivated and cannot receive messages.`,
   partnersDeactivated: "Everyone else in this conversation was deactivated.",
+  partnerDeleted: "This account was deleted and cannot receive messages.",
   unknownPerson: "Someone",
   otherPeople: (number) => count(number, { one: "# other", other: "# others" }),
   changeRenamed: (who, from, to) => [who, " renamed the channel from ", from, " to ", to],

@@ -28,7 +28,7 @@ extension RouteTable {
                 EmojiRoutes(actions: actions).routes,
                 ImportRoutes(actions: actions, storage: storage).routes,
                 HoldRoutes(actions: actions, signIn: signIn).routes,
-                ExportRoutes(actions: actions, storage: storage).routes,
+                ExportRoutes(actions: actions, signIn: signIn, storage: storage).routes,
                 ClusterRoutes(actions: actions).routes,
                 SearchIndexRoutes(actions: actions).routes,
                 BackupRoutes(backups: backups).routes,
