@@ -84,7 +84,7 @@ extension HookHearing {
     /// Whether the event is to be posted. Its own messages, which its receiver has answered, are not.
     func concerns(_ event: DurableEvent) -> Bool {
         self.isHeard && self.hook.events.contains(EventKinds(event.body.kind)) && !event.isErased
-            && event.actor != self.hook.id.author
+            && event.shownActor != self.hook.id.author
     }
 }
 

@@ -21,7 +21,7 @@ struct EventWriter: Sendable {
     private var ids: SlackIDs { self.encoder.ids }
     private var subject: MessageView? { self.source.subject.map(self.stamped) }
     private var channel: String { self.ids.channel(self.event.channel, self.source.channelType) }
-    private var actor: String { self.ids.user(self.event.actor) }
+    private var actor: String { self.ids.user(self.event.shownActor) }
     private var ts: String { self.encoder.stamp(self.event.messageID, self.event.at).description }
 
     /// Reads what the stored event does not contain.
@@ -70,7 +70,7 @@ struct EventWriter: Sendable {
             ])
         case .memberJoined(let user, _):
             guard part.type != .channelCreated else { return self.newChannel }
-            let inviter = user == self.event.actor ? nil : self.actor
+            let inviter = user == self.event.shownActor ? nil : self.actor
             return part.type == .message
                 ? self.notice("channel_join", "has joined", user, inviter: inviter)
                 : self.member(user, inviter: inviter)
@@ -161,12 +161,12 @@ struct EventWriter: Sendable {
 
     private func topic(_ topic: String) -> JSONObject {
         let topic = MrkdwnWriting.escaped(topic)
-        let isBot = self.encoder.directory.accounts.bot(self.event.actor) != nil
+        let isBot = self.encoder.directory.accounts.bot(self.event.shownActor) != nil
         return self.placed(
             JSONObject(fields: [
                 "subtype": "channel_topic", "ts": self.ts, "user": self.actor, "topic": topic,
                 "text": topic.isEmpty ? "cleared the channel topic" : "set the channel topic: \(topic)",
-                "bot_id": isBot ? self.ids.bot(self.event.actor) : nil,
+                "bot_id": isBot ? self.ids.bot(self.event.shownActor) : nil,
             ]))
     }
 
@@ -216,7 +216,7 @@ struct EventWriter: Sendable {
     private var newChannel: JSONObject {
         let channel = ChannelRecord(
             id: self.event.channel, name: self.source.channelName, type: .public, topic: "",
-            createdBy: self.event.actor, createdAt: self.event.at, memberCount: 1, seq: 1)
+            createdBy: self.event.shownActor, createdAt: self.event.at, memberCount: 1, seq: 1)
         return JSONObject(fields: ["channel": self.encoder.channel(channel)])
     }
 
