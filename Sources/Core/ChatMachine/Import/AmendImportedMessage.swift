@@ -110,6 +110,6 @@ extension ShardMachine {
         let snapshot = MessageSnapshot(content: content, editedAt: editedAt, version: seq)
         self.record(.keep(.messageText, key: ItemKey.of(found.id), value: snapshot.encoded), &effects)
         let view = self.view(found, content, editedAt: editedAt)
-        self.emit(.messageEdited(view), in: found.index, by: found.author, key: nil, &effects)
+        self.emit(.messageEdited(view), in: found.index, by: self.actor(.import, for: found.author), key: nil, &effects)
     }
 }

@@ -99,7 +99,9 @@ extension ShardMachine {
         }
         self.beginRun(in: index, by: request.actor.user, &effects)
         self.importing(in: index, &effects) { machine, _, effects in
-            for user in request.people { machine.admit(user, .member, to: new.id, by: user, key: nil, &effects) }
+            for user in request.people {
+                machine.admit(user, .member, to: new.id, by: machine.actor(.import, for: user), key: nil, &effects)
+            }
         }
         var counts = ImportCounts()
         counts.imported = 1
@@ -159,7 +161,7 @@ extension ShardMachine {
             for user in removed {
                 guard let member = machine.channels.values[index].member(user) else { continue }
                 if admits {
-                    _ = machine.dismiss(member, at: index, by: user, key: nil, &effects)
+                    _ = machine.dismiss(member, at: index, by: machine.actor(.import, for: user), key: nil, &effects)
                 } else {
                     counts.late += 1
                 }
@@ -182,7 +184,7 @@ extension ShardMachine {
     private mutating func admit(
         _ new: ImportedMember, to channel: ChannelID, in index: ChannelPlace, _ effects: inout ApplyEffects
     ) {
-        self.admit(new.user, new.role, to: channel, by: new.user, key: nil, &effects)
+        self.admit(new.user, new.role, to: channel, by: self.actor(.import, for: new.user), key: nil, &effects)
         guard let time = new.readUntil, var member = self.channels.values[index].member(new.user) else { return }
         member.readSeq = self.lastSeq(through: time, in: index)
         self.replace(member, in: index, &effects)

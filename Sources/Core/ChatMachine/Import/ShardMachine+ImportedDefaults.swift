@@ -31,12 +31,12 @@ extension ShardMachine {
         try self.checkRoom(for: 1, in: index)
         guard imported == nil else {
             return self.importing(in: index, &effects) { machine, _, effects in
-                machine.admit(user, .member, to: channel, by: user, key: nil, &effects)
+                machine.admit(user, .member, to: channel, by: EventCause.defaultChannel.actor, key: nil, &effects)
             }
         }
         let hooked = self.hookedChannels
         self.hookedChannels = .importing
-        self.admit(user, .member, to: channel, by: user, key: nil, &effects)
+        self.admit(user, .member, to: channel, by: EventCause.defaultChannel.actor, key: nil, &effects)
         self.hookedChannels = hooked
     }
 }

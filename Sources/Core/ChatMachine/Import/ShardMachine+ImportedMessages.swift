@@ -77,7 +77,7 @@ extension ShardMachine {
         guard let found = self.find(id) else { return }
         guard !message.isDeleted else {
             counts.droppedReactions += UInt32(message.reactions.reduce(0) { $0 + $1.users.count })
-            _ = self.erase(found, by: message.author, nil, &effects)
+            _ = self.erase(found, by: self.actor(.import, for: message.author), nil, &effects)
             return
         }
         let editedAt = message.editedAt.map { max($0, self.clock) }
@@ -159,7 +159,7 @@ extension ShardMachine {
         let snapshot = MessageSnapshot(content: content, editedAt: time, version: seq)
         self.record(.keep(.messageText, key: ItemKey.of(found.id), value: snapshot.encoded), &effects)
         let view = self.view(found, content, editedAt: time)
-        self.emit(.messageEdited(view), in: found.index, by: found.author, key: nil, &effects)
+        self.emit(.messageEdited(view), in: found.index, by: self.actor(.import, for: found.author), key: nil, &effects)
     }
 
     /// - Returns: false if the channel has no room for another pin.

@@ -23,6 +23,8 @@ actor ImportConnection: ImportServer {
         self.notify = notify
     }
 
+    var password: String? { self.session.password }
+
     func request(_ path: String, body: [UInt8]?) async throws -> Data {
         try await self.request(path, body: body, repeatingFor: Self.outageMax)
     }
