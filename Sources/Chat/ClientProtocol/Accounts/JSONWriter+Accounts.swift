@@ -69,7 +69,7 @@ extension JSONWriter {
     }
 
     /// What the settings mean for one user, who may not be able to read them.
-    package mutating func permissions(of user: Principal, in settings: WorkspaceSettings) {
+    package mutating func permissions(of user: Principal, in settings: WorkspaceSettings, accountEnd: Timestamp?) {
         let policy = settings.channelPolicy
         self.beginObject()
         self.field("can_create_public", policy.allows(user.role, toCreate: .public))
@@ -80,6 +80,7 @@ extension JSONWriter {
         self.number("retention_days_min", policy.retentionDaysMin)
         self.number("retention_days_max", policy.retentionDaysMax)
         self.number("delete_window_seconds", policy.deleteWindowSeconds)
+        self.field("account_expires_at", accountEnd)
         self.endObject()
     }
 
@@ -160,7 +161,7 @@ extension JSONWriter {
         self.endArray()
     }
 
-    private mutating func number(_ name: StaticString, _ number: UInt32?) {
+    package mutating func number(_ name: StaticString, _ number: UInt32?) {
         self.key(name)
         if let number { self.value(number) } else { self.null() }
     }

@@ -46,7 +46,12 @@ extension RouteDoc {
     static let checkInvite = RouteDoc(
         "checkInvite", .sessions, "Check whether a sign-up with an invite would be accepted. No use is counted.",
         body: .json([.init("invite", .text)]),
-        answers: [.ok(.object([.init("role", .role), .init("expires_at", .time)]), "The invite is valid.")],
+        answers: [
+            .ok(
+                .object([
+                    .init("role", .role), .init("expires_at", .time), .init("account_days", .nullable(.accountDays)),
+                ]), "The invite is valid.")
+        ],
         refusals: [.inviteInvalid, .registrationClosed, .unsupportedVersion, .rateLimited, .passwordLoginDisabled])
 
     static let listInvites = RouteDoc(

@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClientProtocol
+import ClusterModel
 import HTTPTypes
 import JSON
 import RouteKit
@@ -16,7 +17,8 @@ struct PermissionRoutes: Sendable {
             RestRoute(.get, "/v1/users/me/permissions", .bearer(.read), doc: .getOwnPermissions) { call in
                 let actor = try call.actor
                 let settings = try await self.actions.answer(GetWorkspace(), call.consistency)
-                return .json { $0.permissions(of: actor, in: settings) }
+                let end = try await self.actions.accountEnd(of: actor, call.consistency)
+                return .json { $0.permissions(of: actor, in: settings, accountEnd: end) }
             }
         ]
     }
@@ -34,6 +36,7 @@ extension RouteDoc {
                     .init("retention_days_min", .nullable(.retentionDays)),
                     .init("retention_days_max", .nullable(.retentionDays)),
                     .init("delete_window_seconds", .nullable(.editWindowSeconds)),
+                    .init("account_expires_at", .nullable(.described(.time, "When your guest account ends."))),
                 ]))
         ])
 }
