@@ -105,6 +105,16 @@ import Testing
         settings.suggestionURL = "https://other.example/"
         rig.apply(PutBotApp(Self.bot, version: 3, settings, by: actor(grace)))
         #expect(Self.states(in: rig)[0] == .waiting)
+
+        let shortcuts: [(String, Bool, IntegrationState)] = [
+            ("New", false, .active), ("New", true, .waiting), ("Renamed", true, .active),
+        ]
+        for (version, (name, isForMessages, state)) in zip(UInt64(4)..., shortcuts) {
+            Self.decide(.active, on: .bot(Self.bot), in: &rig)
+            settings.shortcuts = [AppShortcut(callbackID: "c", name: name, about: "", isForMessages: isForMessages)]
+            rig.apply(PutBotApp(Self.bot, version: version, settings, by: actor(grace)))
+            #expect(Self.states(in: rig)[0] == state, "\(name), for messages: \(isForMessages)")
+        }
     }
 
     @Test func `a block holds whatever the owner changes, and an approval keeps the owner's pause`() throws {

@@ -26,6 +26,10 @@ extension CommandResult {
 }
 
 @Suite struct ChannelPolicyTests {
+    /// The owner of `general`, with a bot's token.
+    private static let owningBot = Principal(
+        user: user(ada), role: .member, session: SessionID(of: user(ada), generation: 1))
+
     private static func create(_ number: UInt64, _ type: ChannelType, as role: Role) -> CreateNamedChannel {
         let new = NewChannel(id: channel(number), name: "c\(number)", folded: "c\(number)", type: type, topic: "")
         return CreateNamedChannel(new, by: actor(ada, role), key(ada, "k\(number)"))
@@ -128,7 +132,7 @@ extension CommandResult {
         #expect(change(.clear, .retentionDaysMax(30)).isAccepted)
     }
 
-    @Test func `after the window no author deletes, but others who manage the channel do`() throws {
+    @Test func `after the window no author and no bot deletes, but other people who manage the channel do`() throws {
         var rig = Rig.withRooms()
         rig.receivePolicy(.deleteWindowSeconds(60))
         func post(by author: UInt64) throws -> MessageID {
@@ -144,8 +148,23 @@ extension CommandResult {
         #expect(delete(early, by: actor(grace)).isAccepted)
         #expect(delete(late, by: actor(grace)) == .refused(.deleteWindowOver))
         #expect(delete(owners, by: actor(ada, .admin)) == .refused(.deleteWindowOver))
+        #expect(delete(owners, by: actor(ada, .admin), asModerator: true) == .refused(.deleteWindowOver))
+        #expect(delete(late, by: Self.owningBot) == .refused(.deleteWindowOver))
+        let fresh = try post(by: grace)
+        #expect(delete(fresh, by: Self.owningBot).isAccepted)
         #expect(delete(late, by: actor(ada)).isAccepted)
-        #expect(delete(owners, by: actor(ada, .admin), asModerator: true).isAccepted)
+        #expect(delete(owners, by: actor(7, .moderator), asModerator: true).isAccepted)
+    }
+
+    @Test func `the window holds for an app's message in a direct conversation`() throws {
+        var rig = Rig()
+        rig.receivePolicy(.deleteWindowSeconds(0))
+        let direct = ChannelID.direct(of: [user(ada), user(grace)])
+        rig.apply(OpenDirect(direct, [user(ada), user(grace)], by: actor(ada)))
+        rig.apply(PostForMember(PostMessage(direct, content("a"), by: actor(10)), for: user(ada)))
+        let message = MessageID(channel: direct, seq: try #require(rig.machine.channels[direct]?.record.seq))
+        let deletion = ChangeForMember(deleting: message, of: user(10), for: user(ada))
+        #expect(rig.apply(deletion) == .refused(.deleteWindowOver))
     }
 
     @Test func `the window holds for a message's file, and not for one that was never posted`() throws {
@@ -158,6 +177,8 @@ extension CommandResult {
             rig.apply(RemovePostedFile(file(1), from: event.messageID, snapshot, by: actor(person)))
         }
         #expect(remove(by: grace) == .refused(.deleteWindowOver))
+        let byBot = RemovePostedFile(file(1), from: event.messageID, snapshot, by: Self.owningBot)
+        #expect(rig.apply(byBot) == .refused(.deleteWindowOver))
         #expect(rig.apply(RemoveFile(file(2), by: actor(grace))) == .done)
         #expect(remove(by: ada).isAccepted)
     }

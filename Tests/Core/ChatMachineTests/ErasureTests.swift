@@ -226,6 +226,30 @@ private struct Workspace {
         #expect(world.shard.machine.erasures.purging.isEmpty)
     }
 
+    @Test func `open reports go with their messages, also one that is still on its way`() throws {
+        var world = Workspace()
+        let messages = [
+            try world.post("a", by: grace), try world.post("b", by: ada), try world.post("c", by: ada, to: secret),
+        ]
+        func report(_ message: MessageID, by reporter: UInt64 = ada) -> FlagMessage {
+            FlagMessage(message, reason: "rude", excerpt: "quoted \(message.channel == secret)", by: actor(reporter))
+        }
+        func reported() -> Set<MessageID> { Set(world.directory.machine.directory.flags.map(\.message)) }
+        for message in messages { world.apply(report(message)) }
+        world.erase(grace, .keep)
+        #expect(reported() == Set(messages))
+        world.erase(grace, .delete)
+        #expect(reported() == Set(messages[1...]))
+
+        world.apply(JoinChannel(general, by: actor(linus)))
+        world.shard.apply(report(messages[1], by: linus))
+        #expect(!world.shard.machine.outbox.isEmpty)
+        world.apply(DeleteChannel(general, by: Workspace.admin))
+        try world.finish()
+        #expect(reported() == [messages[2]])
+        #expect(!world.stores("quoted false") && world.stores("quoted true"))
+    }
+
     @Test func `a hold prevents both, and keeps what is erased in the channels that it covers`() throws {
         var world = Workspace()
         let message = try world.post("evidence", by: grace)

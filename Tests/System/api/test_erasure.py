@@ -94,7 +94,7 @@ def test_a_deleted_channel_is_gone_for_everybody(admin, person):
         for path in (f"channels/{channel}", f"messages/{message}", f"files/{file}"):
             check_problem(reader.get(f"/v1/{path}"), 404, "not_found")
         assert ok(reader.get("/v1/search/messages", params={"q": word}))["items"] == []
-    check_problem(erasing.delete_channel(admin, channel), 404, "not_found")
+    assert erasing.delete_channel(admin, channel).status_code == 204
     assert owner.post(f"/api/v1/hooks.incoming/{hook}", {"text": "late"}).status_code == 404
     assert ok(admin.get("/v1/admin/channels", params={"query": name, "status": "any"}))["total"] == 0
     until(lambda: owner.post("/v1/channels", {"name": name, "type": "public"}).status_code == 201, what="the free name")

@@ -6,14 +6,19 @@ import ClusterModel
 
 extension ShardMachine {
     mutating func setChannelPolicy(_ policy: ChannelPolicy, _ effects: inout ApplyEffects) {
-        self.changeRetention { $0.channelPolicy = policy }
+        self.adopt(self.workspaceCopy, policy)
         self.record(.put(kind: .channelPolicy, key: [], value: policy.encoded), &effects)
     }
 
-    /// Makes a change that concerns the retention of all channels, and moves their timers.
-    mutating func changeRetention(_ change: (inout ShardMachine) -> Void) {
-        let before = self.channels.indices.map { (self.channels.keys[$0], self.retentionDue(in: $0)) }
-        change(&self)
+    /// Takes the workspace's settings. Only a change of retention visits the channels, to move their timers.
+    mutating func adopt(_ copy: WorkspaceCopy?, _ policy: ChannelPolicy) {
+        let isSame =
+            copy?.retentionDays == self.workspaceCopy?.retentionDays
+            && policy.retentionDaysMin == self.channelPolicy.retentionDaysMin
+            && policy.retentionDaysMax == self.channelPolicy.retentionDaysMax
+        let before = isSame ? [] : self.channels.indices.map { (self.channels.keys[$0], self.retentionDue(in: $0)) }
+        self.workspaceCopy = copy
+        self.channelPolicy = policy
         for (channel, due) in before {
             if let index = self.channels.index(forKey: channel) { self.moveRetention(in: index, from: due) }
         }
@@ -49,9 +54,14 @@ extension ShardMachine {
         self.send(.audit(note), to: .directory, &effects)
     }
 
-    /// It binds every author, because anybody can own a channel. Only the moderators' route is exempt.
+    /// It binds authors of every role, on every route. It binds bots for any message, because the author may hold the
+    /// bot's token.
     func checkDeleteWindow(of message: FoundMessage, for actor: Principal) throws(Refusal) {
-        guard message.author == actor.user, let seconds = self.channelPolicy.deleteWindowSeconds else { return }
+        if message.author == actor.user || actor.isBot { try self.checkDeleteWindow(of: message) }
+    }
+
+    func checkDeleteWindow(of message: FoundMessage) throws(Refusal) {
+        guard let seconds = self.channelPolicy.deleteWindowSeconds else { return }
         let end = message.mark.at.advanced(byMilliseconds: Int64(seconds) * 1000)
         guard self.clock < end else { throw .deleteWindowOver }
     }

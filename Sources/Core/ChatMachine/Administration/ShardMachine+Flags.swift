@@ -34,6 +34,14 @@ extension ShardMachine {
         self.record(.put(kind: .flag, key: RecordKey.of(flag.id), value: flag.encoded), &effects)
     }
 
+    /// Deletes open flags, because they quote messages that are erased.
+    mutating func deleteOpenFlags(_ effects: inout ApplyEffects, where isGone: (FlagRecord) -> Bool) {
+        for flag in self.directory.flags where isGone(flag) {
+            self.record(.delete(kind: .flag, key: RecordKey.of(flag.id)), &effects)
+        }
+        self.directory.flags.removeAll(where: isGone)
+    }
+
     /// Once for a message, and once for a burst of one person's reports, so that nobody can flood the moderators.
     private mutating func notifyModerators(of flag: FlagRecord, _ effects: inout ApplyEffects) {
         guard self.rules >= .fifth, self.registry.activeVersion >= .fifth else { return }

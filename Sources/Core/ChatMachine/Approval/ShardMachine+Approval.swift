@@ -156,7 +156,16 @@ extension ShardMachine.IntegrationChange {
         func isWithin(_ texts: [String], _ known: [String]) -> Bool {
             texts.allSatisfy { text in known.contains { $0.utf8.elementsEqual(text.utf8) } }
         }
-        let isSame = old.map { isWithin(new.urls, $0.urls) && isWithin(new.events, $0.events) } ?? false
-        self = isSame ? .other : .widened
+        // Such a shortcut is sent the message on which somebody selects it.
+        func messageShortcuts(_ settings: AppSettings) -> [String] {
+            settings.shortcuts.filter(\.isForMessages).map(\.callbackID)
+        }
+        guard let old, isWithin(new.urls, old.urls), isWithin(new.events, old.events),
+            isWithin(messageShortcuts(new), messageShortcuts(old))
+        else {
+            self = .widened
+            return
+        }
+        self = .other
     }
 }

@@ -2,7 +2,7 @@ import ChatModel
 import ClusterModel
 
 /// Deletes reports, open or resolved, because they quote messages that were erased. The caller finds them, since the
-/// machine does not know the resolved ones.
+/// machine does not know the resolved ones, and an open one may be resolved before the erasure reaches the directory.
 package struct DeleteFlags: DirectoryCommand {
     package static let kind = CommandKind.deleteFlags
     package static var introducedIn: FeatureVersion { .fifth }
@@ -28,13 +28,8 @@ package struct DeleteFlags: DirectoryCommand {
     package func decide(on machine: inout ShardMachine, _ effects: inout ApplyEffects) throws(Refusal) {
         // By the token's role: an administrator who has erased their own account still finishes the request.
         guard self.actor.role == .admin else { throw .forbidden }
-        for flag in self.flags {
-            let (place, isOpen) = machine.directory.flags.place(of: flag, by: \.id)
-            if isOpen {
-                machine.directory.flags.remove(at: place)
-                machine.record(.delete(kind: .flag, key: RecordKey.of(flag)), &effects)
-            }
-            machine.record(.drop(.resolvedFlag, key: RecordKey.of(flag)), &effects)
-        }
+        let named = Set(self.flags)
+        machine.deleteOpenFlags(&effects) { named.contains($0.id) }
+        for flag in self.flags { machine.record(.drop(.resolvedFlag, key: RecordKey.of(flag)), &effects) }
     }
 }

@@ -51,8 +51,9 @@ extension ShardMachine {
         }
     }
 
-    /// In the directory.
+    /// In the directory. The channel's last reports came through the same outbox, so they have arrived.
     mutating func channelDeleted(_ channel: ChannelID, by actor: Principal, _ effects: inout ApplyEffects) {
+        self.deleteOpenFlags(&effects) { $0.message.channel == channel }
         let rest = self.workspace.defaultChannels.filter { $0 != channel }
         self.setWorkspaceOptions([.defaultChannels(rest)], by: actor, &effects)
     }

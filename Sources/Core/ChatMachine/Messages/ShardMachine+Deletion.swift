@@ -23,7 +23,7 @@ extension ShardMachine {
             throw .forbidden
         }
         guard !found.mark.isDeleted else { return self.tombstone(found) }
-        if !asModerator { try self.checkDeleteWindow(of: found, for: actor) }
+        try self.checkDeleteWindow(of: found, for: actor)
         if self.channels.values[found.index].record.archivedAt != nil, actor.role < .moderator {
             throw .channelArchived
         }

@@ -12,7 +12,7 @@ extension ShardMachine {
     /// The workspace's settings as the directory has them now; the newer version wins.
     mutating func workspaceChanged(_ copy: WorkspaceCopy, _ effects: inout ApplyEffects) throws(Refusal) {
         guard copy.version > self.workspaceCopy?.version ?? 0 else { return }
-        self.changeRetention { $0.workspaceCopy = copy }
+        self.adopt(copy, self.channelPolicy)
         self.record(.put(kind: .workspaceCopy, key: [], value: copy.encoded), &effects)
     }
 

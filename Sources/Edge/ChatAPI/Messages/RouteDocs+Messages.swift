@@ -104,7 +104,7 @@ extension RouteDoc {
 
     static let deleteMessageAsModerator = RouteDoc(
         "deleteMessageAsModerator", .administration, "Delete a message in any channel.", [.message],
-        answers: [.noContent], refusals: [.quota, .channelArchived],
+        answers: [.noContent], refusals: [.deleteWindowOver, .quota, .channelArchived],
         details: .init(subject: "message"))
 
     static let listEdits = RouteDoc(
