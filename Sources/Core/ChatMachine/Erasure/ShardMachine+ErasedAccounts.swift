@@ -29,6 +29,7 @@ extension ShardMachine {
             self.forgetWaysIn(of: user, &effects)
             self.replaceNames(of: user, &effects)
         }
+        if command.messages == .delete { self.deleteOpenFlags(&effects) { $0.author == user } }
         self.directory.erasedAccounts[user] = command.messages
         self.record(.put(kind: .erasedAccount, key: RecordKey.of(user), value: command.messages.encoded), &effects)
         self.audit("user.erase", user.description, [("messages", command.messages.name)], by: actor.user, &effects)
