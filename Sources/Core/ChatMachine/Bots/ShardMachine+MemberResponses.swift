@@ -34,6 +34,7 @@ extension ShardMachine {
         guard found.author == change.bot else { throw .forbidden }
         guard !found.mark.isDeleted else { return self.tombstone(found) }
         if let refusal = self.refusal(ofWritingTo: index, by: member) { throw refusal }
+        try self.checkDeleteWindow(of: found)
         return self.erase(found, by: change.bot, nil, &effects)
     }
 
