@@ -56,10 +56,9 @@ extension ChatActions {
         return status
     }
 
+    /// A repeated request succeeds, and deletes the resolved reports that one that was cut off has left.
     package func deleteChannel(_ channel: ChannelID, by actor: Principal) async throws {
         try self.requireFifthVersion(to: "delete a channel")
-        // The command accepts a channel that is deleted already, because it may be sent twice.
-        _ = try await self.channel(channel, viewer: actor)
         do {
             try await self.performRepeatedly(DeleteChannel(channel, by: actor))
         } catch let problem as Problem where problem.code == .onHold {
