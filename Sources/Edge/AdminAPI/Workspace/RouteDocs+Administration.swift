@@ -161,7 +161,7 @@ extension RouteDoc {
             .init("action", .flagAction),
             .optional("note", .text(bytesMax: FormLimits.noteBytesMax)),
         ]),
-        answers: [.noContent], refusals: [.quota, .channelArchived],
+        answers: [.noContent], refusals: [.deleteWindowOver, .quota, .channelArchived],
         details: .init(subject: "report"))
 
     static let listEmoji = RouteDoc(
