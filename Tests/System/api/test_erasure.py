@@ -81,6 +81,13 @@ def test_a_deleted_channel_is_gone_for_everybody(admin, person):
     message = ok(owner.post("/v1/messages", {"channel_id": channel, "text": word, "file_ids": [file]}))["id"]
     hook = ok(owner.post("/v1/webhooks/incoming", {"channel_id": channel, "name": "builds"}))["token"]
     direct = ok(admin.post("/v1/dms", {"user_ids": [owner.id]}))["id"]
+    reports = [ok(each.post(f"/v1/messages/{message}/flag", {"reason": "rude"}))["id"] for each in (admin, person())]
+
+    def reported(state):
+        return word in admin.get("/v1/admin/flags", params={"state": state, "limit": 200}).text
+
+    until(lambda: admin.post(f"/v1/admin/flags/{reports[0]}/resolve", {"action": "dismissed"}).is_success)
+    until(lambda: reported("open") and reported("resolved"), what="the reports")
 
     check_problem(erasing.delete_channel(owner, channel), 403, "forbidden")
     check_problem(erasing.delete_channel(admin, channel, "a wrong guess"), 422, "invalid")
@@ -94,6 +101,7 @@ def test_a_deleted_channel_is_gone_for_everybody(admin, person):
         for path in (f"channels/{channel}", f"messages/{message}", f"files/{file}"):
             check_problem(reader.get(f"/v1/{path}"), 404, "not_found")
         assert ok(reader.get("/v1/search/messages", params={"q": word}))["items"] == []
+    assert not reported("open") and not reported("resolved")
     assert erasing.delete_channel(admin, channel).status_code == 204
     assert owner.post(f"/api/v1/hooks.incoming/{hook}", {"text": "late"}).status_code == 404
     assert ok(admin.get("/v1/admin/channels", params={"query": name, "status": "any"}))["total"] == 0

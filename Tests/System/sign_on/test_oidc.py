@@ -11,7 +11,7 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 import pytest
 import websockets
 from cryptography.hazmat.primitives import serialization
-from roostkit import cleartext
+from roostkit import cleartext, erasing
 from roostkit.factors import App, refusal, require
 from roostkit.glewlwyd import Glewlwyd
 from roostkit.load import until
@@ -252,6 +252,23 @@ def test_the_same_sub_is_the_same_account(node):
     assert [me(again)[key] for key in ("display_name", "email", "role")] == ["Ada King", "king@example.org", "admin"]
     assert me(somebody(node, sub=ada.sub, groups=[]))["role"] == "member"
     assert somebody(node, "keycloak", sub=ada.sub).id != ada.id
+
+
+def test_an_erased_person_signs_on_as_a_stranger(node):
+    claims = {"preferred_username": unique("lea"), "email": "lea@example.org", "email_verified": True}
+    old = somebody(node, groups=["chat-admins"], **claims)
+    room = old.channel(kind="private")["id"]
+    assert node.admin.post(f"/v1/admin/users/{old.id}/deactivate", {}).is_success
+    assert not attempt(node, sub=old.sub, **claims).is_success
+    erasing.erase(node.admin, old.id, "keep")
+
+    new = somebody(node, sub=old.sub, **claims)
+    assert new.id != old.id
+    assert [me(new)[key] for key in ("username", "email", "role")] == [old.name, "lea@example.org", "member"]
+    assert new.get(f"/v1/channels/{room}").status_code == 404
+    assert somebody(node, sub=old.sub, **claims).id == new.id
+    erased = node.admin.get(f"/v1/users/{old.id}").json()
+    assert erased["username"].startswith("deleted-") and erased["deactivated_at"] and erased["email"] is None
 
 
 def test_a_local_account_is_never_linked_by_its_address_or_name(node):

@@ -131,10 +131,11 @@ const follows = (message) =>
 const mayDeleteOwn = (message) => knowPermissions().then(() => !isDeleteWindowOver(message))
 
 async function mayDelete(message, channel) {
-  const isInTime = message.user_id === me.id && await mayDeleteOwn(message)
+  const isMine = message.user_id === me.id
+  if (isMine && !(await mayDeleteOwn(message))) return false
   if (isModerator()) return true
   if (channel.archived_at || !channels.has(channel.id)) return false
-  if (message.user_id === me.id) return isInTime
+  if (isMine) return true
   return !channel.isDirect && unlessLate(managesChannel(channel).catch(() => false))
 }
 
@@ -146,8 +147,8 @@ const unlessLate = (right) => Promise.race([right, new Promise((resolve) => setT
 
 function confirmDeletion(message) {
   const isMine = message.user_id === me.id
-  // Only the moderators' route works in channels that they do not manage, and after the time limit.
-  const isModerating = isModerator() && !(isMine && channels.has(message.channel_id) && !isDeleteWindowOver(message))
+  // Only the moderators' route works in channels that they do not manage.
+  const isModerating = isModerator() && !(isMine && channels.has(message.channel_id))
   const fileCount = remainingFiles(message).length
   confirm({
     title: fileCount ? phrases.deleteWithFilesQuestion(fileCount) : phrases.deleteMessageQuestion,
