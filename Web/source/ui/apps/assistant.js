@@ -103,8 +103,10 @@ export function threadBar(channel, thread) {
   let timer = 0
   watch([channel, assistantItems, outbox], bar, () => {
     const item = assistantItems.get(thread.id)
+    /** @type {{ user_id: string, seq: number }[]} */
+    const replies = thread.replies
     const hasAsked = outbox.of(channel.id, thread.id).length > 0 ||
-      thread.replies.some((/** @type {any} */ { user_id, seq }) => user_id === me.id && seq > item?.after)
+      replies.some(({ user_id, seq }) => user_id === me.id && seq > item?.after)
     prompts.show(!hasAsked && item)
     const current = assistantStatuses.get(thread.id)
     const left = (current?.until ?? 0) - Date.now()
