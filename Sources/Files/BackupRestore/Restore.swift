@@ -20,7 +20,7 @@ package struct RestoreReport: Sendable {
     package var undone: [AuditEntry] = []
     package var regainedAccess: [RegainedAccess] = []
     package var files = FileLosses()
-    /// A legal hold or a change of one is undone, so the cluster erases nothing for good until its settings are saved.
+    /// A legal hold or a change of one is or may be undone, so the cluster erases nothing for good until its settings are saved.
     package var keepsEverything = false
     /// Damage after the point, which may have left `undone` and `regainedAccess` incomplete.
     package var warnings: [String] = []
@@ -193,7 +193,7 @@ package struct Restore: Sendable {
         ) { bot, secrets in secrets.tokenHash(of: bot) }
         var report = RestoreReport(cluster: self.cluster)
         let newest = try await self.newestPoint(warnings: &report.warnings)
-        plan.undoesHolds = try await self.undoesHolds(built[0], until: newest)
+        plan.undoesHolds = try await self.mayUndoHolds(built[0], until: newest, isLast: report.warnings.isEmpty)
         report.keepsEverything = plan.undoesHolds
         let shards = try await self.source.eachShard(self.point.shards, step: "finishing") { [plan] point in
             let number = Int(point.shard.rawValue)
@@ -222,14 +222,20 @@ package struct Restore: Sendable {
         return report
     }
 
-    /// Every shard must know this before it serves, and only the directory can tell.
-    private func undoesHolds(_ directory: RestoreJournal.Shard, until newest: RestorePoint) async throws -> Bool {
-        guard let last = newest[directory.point.shard], last != directory.point else { return false }
+    /// Every shard must know this before it serves, and only the directory can tell. Damage after the point may hide a hold.
+    ///
+    /// - Parameter isLast: whether the archive has no later point than `newest`.
+    private func mayUndoHolds(
+        _ directory: RestoreJournal.Shard, until newest: RestorePoint, isLast: Bool
+    ) async throws -> Bool {
+        let last = newest[directory.point.shard] ?? directory.point
+        guard last != directory.point || !isLast else { return false }
         return try await self.source.withState(of: directory, in: self.shards) { replay, _ in
             let later = try await LaterState(
                 after: replay, at: directory.point, until: last, in: self.source,
                 scratch: ShardFolder(directory: self.folder.scratch))
-            return replay.machine.hasOtherHolds(than: later.machine)
+            let isUncertain = (!isLast || later.failure != nil) && later.machine.registry.activeVersion >= .fifth
+            return isUncertain || replay.machine.hasOtherHolds(than: later.machine)
         }
     }
 

@@ -144,6 +144,29 @@ import Testing
         try rig.checkRecords()
     }
 
+    @Test func `an addition undoes a release, and a new name or a repeat does not`() throws {
+        var rig = HoldRig()
+        rig.hold(self.ofGrace)
+        rig.apply(SetHoldReleased(self.id, true, by: self.admin))
+        rig.apply(ExtendHold(self.id, name: "Inquiry", adding: self.ofGrace, by: self.admin))
+        #expect(rig.state() == .releasing)
+        rig.apply(ExtendHold(self.id, adding: HoldScope(users: [user(ada)]), by: self.admin))
+        rig.idle(hours: 8 * 24)
+        #expect(rig.state() == .active)
+        try rig.checkRecords()
+    }
+
+    @Test func `settings that are refused do not end the keeping after a restore`() throws {
+        var rig = HoldRig()
+        rig.apply(ConfigureWorkspace(options: [.retentionDaysMin(30)], by: self.admin))
+        var later = rig
+        later.hold(self.ofGrace)
+        rig.refound(later: later)
+        #expect(
+            rig.apply(UpdateWorkspace(WorkspacePatch(retentionDays: .set(3)), by: self.admin)) == .refused(.invalid))
+        #expect(rig.rigs.allSatisfy { $0.machine.holds.keepsEverything })
+    }
+
     @Test func `a clock that leaps by years does not end a release at once`() {
         var rig = HoldRig()
         rig.hold(self.ofGrace)

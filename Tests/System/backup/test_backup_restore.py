@@ -206,6 +206,7 @@ def test_damage_fails_and_names_the_last_good_point(old, copy, tmp_path, kind, d
     report = json.loads(copy.run("restore", "--data", data, "--at", good, "--json").stdout)
     assert report["point"] == good
     assert report["warnings"]
+    assert report["keeps_everything"], "the damage may hide a legal hold"
 
 
 @pytest.mark.long

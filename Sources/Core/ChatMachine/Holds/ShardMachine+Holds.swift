@@ -43,6 +43,11 @@ extension ShardMachine {
         guard hold.scope.isWellFormed, added.users.allSatisfy({ self.account($0) != nil }) else { throw .invalid }
         guard !self.isCongested else { throw .congested }
         var details = hold.scope.details(beyond: old.scope)
+        // What is added must not end with a release that was decided without it.
+        if hold.scope != old.scope, hold.endsAt != nil {
+            hold.endsAt = nil
+            details.append(("state", Hold.State.active.name))
+        }
         if !hold.name.utf8.elementsEqual(old.name.utf8) { details.append(("former_name", old.name)) }
         if !details.isEmpty { self.audit("hold.update", hold, details, by: actor.user, &effects) }
         if added != HoldScope() {

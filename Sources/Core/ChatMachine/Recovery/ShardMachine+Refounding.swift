@@ -16,7 +16,7 @@ package struct Refounding: Sendable {
     package let label: UInt32
     /// The SHA-256 of a bot's token under the given secrets.
     package let hashToken: @Sendable (BotRecord, ClusterSecrets) -> Digest
-    /// The restore undoes a legal hold, or a change of one.
+    /// The restore undoes a legal hold or a change of one, or damage keeps it from telling.
     package var undoesHolds = false
 
     package init(

@@ -59,7 +59,7 @@ struct RestoreSummary {
     private var holdWarning: String {
         guard self.report.keepsEverything else { return "" }
         return """
-            \n\nA legal hold, or a change of one, is undone. Until an administrator saves the workspace's settings, \
+            \n\nA legal hold, or a change of one, \(self.report.warnings.isEmpty ? "is" : "may be") undone. Until an administrator saves the workspace's settings, \
             retention pauses and everything that is deleted is kept. Repeat the changes of the holds first.
             """
     }
