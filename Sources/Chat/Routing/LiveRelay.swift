@@ -48,14 +48,18 @@ package final class LiveRelay: LiveSource {
 
     package func share(_ part: MessageStream) async -> Bool {
         guard self.merge(part) else { return false }
-        _ = await self.askAll(StreamRequest(from: self.nodeID, message: part.message, part: part))
+        let gapped = await self.askAll(StreamRequest(from: self.nodeID, message: part.message, part: part))
+        // Otherwise a rolling restart would leave the beginning on fewer and fewer nodes.
+        if !gapped.isEmpty, let whole = self.stream(part.message) {
+            _ = await self.askAll(StreamRequest(from: self.nodeID, message: part.message, part: whole))
+        }
         return true
     }
 
     func answer(_ request: StreamRequest) -> StreamReply {
         guard let part = request.part else { return StreamReply(stream: self.stream(request.message)) }
         self.merge(part)
-        return StreamReply(stream: nil)
+        return StreamReply(stream: self.stream(part.message).flatMap { $0.hasGaps ? $0 : nil })
     }
 
     @discardableResult
@@ -123,6 +127,7 @@ package struct StreamRequest: Sendable, Wire {
 }
 
 package struct StreamReply: Sendable, Wire {
+    /// The receiver's copy. After a part, only if it has gaps.
     let stream: MessageStream?
 
     init(stream: MessageStream?) { self.stream = stream }

@@ -103,6 +103,8 @@ def test_only_an_app_that_may_still_write_continues_its_stream(room):
     ok(room.person.patch(f"/v1/channels/{room.id}", {"reply_right": "owners"}))
     assert error_of(append, **stream, markdown_text="x") == "restricted_action"
     ok(room.person.patch(f"/v1/channels/{room.id}", {"reply_right": "everyone"}))
+    room.client.chat_update(**stream, text="Withdrawn")
+    assert error_of(append, **stream, markdown_text="x") == "message_not_in_streaming_state"
     ok(room.person.delete(f"/v1/messages/{room.answer()['id']}"))
     assert error_of(append, **stream, markdown_text="x") == "message_not_found"
 
@@ -111,7 +113,7 @@ def test_only_an_app_that_may_still_write_continues_its_stream(room):
 def test_the_text_of_an_app_that_never_stops_is_stored(room):
     stream = room.start(markdown_text="Half")
     room.client.chat_appendStream(**stream, markdown_text=" an answer")
-    eventually(lambda: room.answer()["text"] == "Half an answer", "the text so far", 60)
+    eventually(lambda: room.answer()["text"] == "Half an answer\n…", "the text so far", 60)
     room.client.chat_stopStream(**stream, markdown_text=", and the rest")
     assert room.answer()["text"] == "Half an answer, and the rest"
 
@@ -133,8 +135,13 @@ def test_a_stream_goes_to_any_node_and_survives_the_loss_of_one():
         clients[1].chat_appendStream(**stream, markdown_text=" 10")
         nodes[0].start()
         cluster.wait_replicated(ada.token)
-        clients[0].chat_appendStream(**stream, markdown_text=" 11")
+        clients[1].chat_appendStream(**stream, markdown_text=" 11")
         room.frames.take("message.streaming", "0 1 2 3 4 5 6 7 8 9 10 11")
+        for node in nodes[1:]:
+            node.kill()
+        for node in nodes[1:]:
+            node.start()
+        cluster.wait_replicated(ada.token)
         clients[2].chat_stopStream(**stream)
         assert room.answer()["text"] == " ".join(map(str, range(12)))
 
@@ -179,6 +186,12 @@ def test_titles_and_prompts_need_a_direct_conversation(room):
     for status, text in (("processing", "…"), ("active", "")):
         room.client.agents_sessions_setStatus(channel_id=room.channel, thread_ts=room.root["id"], status=status)
         assert room.frames.take("assistant.status")["text"] == text
+    ben = register(room.person.node, unique("ben"))
+    ok(ben.post(f"/v1/channels/{room.id}/join"))
+    status = {"channel_id": room.id, "thread_ts": room.root["id"]}
+    assert ok(ben.post("/api/assistant.threads.setStatus", {**status, "status": "a person's words"}))["ok"]
+    room.client.assistant_threads_setStatus(**status, status="is busy")
+    assert room.frames.take("assistant.status")["text"] == "is busy"
     direct = room.client.conversations_open(users=slack_id(room.person.id))["channel"]["id"]
     suggest = room.client.assistant_threads_setSuggestedPrompts
     assert error_of(suggest, channel_id=direct, prompts=PROMPTS * 5) == "invalid_arguments"

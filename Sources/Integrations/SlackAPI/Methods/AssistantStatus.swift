@@ -22,7 +22,8 @@ enum AssistantStatus {
         let channel = view.channel.id
         let presence = call.slack.actions.chat.presence
         presence.tell(TypingNote(channel: channel, user: call.actor.user, isOver: text == nil))
-        guard call.encoder.directory.registry.activeVersion >= .fifth, view.channel.archivedAt == nil,
+        // Nobody can report or remove this text, so a person must not be able to show one.
+        guard call.actor.isApp, call.encoder.directory.registry.activeVersion >= .fifth, view.channel.archivedAt == nil,
             view.allows(.reply, by: call.actor),
             let message = try await call.slack.find(call.arguments.text("thread_ts"), in: channel)
         else { return JSONObject() }

@@ -1,3 +1,4 @@
+import ChatModel
 import ChatService
 import JSON
 import SlackAPI
@@ -19,12 +20,15 @@ struct StreamContent: Sendable {
     /// Slack's limit of a `markdown` block counts characters, of which none is shorter than a byte.
     private static let blockBytesMax = 11_900
 
+    /// Of the last block until the stream stops. Any other edit of the message removes it, and so ends the stream.
+    private static let openID = "roost_streaming"
+
     private var options = JSONObject()
     private var parts: [Part] = []
     private var tasks: [JSONObject] = []
     private var planTitle: String?
 
-    init(_ pieces: [[UInt8]]) {
+    private init(_ pieces: [[UInt8]]) {
         for piece in pieces {
             guard piece.first != Self.textMark else {
                 self.add(text: piece.dropFirst())
@@ -34,6 +38,41 @@ struct StreamContent: Sendable {
             self.options.add(contentsOf: JSONObject(object.members.filter { Self.optionNames.contains($0.name) }))
             for chunk in object.childObjects("chunks") { self.add(chunk: chunk) }
         }
+    }
+
+    static func isOpen(_ message: MessageView) -> Bool {
+        MessageBlocks(stored: message.content.blocks).all.last?["block_id"]?.asString == Self.openID
+    }
+
+    /// The message so far, or with `ending` the final one.
+    ///
+    /// - Parameter ending: the arguments of `chat.stopStream`.
+    static func draft(of pieces: [[UInt8]], ending: SlackArguments? = nil, _ slack: SlackActions) async throws
+        -> SlackDraft
+    {
+        // Reading thousands of pieces is too slow for an event loop.
+        try await withTaskExecutorPreference(globalConcurrentExecutor) {
+            do {
+                return try await slack.draft(try Self.arguments(of: pieces, ending: ending))
+            } catch let refusal as SlackRefusal where refusal.word == "msg_blocks_too_long" {
+                // The app has sent text, and knows nothing of the blocks that hold it.
+                throw SlackRefusal("msg_too_long", "The message is full. Stop the stream, and start another.")
+            }
+        }
+    }
+
+    private static func arguments(of pieces: [[UInt8]], ending: SlackArguments?) throws(SlackRefusal) -> JSONObject {
+        guard let ending else {
+            let dots = JSONObject(fields: ["type": "plain_text", "text": "…"])
+            let mark = JSONObject(fields: ["type": "context", "block_id": Self.openID, "elements": [dots]])
+            return StreamContent(pieces).arguments(endingWith: [mark.json])
+        }
+        guard let blocks = (try ending.json("blocks") ?? .array([])).asArray else {
+            throw SlackRefusal("invalid_blocks_format", "'blocks' must be an array.")
+        }
+        var arguments = StreamContent(pieces + [try Self.piece(of: ending)]).arguments(endingWith: blocks)
+        arguments.add(["metadata": try ending.json("metadata")])
+        return arguments
     }
 
     /// What a request adds.
@@ -103,7 +142,7 @@ struct StreamContent: Sendable {
     }
 
     /// The arguments of `chat.postMessage`.
-    func arguments(endingWith last: [JSONValue] = []) -> JSONObject {
+    private func arguments(endingWith last: [JSONValue]) -> JSONObject {
         var title = self.planTitle
         var blocks: [JSONValue] = []
         for part in self.parts {

@@ -33,7 +33,10 @@ final class StreamFollowers: Sendable {
                 try await Task.sleep(for: pace)
                 guard ContinuousClock.now >= due else { continue }
                 self.waiting.withLock { $0[message]?.isStored = true }
-                await Self.store(message, slack, live, logger)
+                // The attempts end when the stream expires.
+                if await !Self.store(message, slack, live, logger) {
+                    self.waiting.withLock { $0[message]?.isStored = false }
+                }
                 due = .now + Self.storingPause
             } while !self.finish(message, isOpen: live.stream(message)?.state == .open)
         }
@@ -48,18 +51,26 @@ final class StreamFollowers: Sendable {
     }
 
     /// The message is read before the stream. A stop that this misses has then not been stored yet, or changes the version.
-    private static func store(_ id: MessageID, _ slack: SlackActions, _ live: any LiveSource, _ logger: Logger) async {
+    ///
+    /// - Returns: false if it is worth another attempt.
+    private static func store(_ id: MessageID, _ slack: SlackActions, _ live: any LiveSource, _ logger: Logger) async
+        -> Bool
+    {
         // The app may have been blocked, or have lost its secrets, since its last request.
         guard slack.actions.chat.directory.accounts.runningApp(slack.actor.user)?.actor?.session == slack.actor.session
-        else { return }
+        else { return true }
         do {
-            let message = try await slack.message(id.description, in: id.channel)
-            guard let stream = await live.gather(id), stream.state == .open else { return }
-            let draft = try await slack.draft(StreamContent(stream.pieces.map(\.bytes)).arguments())
+            guard let message = try await slack.find(id.description, in: id.channel), StreamContent.isOpen(message),
+                let stream = await live.gather(id), stream.state == .open
+            else { return true }
+            guard !stream.hasGaps else { return false }
+            let draft = try await StreamContent.draft(of: stream.pieces.map(\.bytes), slack)
             try await slack.update(id, to: draft, ifVersion: message.version)
+            return true
         } catch {
-            logger.info(
-                "A stream's text so far was not stored", metadata: ["cause": "\(SlackRefusal(anyOf: error).word)"])
+            let refusal = SlackRefusal(anyOf: error)
+            logger.info("A stream's text so far was not stored", metadata: ["cause": "\(refusal.word)"])
+            return refusal.status < 500 && refusal.word != "fatal_error"
         }
     }
 }

@@ -10,7 +10,7 @@ import UseCases
 package struct StreamMethods: Sendable {
     private static let notStreaming = SlackRefusal(
         "message_not_in_streaming_state",
-        "The stream was stopped, was idle for ten minutes, or was lost in a restart. Use chat.update.")
+        "The stream was stopped, edited or idle for ten minutes, or no node has all of it. Use chat.update.")
     private static let full = SlackRefusal(
         "msg_too_long", "The stream is too long, or the app has too many open streams. Stop it, and start another.")
 
@@ -29,12 +29,15 @@ package struct StreamMethods: Sendable {
     private static func start(_ call: SlackCall) async throws -> JSONObject {
         let live = try call.live()
         let piece = try StreamContent.piece(of: call.arguments, isFirst: true)
-        let draft = try await call.slack.draft(StreamContent([piece]).arguments())
+        let draft = try await StreamContent.draft(of: [piece], call.slack)
         let place = try await call.slack.destination(
             call.arguments.text("channel"), thread: call.arguments.text("thread_ts"))
         let message = try await call.slack.post(draft, to: place.channel.id, thread: place.thread)
         let first = MessageStream(message.id, by: call.actor.user).addition(piece, at: call.slack.actions.now())
-        guard await live.share(first) else { throw Self.full }
+        guard await live.share(first) else {
+            try await call.slack.delete(message.id)
+            throw Self.full
+        }
         return JSONObject(fields: ["channel": call.ids.channel(place.channel), "ts": call.encoder.ts(message)])
     }
 
@@ -43,13 +46,11 @@ package struct StreamMethods: Sendable {
         let (channel, message) = try await Self.target(of: call)
         var known = live.stream(message.id)
         if known?.hasGaps != false { known = await live.gather(message.id) }
-        guard var stream = known, stream.state == .open else { throw Self.notStreaming }
+        guard var stream = known, stream.state == .open, !stream.hasGaps else { throw Self.notStreaming }
         let part = stream.addition(try StreamContent.piece(of: call.arguments), at: call.slack.actions.now())
         stream.merge(part)
         // What is accepted here must fit into the stored message.
-        let draft = try await SlackRefusal.ofStream {
-            try await call.slack.draft(StreamContent(stream.pieces.map(\.bytes)).arguments())
-        }
+        let draft = try await StreamContent.draft(of: stream.pieces.map(\.bytes), call.slack)
         guard await live.share(part) else { throw Self.full }
         let frame = JSONWriter.object { writer in
             writer.field("type", "message.streaming")
@@ -69,14 +70,10 @@ package struct StreamMethods: Sendable {
     private static func stop(_ call: SlackCall) async throws -> JSONObject {
         let live = try call.live()
         let (channel, message) = try await Self.target(of: call)
-        guard let stream = await live.gather(message.id), stream.state != .closed else { throw Self.notStreaming }
-        guard let blocks = (try call.arguments.json("blocks") ?? .array([])).asArray else {
-            throw SlackRefusal("invalid_blocks_format", "'blocks' must be an array.")
+        guard let stream = await live.gather(message.id), stream.state != .closed, !stream.hasGaps else {
+            throw Self.notStreaming
         }
-        let content = StreamContent(stream.pieces.map(\.bytes) + [try StreamContent.piece(of: call.arguments)])
-        var arguments = content.arguments(endingWith: blocks)
-        arguments.add(["metadata": try call.arguments.json("metadata")])
-        let draft = try await SlackRefusal.ofStream { try await call.slack.draft(arguments) }
+        let draft = try await StreamContent.draft(of: stream.pieces.map(\.bytes), ending: call.arguments, call.slack)
         // From here on, no node stores an earlier text over the final one.
         guard await live.share(stream.change(to: .stopping)) else { throw Self.full }
         let final = try await call.slack.update(message.id, to: draft)
@@ -99,18 +96,8 @@ package struct StreamMethods: Sendable {
         guard view.allows(message.content.thread == nil ? .post : .reply, by: call.actor) else {
             throw Problem(.postingRestricted)
         }
+        guard StreamContent.isOpen(message) else { throw Self.notStreaming }
         return (view.channel, message)
-    }
-}
-
-extension SlackRefusal {
-    /// The app has sent text, and knows nothing of the blocks that hold it.
-    fileprivate static func ofStream(_ draft: () async throws -> SlackDraft) async throws -> SlackDraft {
-        do {
-            return try await draft()
-        } catch let refusal as SlackRefusal where refusal.word == "msg_blocks_too_long" {
-            throw SlackRefusal("msg_too_long", "The message is full. Stop the stream, and start another.")
-        }
     }
 }
 

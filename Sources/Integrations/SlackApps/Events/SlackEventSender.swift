@@ -44,7 +44,11 @@ package struct SlackEventSender: AppEventSender {
         receipt.entries.removeAll { $0.acknowledgement == nil && bodies[$0.part] == nil }
         let attempts = earlier?.attempts ?? []
         let retry = attempts.last.map { AppRetry(number: attempts.count, reason: $0.retryReason(for: source.app)) }
-        let answers = await self.send(bodies, retry: retry, to: source.app.bot)
+        // An assistant sets up a thread before it gets the first question.
+        let isStart: (EventPart) -> Bool = { $0.type == .assistantThreadStarted }
+        var answers = await self.send(bodies.filter { isStart($0.key) }, retry: retry, to: source.app.bot)
+        let rest = await self.send(bodies.filter { !isStart($0.key) }, retry: retry, to: source.app.bot)
+        answers.merge(rest) { first, _ in first }
         for (part, answer) in answers where answer.isAcknowledged {
             receipt.note(.init(attempt: attempts.count + 1, status: answer.outcome.status ?? 200), for: part)
         }
