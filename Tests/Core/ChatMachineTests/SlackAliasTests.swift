@@ -64,6 +64,10 @@ private let admin = actor(ada, .admin)
         rig.apply(ChangeUserGroup(group, UserGroupPatch(handle: "sre"), by: admin))
         #expect(rig.machine.slackAliases["S1"] == .group(handle: "sre"))
         #expect(rig.machine.slackAliases.alias(of: .group(handle: "ops")) == nil)
+        rig.apply(ImportSlackAliases([NewSlackAlias("S2", for: .group(handle: "dev"))], by: admin))
+        rig.apply(ChangeUserGroup(group, UserGroupPatch(handle: "dev"), by: admin))
+        #expect(rig.machine.slackAliases.alias(of: .group(handle: "dev"))?.text == "S1")
+        #expect(rig.machine.slackAliases["S2"] == .group(handle: "dev"))
         #expect(try rig.restored() == rig.machine)
     }
 

@@ -4,7 +4,7 @@ import pytest
 
 from roostkit import cleartext
 from roostkit.archives import OPTIONS
-from roostkit.exports import MattermostExport, SlackExport, rich_text, run_import, section, shown
+from roostkit.exports import MattermostExport, SlackExport, rich_text, run_import, section, shown, slack_time
 from roostkit.file_origin import FileServer
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
@@ -34,7 +34,9 @@ def test_slacks_names_are_kept(admin, tmp_path):
 
     [found] = ok(admin.get("/v1/users", params={"query": surname}))["items"]
     assert found["id"] == result.user_id(bo)
-    assert result.user(bo)["display_name"] == f"bo (Robert {surname})"
+    assert result.user(bo)["display_name"] == f"bo · Robert {surname}"
+    profile = ok(admin.get("/api/users.info", params={"user": bo}))["user"]["profile"]
+    assert [profile[name] for name in ("display_name", "first_name", "last_name")] == ["bo", "Robert", surname]
     assert result.report["details"]["name_shortened"] == [f"{result.username(long)}: {'Wolfe ' * 12}Senior"]
     assert [message["text"] for message in result.history(room)] == [
         "@ops ping @S02", "@ops again", "📢Join us :our_logo:"]
@@ -58,7 +60,7 @@ def test_mattermosts_names_are_kept(admin, tmp_path):
     result = run_import(admin, "mattermost", export.write(tmp_path / "export.zip"), links=True)
     assert [result.channel(key)["name"] for key in (renamed, plain)] == ["Q4 Planning", "town-square"]
     assert result.report["details"]["channel_renamed"] == ["#q3-planning is #Q4 Planning"]
-    assert result.user(ann)["display_name"] == "Nan (Ann Alder)"
+    assert result.user(ann)["display_name"] == "Nan · Ann Alder"
     assert result.channel(direct, result.person(ann))["topic"] == "Fridays at ten"
 
 
@@ -132,6 +134,18 @@ def test_members_join_the_default_channels_once(admin, tmp_path):
         assert joined(bo) == {defaults[0]}
     finally:
         ok(admin.put("/v1/admin/settings", {"default_channels": []}))
+
+
+def test_a_later_file_goes_only_to_its_own_message(admin, tmp_path):
+    export = SlackExport()
+    ann, bo = export.user(unique("ann")), export.user(unique("bo"))
+    room, at, late = export.channel(unique("room"), [ann, bo]), export.next_time(), export.file("image.png")
+    export.say(room, ann, "", ts=slack_time(at, 100), files=[export.file("image.png", b"hers")])
+    export.say(room, bo, "", ts=slack_time(at, 200), files=[late])
+    run_import(admin, "slack", export.write(tmp_path / "first.zip"))
+    export.extra[f"__uploads/{late['id']}/image.png"] = b"his"
+    result = run_import(admin, "slack", export.write(tmp_path / "second.zip"))
+    assert [[file["size"] for file in message["files"]] for message in result.history(room)] == [[4], [3]]
 
 
 def test_a_later_run_adds_the_files_that_were_skipped_or_failed(admin, tmp_path):

@@ -143,6 +143,7 @@ def test_webhooks_blocks_and_mcp_take_the_ids(admin, tmp_path):
 
 def test_only_an_administrator_makes_an_imported_bot_an_app(admin, tmp_path):
     team = Team()
+    team.say(team.channel(None, [team.ann, "USLACKBOT"], "dms"), team.ann, "a note")
     result = run_import(admin, "slack", team.write(tmp_path / "export.zip"), links=True)
     bot, ann = result.user_id(team.bot), result.person(team.ann)
 
@@ -151,7 +152,8 @@ def test_only_an_administrator_makes_an_imported_bot_an_app(admin, tmp_path):
 
     assert ann.get("/v1/bots", params={"imported": "true"}).status_code == 403
     assert ann.post("/v1/apps", {"bot_id": bot}).status_code == 403
-    assert admin.post("/v1/apps", {"bot_id": ann.id}).status_code == 422
+    for other in (ann.id, result.user_id("USLACKBOT")):
+        assert admin.post("/v1/apps", {"bot_id": other}).status_code == 422
     assert bot in waiting()
     manifest = {"display_information": {"name": "Other"}, "oauth_config": {"scopes": {"bot": ["chat:write"]}}}
     app = ok(admin.post("/v1/apps", {"bot_id": bot, "manifest": manifest}))
@@ -159,6 +161,16 @@ def test_only_an_administrator_makes_an_imported_bot_an_app(admin, tmp_path):
     assert bot not in waiting() and admin.post("/v1/apps", {"bot_id": bot}).status_code == 409
     run_import(admin, "slack", tmp_path / "export.zip")
     assert NodeClient(app["bot_token"], [admin.node]).auth_test()["user_id"] == team.bot
+
+
+def test_a_conversation_that_began_in_roost_gets_its_id(admin, tmp_path):
+    export, other = SlackExport(), register(admin.node, unique("other"))
+    people = {export.user(unique("there")): each.name for each in (admin, other)}
+    direct = export.channel(None, people, "dms")
+    ok(admin.get("/api/conversations.open", params={"users": other.id}))
+    maps = [part for key, name in people.items() for part in ("--map", f"{key}={name}")]
+    run_import(admin, "slack", export.write(tmp_path / "export.zip"), *maps)
+    assert ok(admin.get("/api/conversations.info", params={"channel": direct}))["channel"]["user"] == other.id
 
 
 def test_the_id_follows_a_channel_that_has_become_private(admin, tmp_path):

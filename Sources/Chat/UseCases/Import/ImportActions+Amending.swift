@@ -8,7 +8,8 @@ import ClusterModel
 package struct MessageAmendment: Sendable {
     package enum Content: Sendable {
         /// `note` is the line that stands for the file. Without an upload, it only asks whether the file is missing.
-        case file(FileID?, note: String)
+        /// A long record became `count` messages, and any of them may have the line.
+        case file(FileID?, note: String, count: Int)
         case microseconds(Int64)
     }
 
@@ -67,11 +68,11 @@ extension ImportActions {
     /// Reads the message again if it has changed meanwhile, or if the response to the change was lost.
     private func amend(_ amendment: MessageAmendment, in channel: ChannelID) async throws -> MessageAmendment.Outcome {
         try await self.waiting(while: .conflict) {
-            // A long record became several messages, and any of them may name the file.
             let messages = try await self.messages(at: amendment.position.at, in: channel)
                 .dropFirst(Int(amendment.position.number))
             switch amendment.content {
-            case .file(let file, let note): return try await self.attach(file, replacing: note, among: messages)
+            case .file(let file, let note, let count):
+                return try await self.attach(file, replacing: note, among: messages.prefix(count))
             case .microseconds(let microseconds):
                 guard let message = messages.first, message.deletedAt == nil, message.content.clientID == nil else {
                     return .unneeded

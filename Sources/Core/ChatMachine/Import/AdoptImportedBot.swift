@@ -48,7 +48,9 @@ package struct AdoptImportedBot: DirectoryCommand {
 }
 
 extension ShardMachine {
+    /// Slackbot was nobody's app, and its conversations are people's private notes.
     func importedBot(_ id: UserID) -> BotRecord? {
-        self.directory.importedPeople[id]?.account == id ? self.directory.bots[id] : nil
+        guard self.slackAliases["USLACKBOT"] != .user(id) else { return nil }
+        return self.directory.importedPeople[id]?.account == id ? self.directory.bots[id] : nil
     }
 }

@@ -75,12 +75,15 @@ extension ShardMachine {
     /// A group keeps its aliases when it gets another handle.
     mutating func moveAliases(ofGroup old: String, to new: String, _ effects: inout ApplyEffects) {
         guard old != new, !old.isEmpty else { return }
-        let isShown = self.slackAliases.alias(of: .group(handle: new)) == nil
+        if let waiting = self.slackAliases.alias(of: .group(handle: new)) {
+            // Apps know the group by another id already.
+            let since = self.slackAliases.alias(of: .group(handle: old)) == nil ? self.clock : nil
+            self.directory.slackAliases.remove(waiting.text)
+            self.put(SlackAlias(waiting.text, for: waiting.subject, shownSince: since), &effects)
+        }
         for alias in self.slackAliases.all(of: .group(handle: old)) {
             self.directory.slackAliases.remove(alias.text)
-            self.put(
-                SlackAlias(alias.text, for: .group(handle: new), shownSince: isShown ? alias.shownSince : nil), &effects
-            )
+            self.put(SlackAlias(alias.text, for: .group(handle: new), shownSince: alias.shownSince), &effects)
         }
     }
 

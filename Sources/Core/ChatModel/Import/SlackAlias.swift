@@ -34,6 +34,9 @@ package struct SlackAlias: Hashable, Sendable {
     /// Shorter than Roost's own ids in Slack's form, so that no alias can hide one of them.
     package static let length = 2...24
 
+    /// Between a chosen name and a real one in an imported person's display name, so that apps can get each.
+    package static let nameSeparator = " · "
+
     package let text: String
     package let subject: Subject
     /// Apps that were created since then get this id, so no app sees an id change. nil if the subject has an earlier alias.

@@ -13,6 +13,7 @@ enum ImportLimits {
     static let messagesMax = 1_000
     static let membersMax = 1_000
     static let amendmentsMax = 100
+    static let partCounts: ClosedRange<Int64> = 1...100_000
     static let keyBytesMax = 512
     static let requestsAtOnce = 8
     /// Through the year 2099, well within what the search index can order.

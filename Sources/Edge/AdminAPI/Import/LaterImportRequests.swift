@@ -77,6 +77,7 @@ extension MessageAmendment {
             fields.refuse("note", .invalidFormat("must end with '\(ImportedMessage.missingFileMark)'"))
         }
         let file: FileID? = fields.has("file_id") ? fields.importedID("file_id") : nil
-        return Self(at: position, .file(file, note: note))
+        let count = fields.integer("count", in: ImportLimits.partCounts, default: 1)
+        return count.map { Self(at: position, .file(file, note: note, count: Int($0))) }
     }
 }

@@ -165,6 +165,11 @@ extension RouteDoc {
     private static let amendment: [Schema.Field] = [
         Self.microseconds,
         .optional("note", .described(.text, "The line that stands for a file. Required without `microseconds`.")),
+        .optional(
+            "count",
+            .described(
+                .integer(ImportLimits.partCounts), "How many messages of this time to search for the line. Default: 1.")
+        ),
         .optional("file_id", .described(.id(FileID.self), "The upload that replaces the line. Omit it to only ask.")),
     ]
 

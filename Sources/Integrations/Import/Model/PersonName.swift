@@ -1,14 +1,15 @@
+import ChatModel
 import Foundation
 
 /// Other products have a chosen name beside the real one. Roost has one display name, and finds people by its words.
 enum PersonName {
-    /// Both, unless one says all that the other does: `bo (Robert Birch)`.
+    /// Both, unless one says all that the other does: `bo · Robert Birch`.
     static func joined(chosen: String?, real: String?, username: String?) -> String {
         guard let chosen, let real, !real.isEmpty else { return chosen ?? real ?? "" }
         let (own, full) = (Self.words(chosen), Self.words(real))
         if own.isSuperset(of: full) { return chosen }
         if !own.isEmpty, full.isSuperset(of: own) || chosen == username { return real }
-        return "\(chosen) (\(real))"
+        return chosen + SlackAlias.nameSeparator + real
     }
 
     /// Without case and accents.

@@ -12,6 +12,8 @@ struct Amendment: Sendable {
 
     let place: MessagePlace
     let content: Content
+    /// The number of messages that the record became.
+    var parts = 1
 
     func write(to writer: inout JSONWriter) {
         writer.field("at", self.place.at)
@@ -19,6 +21,7 @@ struct Amendment: Sendable {
         switch self.content {
         case .file(let file, let upload):
             writer.field("note", MessagePart.note(for: file))
+            if self.parts > 1 { writer.field("count", self.parts) }
             if let upload { writer.field("file_id", upload) }
         case .microseconds(let microseconds): writer.field("microseconds", microseconds)
         }
@@ -46,7 +49,7 @@ struct ChannelAmendments: Sendable {
             let detail = self.plan.describe(file, at: amendment.place.at)
             var outcome = status == "full" ? "full" : "added"
             if status == "missing", !self.run.isDryRun {
-                outcome = try await self.add(file, at: amendment.place, detail, &report)
+                outcome = try await self.add(file, for: amendment, detail, &report)
             }
             if outcome == "added" { report.change("file_added", naming: detail) }
             if outcome == "full" { report.change("file_without_room", naming: detail) }
@@ -55,14 +58,14 @@ struct ChannelAmendments: Sendable {
     }
 
     /// - Returns: the cluster's status. It is empty after a failure, which `report` has.
-    private func add(_ file: ExportFile, at place: MessagePlace, _ detail: String, _ report: inout ImportReport)
+    private func add(_ file: ExportFile, for asked: Amendment, _ detail: String, _ report: inout ImportReport)
         async throws -> String
     {
         let cause: String
-        switch try await self.run.files.upload(file, to: self.id, at: place.at) {
+        switch try await self.run.files.upload(file, to: self.id, at: asked.place.at) {
         case .uploaded(let upload):
             do {
-                let amendment = Amendment(place: place, content: .file(file, upload: upload))
+                let amendment = Amendment(place: asked.place, content: .file(file, upload: upload), parts: asked.parts)
                 return try await self.run.later.send([amendment], to: self.id)?.first ?? ""
             } catch let refusal as ImportRefusal where refusal.status == 422 {
                 cause = refusal.description

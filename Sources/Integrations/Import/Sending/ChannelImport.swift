@@ -26,7 +26,7 @@ struct ChannelImport: Sendable {
 
     func perform() async throws {
         let state = try await self.open()
-        guard state.status != "in_use" || self.plan.records > 0 else { return }
+        guard state.status != "in_use" || self.plan.records > 0 else { return try await self.keepIDs(isNew: false) }
         guard state.status != "deleted" else {
             var report = ImportReport()
             report.change("channel_deleted", naming: self.plan.label)
@@ -35,13 +35,7 @@ struct ChannelImport: Sendable {
         guard state.status == "created" || state.status == "exists" else {
             throw ImportFailure("somebody else has just created the channel for \(self.plan.keys[0])")
         }
-        let ids = self.plan.slackIDs.map {
-            // What apps send to a channel that has become private must not reach the public one.
-            LaterRoutes.SlackID(
-                text: $0, id: self.id.description, isNew: state.status == "created",
-                replaces: self.plan.publicUntil != nil)
-        }
-        self.run.add(try await self.run.later.keep(ids, isDryRun: self.run.isDryRun))
+        try await self.keepIDs(isNew: state.status == "created")
         let verdict = try await ChannelAudience(plan: self.plan, id: self.id, run: self.run).restrict(state)
         var messages = try ChannelMessages(self.plan, state: state, isWithheld: !verdict.takesMessages, run: self.run)
         var next = try messages.next()
@@ -62,6 +56,16 @@ struct ChannelImport: Sendable {
         let stewards = steward.map { [ChannelPlan.Member(id: $0, isOwner: true)] } ?? []
         if verdict.takesMembers { try await self.add(self.plan.members + stewards) }
         try await self.finish()
+    }
+
+    private func keepIDs(isNew: Bool) async throws {
+        let ids = self.plan.slackIDs.map {
+            // What apps send to a channel that has become private must not reach the public one.
+            LaterRoutes.SlackID(
+                text: $0, id: self.id.description, isNew: isNew,
+                replaces: self.plan.publicUntil != nil)
+        }
+        self.run.add(try await self.run.later.keep(ids, isDryRun: self.run.isDryRun))
     }
 
     private func open() async throws -> ChannelState {

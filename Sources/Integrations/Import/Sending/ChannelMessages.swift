@@ -114,7 +114,7 @@ struct ChannelMessages {
             // An earlier run may have had an export that begins later.
             if at < self.state.start ?? 0 { return self.lose("older_than_channel_end") }
             self.report.skip("already_imported")
-            self.amend(record, from: MessagePlace(at: at, n: first), isAlone: last.n == 0)
+            self.amend(record, from: MessagePlace(at: at, n: first), parts: parts.count)
             return []
         }
         if let end = self.state.end, at < end { return self.lose("older_than_channel_end") }
@@ -155,7 +155,8 @@ struct ChannelMessages {
     }
 
     /// For a record that an earlier run has imported.
-    private mutating func amend(_ record: ExportMessage, from place: MessagePlace, isAlone: Bool) {
+    private mutating func amend(_ record: ExportMessage, from place: MessagePlace, parts: Int) {
+        let isAlone = place.n == 0 && parts == 1
         let stamp = self.microseconds(of: record).map { Amendment(place: place, content: .microseconds($0)) }
         if !isAlone {
             self.amendments += [self.loneStamp, stamp].compactMap(\.self).filter { $0.place.at == place.at }
@@ -163,7 +164,7 @@ struct ChannelMessages {
         self.loneStamp = isAlone ? stamp : nil
         guard !self.isWithheld else { return }
         for file in record.files where file.path != nil || file.url != nil {
-            self.amendments.append(Amendment(place: place, content: .file(file, upload: nil)))
+            self.amendments.append(Amendment(place: place, content: .file(file, upload: nil), parts: parts))
         }
     }
 

@@ -96,6 +96,7 @@ struct SlackDirectory {
         }
         var slackbot = ExportPerson(key: "USLACKBOT", username: "slackbot")
         (slackbot.displayName, slackbot.isBot, slackbot.isUnlisted) = ("Slackbot", true, true)
+        slackbot.slackIDs = [slackbot.key]
         self.sink.add(slackbot)
     }
 

@@ -75,7 +75,9 @@ extension SlackActions {
 
     /// `oldest` or `latest` in the form that the message has, if it is Slack's `ts` of a message that apps get with Roost's.
     func bound(_ stamp: SlackTimestamp, in channel: ChannelID) async throws -> SlackTimestamp {
-        guard try await self.importedMessages(at: stamp, in: channel).known(as: stamp) != nil else { return stamp }
+        // A whole second is a time.
+        guard stamp.fraction != 0, try await self.importedMessages(at: stamp, in: channel).known(as: stamp) != nil
+        else { return stamp }
         return try await self.find(stamp.description, in: channel).map(self.encoder.stamp) ?? stamp
     }
 }
