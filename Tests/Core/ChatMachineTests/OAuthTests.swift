@@ -74,7 +74,7 @@ import Testing
     }
 
     @Test func `a client that refreshes without pause does not grow its record`() {
-        var state = GrantState(signedInAt: .zero)
+        var state = GrantState(startedAt: .zero)
         for second in Int64(1)...7_200 {
             state.noteRefresh(of: UInt64(second), at: Timestamp(milliseconds: second * 1_000))
         }
@@ -144,6 +144,9 @@ import Testing
         var rig = Self.cluster()
         rig.apply(ConfigureWorkspace(options: [.oauthClients(.approved)], by: Self.admin))
         rig.apply(Self.code(1, key: "#other", in: rig))
+        rig.apply(ConfigureWorkspace(options: [.oauthClients(.any)], by: Self.admin))
+        rig.apply(RemoveOAuthClient(Self.client.id, by: Self.admin))
+        rig.apply(Self.code(2, in: rig))
         #expect(try rig.grants() == [])
     }
 

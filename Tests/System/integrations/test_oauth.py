@@ -134,14 +134,19 @@ def test_an_app_reads_and_writes_as_the_person(ada, app):
 def test_a_grant_has_at_most_a_members_rights(boss, ada, app):
     holder, bot = app.connect(boss, scope="read write"), create_bot(boss)
     contract = cleartext.get(boss.node.http + "/openapi.json").json()
-    closed = r"/auth|/v1/(admin|cluster|oauth|bots|webhooks|push|users/me/(password|email))"
+    closed = r"/auth|/v1/(admin|cluster|oauth|bots|webhooks|push|users/me/(password|email)|views|ephemeral|commands/)"
+    control = {"block_id": "a", "action_id": "a"}
     statuses = {
-        (method, path): holder.http.request(method, re.sub(r"{\w+}", "a", path), json={}).status_code
+        (method, path): holder.http.request(method, re.sub(r"{\w+}", "a", path), json=control).status_code
         for path, methods in contract["paths"].items()
         for method, operation in methods.items()
         if re.match(closed, path) and operation.get("security")
     }
     assert len(statuses) > 100 and {key for key, status in statuses.items() if status != 403} == set()
+    message = boss.say(boss.channel()["id"], "Approve?")
+    control |= {"channel_id": message["channel_id"], "text": "/deploy"}
+    for path in (f"/v1/messages/{message['id']}/actions", f"/v1/messages/{message['id']}/options", "/v1/commands"):
+        assert holder.post(path, control).json()["detail"].startswith("Connected apps")
     check_problem(holder.patch("/v1/users/me", {"email": "thief@example.org"}), 403, "forbidden")
     for response in (holder.get("/v1/users/me"), holder.get(f"/v1/users/{ada.id}"), holder.patch("/v1/users/me")):
         assert "email" not in ok(response)
@@ -155,6 +160,38 @@ def test_a_grant_has_at_most_a_members_rights(boss, ada, app):
     ok(boss.put(f"/v1/admin/users/{guest.id}/role", {"role": "guest"}))
     for outsider in (guest, bot):
         until(lambda who=outsider: who.post(GRANTS, {"query": app.query(), "allow": True}).status_code == 403)
+
+
+def test_a_scheduled_message_has_a_members_rights_and_is_marked(boss, ada, app):
+    channel = ada.channel()["id"]
+    ok(ada.patch(f"/v1/channels/{channel}", {"mention_right": "owners"}))
+    ok(boss.post(f"/v1/channels/{channel}/join"))
+    holder = app.connect(boss, scope="read write")
+
+    def within(seconds):
+        return {"send_at": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + seconds))}
+
+    own = ok(boss.post("/v1/scheduled", {"channel_id": channel, "text": "@channel moved", **within(3_600)}))
+    ok(holder.patch(f"/v1/scheduled/{own['id']}", within(4)))
+    for author, text in [(holder, "@channel by the app"), (boss, "@channel by hand")]:
+        ok(author.post("/v1/scheduled", {"channel_id": channel, "text": text, **within(4)}))
+    until(lambda: len(ada.history(channel)) == 3)
+    assert [each["text"] for each in ada.history(channel) if "via" not in each] == ["@channel by hand"]
+    notified = until(lambda: "by hand" in (text := ada.get("/v1/notifications").text) and text)
+    assert "by the app" not in notified and "moved" not in notified
+
+
+def test_a_socket_cannot_move_to_a_grant_that_does_not_read(ada, app):
+    reader, writer = app.connect(ada), app.connect(ada, scope="write")
+    with connect(ada.node.ws, proxy=None) as socket:
+        socket.send(json.dumps({"type": "auth", "token": reader.token}))
+        socket.recv(20)
+        socket.send(json.dumps({"type": "auth", "token": writer.token}))
+        until(lambda: "lacks the scope read" in socket.recv(20))
+        ok(app.send("/oauth/revoke", token=reader.token))
+        with pytest.raises(ConnectionClosed):
+            for _ in range(100):
+                socket.recv(20)
 
 
 def test_a_token_for_mcp_works_nowhere_else(ada, app):

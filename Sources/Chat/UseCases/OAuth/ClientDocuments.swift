@@ -42,7 +42,9 @@ package final class ClientDocuments: Sendable {
         }
         let document = try Self.document(in: await self.fetch(url, Self.bytesMax + 1), at: url)
         self.cache.withLock { cache in
-            if cache.count >= Self.cachedMax { cache = [:] }
+            if cache.count >= Self.cachedMax, let oldest = cache.min(by: { $0.value.at < $1.value.at }) {
+                cache[oldest.key] = nil
+            }
             cache[url] = (document, now)
         }
         return document

@@ -17,8 +17,26 @@ package struct OAuthTokens: Sendable {
 extension OAuthActions {
     private static let ended = OAuthError(.invalidGrant, "The grant has ended, or never began. Ask the person again.")
 
+    /// The grant that the form's code or token names, if this cluster issued it. It may have ended.
+    package func grant(namedIn form: OAuthParameters) throws -> UserSession? {
+        let secrets = try self.actions.secrets()
+        let token =
+            switch form["grant_type"] {
+            case "authorization_code": form["code"]
+            case "refresh_token": form["refresh_token"]
+            default: form["token"]
+            }
+        guard let token else { return nil }
+        if let claim = RefreshTokens(ofGrants: secrets).claim(of: token) {
+            return UserSession(claim.user, claim.session)
+        }
+        if let grant = AuthorizationCodes(secrets).code(token)?.start.grant { return UserSession(grant.user, grant.id) }
+        return GrantTokens(secrets).grant(of: token)
+    }
+
+    /// - Parameter mayAsk: false for a stranger, whose request must cost the directory nothing.
     /// - Returns: the client's key, as grants have it.
-    package func authenticate(client id: String?, secret: String?) async throws -> String {
+    package func authenticate(client id: String?, secret: String?, mayAsk: Bool) async throws -> String {
         let refusal = OAuthError(.invalidClient, "The client_id or the client_secret is not valid.")
         guard let id else { throw refusal }
         if ClientDocuments.host(of: id) != nil { return id }
@@ -30,20 +48,17 @@ extension OAuthActions {
             }
             return OAuthClientName.key(ofSelfRegistered: id)
         }
-        guard OAuthClientID(id) != nil, let client = try await self.listedClient(id),
+        guard OAuthClientID(id) != nil, let client = try await self.listedClient(id, mayAsk: mayAsk),
             client.secret.map({ $0 == DigestHash.digest(of: shown) }) ?? true
         else { throw refusal }
         return id
     }
 
-    /// - Parameter spend: counts a request against the person's rate limit.
-    package func tokens(
-        for form: OAuthParameters, client: String, spend: (UserID) throws -> Void
-    ) async throws -> OAuthTokens {
+    package func tokens(for form: OAuthParameters, client: String) async throws -> OAuthTokens {
         do {
             switch try form.required("grant_type") {
-            case "authorization_code": return try await self.redeem(form, client: client, spend: spend)
-            case "refresh_token": return try await self.refresh(form, client: client, spend: spend)
+            case "authorization_code": return try await self.redeem(form, client: client)
+            case "refresh_token": return try await self.refresh(form, client: client)
             default: throw OAuthError(.unsupportedGrantType, "Use authorization_code or refresh_token.")
             }
         } catch let problem as Problem
@@ -53,9 +68,7 @@ extension OAuthActions {
         }
     }
 
-    private func redeem(
-        _ form: OAuthParameters, client: String, spend: (UserID) throws -> Void
-    ) async throws -> OAuthTokens {
+    private func redeem(_ form: OAuthParameters, client: String) async throws -> OAuthTokens {
         let (text, verifier) = (try form.required("code"), try form.required("code_verifier"))
         guard let code = AuthorizationCodes(try self.actions.secrets()).code(text),
             code.start.grant.client.key == client, code.accepts(verifier: verifier),
@@ -64,12 +77,13 @@ extension OAuthActions {
             throw OAuthError(.invalidGrant, "The code is not for this client, code_verifier and redirect_uri.")
         }
         let isForMCPOnly = try self.isForMCPOnly(form, within: code.start.grant)
-        try spend(code.start.user)
+        // Without the directory no token can be issued, so the code must not be spent then.
+        _ = try await self.actions.answer(ListGrants(of: code.start.user, limit: 1))
         var session = try await self.actions.performRepeatedly(code.start)
         let grant = try await self.awaitListing(of: session)
         // A repeat gets the same tokens.
         session.generation = 1
-        return try self.tokens(of: grant, session, grant.scopes, isForMCPOnly: isForMCPOnly, at: session.createdAt)
+        return try self.tokens(of: grant, session, grant.scopes, isForMCPOnly: isForMCPOnly, at: session.rotatedAt)
     }
 
     /// The directory lists a grant a moment after the user's shard has started it, or else has that shard end it.
@@ -82,12 +96,9 @@ extension OAuthActions {
         throw ServiceError.unavailable(retryAfterSeconds: 1)
     }
 
-    private func refresh(
-        _ form: OAuthParameters, client: String, spend: (UserID) throws -> Void
-    ) async throws -> OAuthTokens {
+    private func refresh(_ form: OAuthParameters, client: String) async throws -> OAuthTokens {
         let token = try form.required("refresh_token")
         guard let claim = RefreshTokens(ofGrants: try self.actions.secrets()).claim(of: token) else { throw Self.ended }
-        try spend(claim.user)
         guard let grant = try await self.grant(UserSession(claim.user, claim.session)), grant.client.key == client
         else { throw Self.ended }
         let (scopes, isForMCPOnly) = (try form.scopes() ?? grant.scopes, try self.isForMCPOnly(form, within: grant))
@@ -105,9 +116,8 @@ extension OAuthActions {
 
     /// RFC 7009: a token that is not valid, or is another client's, is no error.
     package func revoke(_ form: OAuthParameters, client: String) async throws {
-        let (token, secrets) = (try form.required("token"), try self.actions.secrets())
-        let refresh = RefreshTokens(ofGrants: secrets).claim(of: token).map { UserSession($0.user, $0.session) }
-        guard let key = refresh ?? GrantTokens(secrets).grant(of: token),
+        _ = try form.required("token")
+        guard let key = try self.grant(namedIn: form),
             try await self.grant(key)?.client.key == client
         else { return }
         try await self.actions.performRepeatedly(EndSession(key.user, key.session))

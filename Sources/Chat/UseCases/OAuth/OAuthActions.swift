@@ -22,8 +22,9 @@ package struct OAuthActions: Sendable {
     package var policy: OAuthPolicy { self.actions.chat.directory.workspace.oauthPolicy }
 
     /// Asks the directory if this node's copy lacks it: an administrator may have added it a moment ago.
-    func listedClient(_ id: String) async throws -> OAuthClient? {
+    func listedClient(_ id: String, mayAsk: Bool = true) async throws -> OAuthClient? {
         if let client = self.actions.chat.directory.accounts.oauth.client(withKey: id) { return client }
+        guard mayAsk else { return nil }
         return try await self.actions.answer(ListOAuthClients()).first { $0.hasKey(id) }
     }
 

@@ -53,7 +53,8 @@ extension ChatActions {
     ) async throws -> ScheduledMessage {
         guard let known = try await self.scheduled(id, of: actor.user) else { throw Problem(.notFound) }
         var content: MessageContent?
-        if let text {
+        // An OAuth client that only moves a message marks it too.
+        if let text = text ?? (actor.session.isOfGrant && !known.content.text.isEmpty ? known.content.text : nil) {
             let draft = MessageDraft(
                 channel: known.channel, content: MessageContent(text: text, clientID: nil, thread: known.content.thread)
             )

@@ -16,12 +16,12 @@ struct GrantState: Sendable, Equatable {
     /// Beyond this many, an entry stands for a minute's refreshes.
     private static let exactRefreshesMax = 60
 
-    /// When the session that agreed began.
-    let signedInAt: Timestamp
+    /// When its code was redeemed.
+    let startedAt: Timestamp
     /// When each refresh token of the last hour was first used, oldest first.
     private(set) var refreshes: [Refresh] = []
 
-    init(signedInAt: Timestamp) { self.signedInAt = signedInAt }
+    init(startedAt: Timestamp) { self.startedAt = startedAt }
 
     mutating func noteRefresh(of generation: UInt64, at now: Timestamp) {
         self.refreshes = Array(self.refreshes.drop { $0.at.advanced(byMilliseconds: Self.graceMilliseconds) < now })
@@ -44,7 +44,8 @@ extension ShardMachine {
         let (user, id) = (request.user, request.grant.id)
         guard let entry = self.users[user] else { throw .sessionEnded }
         if let known = entry.sessions.first(where: { $0.id == id }) {
-            if self.clock <= known.createdAt.advanced(byMilliseconds: Self.rotationGraceMilliseconds) {
+            let startedAt = self.grantState(of: known)?.startedAt ?? .zero
+            if self.clock <= startedAt.advanced(byMilliseconds: Self.rotationGraceMilliseconds) {
                 return self.limited(known)
             }
             try self.end(user, id, &effects)
@@ -60,11 +61,12 @@ extension ShardMachine {
         guard entry.sessions.count(where: \.id.isOfGrant) < OAuthGrant.countMax else { throw .quota }
         guard !self.isCongested else { throw .congested }
         try self.acceptFlow(code, of: user, &effects)
+        // It is as old as the sign-in that agreed, for the maximum age and for a provider's late logout.
         let session = SessionRecord(
-            id: id, user: user, generation: 1, rotatedAt: self.clock, createdAt: self.clock,
+            id: id, user: user, generation: 1, rotatedAt: self.clock, createdAt: agreed.createdAt,
             expiresAt: self.clock.advanced(byMilliseconds: OAuthGrant.idleMilliseconds))
         _ = try self.start(session, &effects)
-        self.put(GrantState(signedInAt: agreed.createdAt), of: session, &effects)
+        self.put(GrantState(startedAt: self.clock), of: session, &effects)
         self.inheritProof(of: agreed, by: session, &effects)
         self.scheduleEnd(of: session)
         // Last, so that no node knows the grant before its second factor.
@@ -136,11 +138,11 @@ extension ShardMachine {
 
 extension GrantState: Wire {
     func encode(into writer: inout ByteWriter) {
-        writer.write(self.signedInAt)
+        writer.write(self.startedAt)
         writer.write(self.refreshes)
     }
     init(from reader: inout ByteReader) throws(WireError) {
-        self.signedInAt = try reader.read()
+        self.startedAt = try reader.read()
         self.refreshes = try reader.readArray(bytesEach: 9)
     }
 }

@@ -45,7 +45,9 @@ extension ShardMachine {
     /// The user's shard has started it. The client or the person may have lost the right since they agreed.
     mutating func listGrant(_ started: OAuthGrant, _ effects: inout ApplyEffects) {
         let isListed = self.oauth.client(withKey: started.client.key) != nil
-        guard started.isWellFormed, self.workspace.oauthPolicy.allows(isListed: isListed), self.mayGrant(started.user)
+        let isRemoved = !isListed && OAuthClientID(started.client.key) != nil
+        guard started.isWellFormed, !isRemoved, self.workspace.oauthPolicy.allows(isListed: isListed),
+            self.mayGrant(started.user)
         else {
             return self.send(.endGrants([UserSession(started.user, started.id)]), to: .user(started.user), &effects)
         }

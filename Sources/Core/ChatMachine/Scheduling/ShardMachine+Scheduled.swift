@@ -91,7 +91,9 @@ extension ShardMachine {
             self.holdFiles(of: message, by: user, sendAt: nil, &effects)
             return self.send(.scheduledFailed(user, message, .forbidden), to: .user(user), &effects)
         }
-        let author = Principal(user: user, role: role, session: SessionID(high: 0, low: 0))
+        // An OAuth client has at most a member's rights.
+        let allowed = message.content.via == nil ? role : min(role, .member)
+        let author = Principal(user: user, role: allowed, session: SessionID(high: 0, low: 0))
         self.send(.postScheduled(message, by: author), to: .channel(message.channel), &effects)
     }
 

@@ -52,14 +52,13 @@ extension ShardMachine {
 
     private func end(of session: SessionRecord) -> Timestamp? {
         let (limits, term) = (self.sessionEnds.limits, self.sessionEnds.terms[session.key])
-        let signedInAt = self.grantState(of: session)?.signedInAt ?? session.createdAt
-        var ends = [term?.deadline, limits.maxAgeSeconds.map(signedInAt.adding)]
+        var ends = [term?.deadline, limits.maxAgeSeconds.map(session.createdAt.adding)]
         // The directory lists a grant, so it must hear when one is no longer used.
         if session.id.isOfGrant { ends.append(session.expiresAt) }
         if limits.providerMaxAgeSeconds == SessionLimits.initial.providerMaxAgeSeconds {
             if let term { ends.append(limits.providerMaxAgeSeconds.map(term.countsFrom.adding)) }
         } else if self.isFromProvider(session) {
-            ends.append(limits.providerMaxAgeSeconds.map(signedInAt.adding))
+            ends.append(limits.providerMaxAgeSeconds.map(session.createdAt.adding))
         }
         return ends.compactMap(\.self).min()
     }

@@ -27,7 +27,10 @@ struct BotCommandRoutes: Sendable {
                 return .noContent
             },
             RestRoute(.get, "/v1/commands", .bearer(.read), doc: .listCommands) { try await self.listCommands($0) },
-            RestRoute(.post, "/v1/commands", .bearer(.write), doc: .invokeCommand) { try await self.invoke($0) },
+            // The bot could not tell the command from the person's own.
+            RestRoute(.post, "/v1/commands", .bearer(.write), traits: .closedToGrants, doc: .invokeCommand) {
+                try await self.invoke($0)
+            },
             RestRoute(.post, "/v1/commands/:id/answer", .bearer(.write), traits: .closedToGrants, doc: .answerCommand) {
                 try await self.answer($0)
             },

@@ -15,7 +15,8 @@ struct OAuthEndpoints: Sendable {
     private typealias Handler = @Sendable (OAuthActions, Request, RestContext) async throws -> RestAnswer
 
     let server: OAuthServer
-    let limits: RateLimits
+    /// By grant and not by person: a client whose grant has ended must not use up the person's requests.
+    let budget: RequestBudget<SessionID>
 
     var routes: [ProtocolRoute] {
         let metadata = OAuthChallenge.metadataPath
@@ -30,8 +31,8 @@ struct OAuthEndpoints: Sendable {
             },
             self.routes(.post, "/oauth/register") { oauth, request, _ in try await Self.register(request, at: oauth) },
             self.routes(.post, "/oauth/token") { try await self.tokens($1, $2, at: $0) },
-            self.routes(.post, "/oauth/revoke") { oauth, request, _ in
-                let (form, client) = try await Self.form(of: request, at: oauth)
+            self.routes(.post, "/oauth/revoke") { oauth, request, context in
+                let (form, client) = try await self.form(of: request, context, at: oauth)
                 try await oauth.revoke(form, client: client)
                 return .json(.ok, JSONWriter.object { _ in })
             },
@@ -154,11 +155,8 @@ struct OAuthEndpoints: Sendable {
     }
 
     private func tokens(_ request: Request, _ context: RestContext, at oauth: OAuthActions) async throws -> RestAnswer {
-        let (form, client) = try await Self.form(of: request, at: oauth)
-        let tokens = try await oauth.tokens(for: form, client: client) { user in
-            context.caller?.identify(as: user)
-            try self.limits.requests.spend(user, context)
-        }
+        let (form, client) = try await self.form(of: request, context, at: oauth)
+        let tokens = try await oauth.tokens(for: form, client: client)
         let body = JSONWriter.object { writer in
             writer.field("access_token", tokens.accessToken)
             writer.field("token_type", "Bearer")
@@ -170,7 +168,9 @@ struct OAuthEndpoints: Sendable {
     }
 
     /// - Returns: also the key of the client, which has proven itself in the form or by Basic authentication.
-    private static func form(of request: Request, at oauth: OAuthActions) async throws -> (OAuthParameters, String) {
+    private func form(of request: Request, _ context: RestContext, at oauth: OAuthActions) async throws -> (
+        OAuthParameters, String
+    ) {
         guard request.headers[.contentType]?.lowercased().hasPrefix("application/x-www-form-urlencoded") == true else {
             throw OAuthError(.invalidRequest, "The body must be application/x-www-form-urlencoded.")
         }
@@ -187,7 +187,12 @@ struct OAuthEndpoints: Sendable {
             else { throw OAuthError(.invalidClient, "The Authorization header does not name this client.") }
             (id, secret) = (basic["id"], basic["secret"])
         }
-        return (form, try await oauth.authenticate(client: id, secret: secret))
+        let grant = try oauth.grant(namedIn: form)
+        if let grant {
+            context.caller?.identify(as: grant.user)
+            try self.budget.spend(grant.session, context)
+        }
+        return (form, try await oauth.authenticate(client: id, secret: secret, mayAsk: grant != nil))
     }
 }
 

@@ -14,6 +14,8 @@ import UseCases
 struct OAuthRoutes: Sendable {
     let server: OAuthServer
     let signIn: SignInActions
+    /// Checking a request may fetch a document from another server.
+    let budget: RequestBudget<UserID>
 
     var routes: [RestRoute] {
         let (grants, admin) = ("/v1/oauth/grants", "/v1/admin/oauth")
@@ -59,7 +61,7 @@ struct OAuthRoutes: Sendable {
     private func check(_ call: RestCall) async throws -> RestAnswer {
         let oauth = try self.server.whileOn()
         var fields = FieldReader(try await call.object())
-        let request = try await Self.request(&fields, by: try call.actor, at: oauth)
+        let request = try await self.request(&fields, by: try call.actor, at: oauth)
         return .json { writer in
             writer.beginObject()
             writer.field("client_name", request.client.name)
@@ -77,7 +79,7 @@ struct OAuthRoutes: Sendable {
         var fields = FieldReader(try await call.object())
         let (isAllowed, password) = (fields.optionalFlag("allow"), fields.optionalString("password"))
         if isAllowed == nil, fields.problem == nil { fields.refuse("allow", .wrongType("true or false")) }
-        let request = try await Self.request(&fields, by: actor, at: oauth)
+        let request = try await self.request(&fields, by: actor, at: oauth)
         let url =
             isAllowed == true
             ? try await oauth.allow(request, by: actor, password: password, from: call.client, with: self.signIn)
@@ -85,9 +87,10 @@ struct OAuthRoutes: Sendable {
         return .json(.ok, JSONWriter.object { $0.field("url", url) })
     }
 
-    private static func request(
+    private func request(
         _ fields: inout FieldReader, by actor: Principal, at oauth: OAuthActions
     ) async throws -> ConsentRequest {
+        try self.budget.spend(actor.user)
         guard let query = fields.string("query"), fields.problem == nil else {
             throw fields.problem ?? Problem(.invalid)
         }

@@ -2,6 +2,10 @@ import ClientProtocol
 import RouteKit
 import UseCases
 
+extension RatePolicy {
+    static let oauth = RatePolicy(name: "oauth", capacity: 120, windowMilliseconds: 60_000)
+}
+
 /// What all OAuth routes of a node share.
 struct OAuthServer: Sendable {
     let actions: ChatActions

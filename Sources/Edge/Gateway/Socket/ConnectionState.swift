@@ -355,6 +355,11 @@ extension ConnectionState {
         kept.renewing = []
         switch result {
         case .success(let authenticated) where authenticated.actor.user == session.actor.user:
+            // An OAuth client may hold a second grant that cannot read.
+            if let problem = Problem(of: authenticated.scopes, without: .read) {
+                self.phase = .live(kept)
+                return effects.append(.say(ServerFrame.error(ref, problem)))
+            }
             self.phase = .live(Self.session(authenticated, at: now))
             if authenticated.actor != session.actor { effects.append(.rebind(authenticated.actor)) }
             effects.append(.say(ServerFrame.ok(ref)))

@@ -29,7 +29,7 @@ package struct OAuthChallenge: Error {
         self.header = "Bearer resource_metadata=\"\(issuer)\(Self.metadataPath)/mcp\", scope=\"read\""
     }
 
-    /// For a grant. It names the scopes that the grant has too, because the next grant replaces it.
+    /// For a grant. It names the scopes that the grant has too, because the client asks for exactly these.
     ///
     /// - Returns: nil if it has the scopes.
     package init?(of scopes: Scopes, without needed: Scopes) {
