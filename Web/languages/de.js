@@ -1682,8 +1682,9 @@ export default {
       write: "In deinem Namen schreiben",
     },
     scopesAbout: {
-      read: "Dazu gehören deine privaten Kanäle, Direktnachrichten und Dateien.",
-      write: "Sie kann Nachrichten von dir senden, bearbeiten und löschen. Ihre Nachrichten zeigen ihren Namen.",
+      read: "Dazu gehören deine privaten Kanäle, Direktnachrichten, Dateien und Entwürfe.",
+      write:
+        "Sie kann Nachrichten von dir senden, bearbeiten und löschen, Kanälen beitreten und sie verlassen sowie dein Profil und deine Einstellungen ändern. Ihre Nachrichten zeigen ihren Namen.",
     },
     publishedBy: "Herausgeber",
     approvedBy: "Freigabe",

@@ -1267,8 +1267,9 @@ export default {
       write: "Write in your name",
     },
     scopesAbout: {
-      read: "This includes your private channels, direct messages and files.",
-      write: "It can post, edit and delete your messages. Its messages show its name.",
+      read: "This includes your private channels, direct messages, files and drafts.",
+      write:
+        "It can post, edit and delete your messages, join and leave channels, and change your profile and settings. Its messages show its name.",
     },
     publishedBy: "Published by",
     approvedBy: "Approved by",

@@ -35,7 +35,7 @@ extension RouteTable {
                 MailRoutes(
                     actions: actions, signIn: signIn, mailAccess: mailAccess, budget: limits.makeBudget(.resetRequests)
                 ).routes,
-                OAuthRoutes(server: oauth, signIn: signIn).routes,
-            ], protocolRoutes: OAuthEndpoints(server: oauth, limits: limits).routes)
+                OAuthRoutes(server: oauth, signIn: signIn, budget: limits.makeBudget(.oauth)).routes,
+            ], protocolRoutes: OAuthEndpoints(server: oauth, budget: limits.makeBudget(.oauth)).routes)
     }
 }
