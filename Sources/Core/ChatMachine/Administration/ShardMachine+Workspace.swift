@@ -18,13 +18,15 @@ extension ShardMachine {
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> WorkspaceSettings {
         if let refusal = self.refusal(of: actor, below: .admin) { throw refusal }
-        self.stopKeepingEverything(by: actor.user, &effects)
         let old = self.workspace
         guard old.retentionOutOfRange(after: workspacePatch, options) == nil else { throw .invalid }
         let new = old.applying(workspacePatch)
         // By bytes: what counts as the same text may differ between builds.
-        guard new.encoded != old.encoded else { return old }
-        guard !self.isCongested else { throw .congested }
+        let isChanged = new.encoded != old.encoded
+        guard !isChanged || !self.isCongested else { throw .congested }
+        // After the refusals, because this erases for good.
+        self.stopKeepingEverything(by: actor.user, &effects)
+        guard isChanged else { return old }
         let state = DirectoryState.WorkspaceState(settings: new, version: self.changeVersion)
         self.directory.workspace = state
         self.registration = new.registration
