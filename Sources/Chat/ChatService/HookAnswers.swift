@@ -10,4 +10,4 @@ package enum AnswerContent: Hashable, Sendable {
 }
 
 /// Reads the answer to an event that a webhook was sent.
-package typealias HookAnswerReader = @Sendable ([UInt8], OutgoingHook, DurableEvent, AccountTable) -> AnswerContent
+package typealias HookAnswerReader = @Sendable ([UInt8], OutgoingHook, DurableEvent) async -> AnswerContent

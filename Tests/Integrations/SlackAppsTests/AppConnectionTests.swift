@@ -31,7 +31,7 @@ struct AppConnectionTests {
         init() {
             // Deadlines before time zero cannot be represented.
             self.loop.advanceTime(by: .hours(1))
-            self.connection.start(connections: 1)
+            self.connection.start(appID: "A1", connections: 1)
             self.frames = []
         }
 

@@ -6,9 +6,25 @@ import JSON
 import RouteKit
 import SlackAPI
 import SlackFormat
+import UseCases
 
 /// The answers of outgoing webhooks' receivers, as Slack's and Mattermost's take them.
 package enum HookAnswers {
+    /// As `read`, and `thread_ts` can also be a `ts` in Slack's form.
+    package static func reader(_ actions: ChatActions) -> HookAnswerReader {
+        { answer, hook, event in
+            let read = Self.read(answer, of: hook, to: event, accounts: actions.chat.directory.accounts)
+            guard case .message(var content) = read, content.thread == nil,
+                let ts = (try? HookBody.arguments(answer, contentType: "application/json"))?["thread_ts"]?.asString
+            else { return read }
+            // An answer is not lost because its thread cannot be found.
+            let slack = SlackActions(actions, as: Principal(hook.createdBy, as: .member), baseURL: "")
+            let named = try? await slack.find(ts, in: event.channel)
+            content.thread = named.map { $0.content.thread ?? $0.id }
+            return .message(content)
+        }
+    }
+
     /// It can mention users, but `<!channel>` and `<!here>` stay words.
     package static func read(_ answer: [UInt8], of hook: OutgoingHook, to event: DurableEvent, accounts: AccountTable)
         -> AnswerContent

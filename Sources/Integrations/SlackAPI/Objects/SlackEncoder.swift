@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ChatService
 import ClusterModel
@@ -42,7 +43,8 @@ package struct SlackEncoder: Sendable {
         return JSONObject(fields: [
             "id": self.ids.user(user.id), "team_id": self.team, "name": user.username,
             "deleted": (account.map(\.deactivatedAt) ?? user.deactivatedAt) != nil, "color": "9f9f9f",
-            "real_name": user.shownName, "tz": profile.timeZone ?? "UTC", "tz_label": profile.timeZone ?? "UTC",
+            "real_name": self.names(of: user).real, "tz": profile.timeZone ?? "UTC",
+            "tz_label": profile.timeZone ?? "UTC",
             "tz_offset": zone?.secondsFromGMT() ?? 0, "profile": self.profile(user, profile, showsEmail: showsEmail),
             "is_admin": role == .admin, "is_owner": role == .admin, "is_primary_owner": false,
             "is_restricted": role == .guest, "is_ultra_restricted": false,
@@ -53,11 +55,11 @@ package struct SlackEncoder: Sendable {
     }
 
     package func profile(_ user: UserRecord, _ profile: ProfileExtra, showsEmail: Bool = false) -> JSONObject {
-        let name = user.shownName
-        let words = name.split(separator: " ", maxSplits: 1).map(String.init)
+        let (name, real) = self.names(of: user)
+        let words = real.split(separator: " ", maxSplits: 1).map(String.init)
         let isBot = self.directory.accounts.bot(user.id) != nil
         var object = JSONObject(fields: [
-            "title": profile.title, "phone": "", "skype": "", "real_name": name, "real_name_normalized": name,
+            "title": profile.title, "phone": "", "skype": "", "real_name": real, "real_name_normalized": real,
             "display_name": name, "display_name_normalized": name, "first_name": words.first ?? "",
             "last_name": words.dropFirst().first ?? "", "fields": JSONObject(), "status_text": profile.statusText,
             "status_emoji": "", "status_emoji_display_info": [String](), "status_text_canonical": "",
@@ -75,6 +77,13 @@ package struct SlackEncoder: Sendable {
             object.add(["image_1024": object["image_512"], "image_original": object["image_512"]])
         }
         return object
+    }
+
+    /// An import has joined Slack's two names into one.
+    private func names(of user: UserRecord) -> (chosen: String, real: String) {
+        let isImported = self.directory.accounts.slackAliases.alias(of: .user(user.id)) != nil
+        let parts = isImported ? user.shownName.split(separator: SlackAlias.nameSeparator) : []
+        return parts.count == 2 ? (String(parts[0]), String(parts[1])) : (user.shownName, user.shownName)
     }
 
     /// nil for a person.

@@ -62,6 +62,9 @@ package struct Interaction: Sendable {
     /// An approval by a click must be a person's.
     static func checkIsPerson(_ actor: Principal) throws(Problem) {
         guard !actor.isBot else { throw Problem(.forbidden, detail: "Bots cannot use an app's controls.") }
+        guard !actor.session.isOfGrant else {
+            throw Problem(.forbidden, detail: "Connected apps cannot use another app's controls.")
+        }
     }
 
     // MARK: Channels

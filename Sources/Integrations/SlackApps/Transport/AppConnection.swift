@@ -92,8 +92,8 @@ package final class AppConnection: @unchecked Sendable {
     /// Whether a ping is overdue, so that another connection is the better choice. Any thread.
     var isStalled: Bool { self.stalled.load(ordering: .relaxed) }
 
-    func start(connections: Int) {
-        self.output?.send(text: ControlFrame.hello(to: self.actor.user, connections: connections, node: self.node))
+    func start(appID: String, connections: Int) {
+        self.output?.send(text: ControlFrame.hello(to: appID, connections: connections, node: self.node))
         guard self.output != nil else { return }
         self.timer = self.loop.scheduleRepeatedTask(initialDelay: Self.tick, delay: Self.tick) { _ in self.check() }
     }

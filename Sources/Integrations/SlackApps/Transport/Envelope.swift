@@ -3,7 +3,6 @@ import ClientProtocol
 import ClusterModel
 import FoundationEssentials
 import JSON
-import SlackAPI
 
 /// A payload as a Socket Mode frame.
 struct Envelope: Sendable, Equatable {
@@ -51,14 +50,14 @@ enum ControlFrame {
         case tooManyConnections = "too_many_websockets"
     }
 
-    static func hello(to bot: UserID, connections: Int, node: NodeID) -> [UInt8] {
+    static func hello(to app: String, connections: Int, node: NodeID) -> [UInt8] {
         JSONWriter.object { writer in
             writer.field("type", "hello")
             writer.field("num_connections", connections)
             Self.debugInfo(node, &writer)
             writer.key("connection_info")
             writer.beginObject()
-            writer.field("app_id", SlackIDs.slack.app(bot))
+            writer.field("app_id", app)
             writer.endObject()
         }
     }

@@ -3,6 +3,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import NIOCore
+import SlackAPI
 import Synchronization
 import Telemetry
 
@@ -53,7 +54,8 @@ final class LocalConnections: Sendable {
         for oldest in all.dropLast(Self.countMax) {
             oldest.loop.execute { oldest.end(.tooManyConnections, .policyViolation) }
         }
-        connection.start(connections: min(all.count, Self.countMax))
+        let ids = SlackIDs.slack.knowing(self.chat.directory, for: actor.user)
+        connection.start(appID: ids.app(actor.user), connections: min(all.count, Self.countMax))
         if isDraining { connection.leave() }
         return connection
     }
