@@ -25,7 +25,8 @@ extension Features {
             let duties: [any LeaderDuty] = [
                 WebhookActor.host(
                     on: system, router: router, posts: self.service.posts,
-                    apps: SlackEventSender(transport: self.apps, nodeURL: nodeURL), readAnswer: HookAnswers.read),
+                    apps: SlackEventSender(transport: self.apps, nodeURL: nodeURL),
+                    readAnswer: HookAnswers.reader(self.actions)),
                 FileDuty(inspector: inspector),
                 FileTextDuty(extractor: TextExtractor(store: self.service)),
                 FileDrainDuty(system: system),
