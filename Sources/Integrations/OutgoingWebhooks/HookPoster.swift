@@ -78,7 +78,7 @@ struct HookPoster: Sendable {
     ) async -> String? {
         guard hook.postsAnswers else { return nil }
         let content: MessageContent
-        switch self.readAnswer(outcome.answer, hook, event, errand.router.directory.accounts) {
+        switch await self.readAnswer(outcome.answer, hook, event) {
         case .nothing:
             return outcome.isAnswerComplete ? nil : "The response was not posted: its body was cut off."
         case .unusable(let reason): return reason

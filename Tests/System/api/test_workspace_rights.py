@@ -5,7 +5,7 @@ import time
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from roostkit import mail, samples
+from roostkit import erasing, mail, samples
 from roostkit.lived_in import lived_in
 from roostkit.load import until
 from roostkit.nodes import Cluster
@@ -142,7 +142,21 @@ def test_an_author_deletes_neither_message_nor_file_after_the_window(team, recei
     scene = Scene(ada, receiver, "member")
     own = scene.person.say(scene.private, "on the record")["id"]
     file = scene.file
+    bot = create_bot(scene.person)
+    add(scene.person, scene.private, bot, "owner")
+    moderators = carl.say(carl.channel()["id"], "on the record too")["id"]
+    report = ok(ada.post(f"/v1/messages/{moderators}/flag", {"reason": "rude"}))["id"]
+    resolve = f"/v1/admin/flags/{report}/resolve"
+    until(lambda: report in carl.get("/v1/admin/flags").text, what="the report")
     ok(ada.put(SETTINGS, {"delete_window_seconds": 0}))
+    for response in (
+        bot.delete(f"/v1/messages/{own}"),
+        bot.delete(file),
+        carl.delete(f"/v1/admin/messages/{moderators}"),
+        carl.post(resolve, {"action": "deleted"}),
+    ):
+        check_problem(response, 403, "delete_window_over")
+    ok(ada.post(resolve, {"action": "deleted"}))
     check_problem(scene.person.delete(f"/v1/messages/{own}"), 403, "delete_window_over")
     check_problem(ada.delete(file), 403, "delete_window_over")
     ok(scene.person.delete(file))  # An owner of the channel, and not the author.
@@ -214,11 +228,27 @@ def test_everything_waits_for_the_data_version(receiver):
         ada = login(node.start().wait_ready(), "ada")
         assert ok(ada.get(PERMISSIONS))["can_invite"] is True
         ok(ada.put(SETTINGS, ok(ada.get(SETTINGS))))
+        channel, bot, ben = ada.channel()["id"], create_bot(ada), sign_up(ada)
+        rights = {"post_right": "owners", "reply_right": "owners", "add_right": "owners", "poster_ids": [ada.id]}
+        name = unique("news")
         for response in (
+            *(ada.patch(f"/v1/channels/{channel}", {field: value}) for field, value in rights.items()),
+            ada.post("/v1/channels", {"name": name, "type": "public", "post_right": "owners"}),
+            ada.put(SETTINGS, {"integrations": "approval"}),
+            ada.get("/v1/admin/integrations"),
+            ada.put(f"/v1/admin/integrations/{bot.id}/state", {"state": "blocked", "version": 0}),
+            ada.post("/v1/admin/holds", {"name": "Dispute", "channel_ids": [channel], "password": PASSWORD}),
+            erasing.begin(ada, ben.id, "delete"),
+            erasing.delete_channel(ada, channel),
+            ada.put(SETTINGS, {"delete_window_seconds": 60}),
             ada.put(SETTINGS, {"invite_right": "members"}),
             ada.put(SETTINGS, {"retention_days_min": 30}),
             ada.post(INVITES, {"role": "guest", "account_days": 3}),
             ada.put(f"/v1/admin/users/{ada.id}/expiry", {"at": None}),
         ):
             check_problem(response, 409, "unsupported_version")
+        ada.channel(name)
+        ok(ben.post(f"/v1/channels/{channel}/join"))
+        ben.say(channel, "Nothing has changed.")
+        ok(bot.get("/v1/users/me"))
         assert sign_up(ada, role="guest", channel_ids=[]).grant["user"]["role"] == "guest"

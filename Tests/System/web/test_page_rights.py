@@ -11,6 +11,7 @@ from roostkit.lived_in import lived_in
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, login
 from roostkit.rights import ok
+from selenium.webdriver import Keys
 
 pytestmark = [pytest.mark.usefixtures("chromium"), pytest.mark.long]
 
@@ -84,6 +85,23 @@ def test_a_member_invites_a_guest_to_a_channel_and_sees_only_what_is_allowed(ada
         page.find(".message .tools > button:last-child").click()
         page.find(MENU, "Copy link")
         assert not [item for item in page.all(MENU) if "Delete" in item.text]
+
+
+def test_after_the_limit_an_administrator_can_delete_only_the_messages_of_others(ada):
+    ok(ada.put(SETTINGS, {"delete_window_seconds": 0}))
+    room, ben = ada.channel("minutes")["id"], login(ada.node, "ben")
+    ok(ben.post(f"/v1/channels/{room}/join"))
+    ada.say(room, "my own words")
+    ben.say(room, "somebody else’s words")
+    with Browser(ada.node.http) as page:
+        page.sign_in("ada")
+        page.go(f"#/c/{room}")
+        for text, is_offered in (("my own words", False), ("somebody else’s words", True)):
+            page.point_at(".message", text)
+            page.find(".message .tools > button:last-child").click()
+            page.find(MENU, "Copy link")
+            assert any("Delete" in item.text for item in page.all(MENU)) == is_offered
+            page.driver.switch_to.active_element.send_keys(Keys.ESCAPE)
 
 
 def test_an_administrator_sets_the_rules_and_a_guests_end(ada):
