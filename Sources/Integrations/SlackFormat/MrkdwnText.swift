@@ -337,7 +337,7 @@ package struct MrkdwnText {
             self.addName("channel", before: next)
         case "subteam":
             let group = arguments.count > 1 ? self.context.names.group(arguments[1], label) : nil
-            self.mention(group, or: (label ?? arguments.dropFirst().first).map(Self.signed("@")) ?? "", before: next)
+            self.mention(group, or: label.map(Self.signed("@")) ?? "", before: next)
         case "date":
             let seconds = arguments.count > 1 ? Double(arguments[1]) : nil
             let text = label ?? seconds.flatMap(SlackTime.init)?.text ?? ""

@@ -86,7 +86,7 @@ def test_an_imported_bot_becomes_the_app_and_nothing_changes_for_it(admin, tmp_p
         one = slack.conversations_history(channel=team.room, latest=team.first, inclusive=True, limit=1)
         assert texts(one["messages"]) == ["disk full"]
 
-        ok(admin.post("/v1/user-groups", {"handle": team.handle, "user_ids": [ann.id]}))
+        ok(admin.post("/v1/groups", {"handle": team.handle, "user_ids": [ann.id]}))
         assert slack.usergroups_users_list(usergroup=team.group)["users"] == [team.ann]
         alert = f"<@{team.bo}> <!subteam^{team.group}> see <#{team.room}>"
         posted = slack.chat_postMessage(channel=team.room, text=alert, thread_ts=team.second)
@@ -114,7 +114,7 @@ def test_webhooks_blocks_and_mcp_take_the_ids(admin, tmp_path):
     result = run_import(admin, "slack", team.write(tmp_path / "export.zip"), links=True)
     bo, room = result.person(team.bo), result.channel_id(team.room)
     ok(admin.post(f"/v1/channels/{room}/join"))
-    hook = ok(admin.post(f"/v1/channels/{room}/hooks", {"name": "Monitor"}))
+    hook = ok(admin.post("/v1/webhooks/incoming", {"channel_id": room, "name": "Monitor"}))
     cleartext.post(hook["url"], json={"text": f"<@{team.bo}> db down", "thread_ts": team.second}).raise_for_status()
     eventually(lambda: ok(bo.get("/v1/notifications"))["items"], "the mention")
     assert [message["reply_count"] for message in bo.history(room)[:2]] == [0, 1]

@@ -110,14 +110,17 @@ struct ChannelMessages {
             self.report.skip("already_imported")
             return []
         }
-        if let position = self.state.position, last <= position {
+        let (start, isLate) = (MessagePlace(at: at, n: first), at < self.state.end ?? 0)
+        // With its files a record can have more parts than an earlier run gave it.
+        if let position = self.state.position, last <= position || start <= position && isLate {
             // An earlier run may have had an export that begins later.
             if at < self.state.start ?? 0 { return self.lose("older_than_channel_end") }
             self.report.skip("already_imported")
-            self.amend(record, from: MessagePlace(at: at, n: first), parts: parts.count)
+            self.amend(record, from: start, parts: parts.count)
             return []
         }
-        if let end = self.state.end, at < end { return self.lose("older_than_channel_end") }
+        if let position = self.state.position, start <= position { self.amend(record, from: start, parts: parts.count) }
+        if isLate { return self.lose("older_than_channel_end") }
         if self.isWithheld { return self.lose("members_differ") }
         if record.root != nil, root == nil { changes.change("reply_without_root") }
         if at != record.at { changes.change("reply_moved_after_root") }

@@ -60,7 +60,7 @@ enum SlackText {
         ])
         let resolvers = MrkdwnNames(
             user: { id, _ in names.username(of: id) }, channel: { id, _ in names.channelID(of: id) },
-            group: { id, label in label == nil ? names.groupHandle(of: id) : nil })
+            group: { id, label in label == nil ? names.groupHandle(of: id) ?? id : nil })
         var post = HookPost(imported: message, names: resolvers, dialect: .mrkdwn)
         for appendix in details["appendix"].items.compactMap(\.text) {
             post.text += post.text.isEmpty ? appendix : "\n" + appendix
