@@ -30,7 +30,7 @@ import Testing
     @Test(arguments: [
         ("bo", "Robert Birch", "bo · Robert Birch"), ("Zoe", "Zoë Muller", "Zoë Muller"),
         ("rbirch", "Robert Birch", "Robert Birch"), ("Ann Alder (away)", "Ann Alder", "Ann Alder (away)"),
-        ("bo", "", "bo"), ("🦉", "Ann", "🦉 · Ann"),
+        ("bo", "", "bo"), ("Kimmy", "Kim", "Kimmy"), ("🦉", "Ann", "🦉 · Ann"),
     ])
     func `a display name has the words of both names`(chosen: String, real: String, shown: String) {
         #expect(PersonName.joined(chosen: chosen, real: real, username: "rbirch") == shown)

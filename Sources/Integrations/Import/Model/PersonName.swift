@@ -7,7 +7,8 @@ enum PersonName {
     static func joined(chosen: String?, real: String?, username: String?) -> String {
         guard let chosen, let real, !real.isEmpty else { return chosen ?? real ?? "" }
         let (own, full) = (Self.words(chosen), Self.words(real))
-        if own.isSuperset(of: full) { return chosen }
+        // Search matches the beginnings of words.
+        if full.allSatisfy({ word in own.contains { $0.hasPrefix(word) } }) { return chosen }
         if !own.isEmpty, full.isSuperset(of: own) || chosen == username { return real }
         return chosen + SlackAlias.nameSeparator + real
     }
