@@ -25,11 +25,13 @@
  *   text?: string,
  *   thread_id: string | null,
  *   user_id: string,
+ *   via?: { client_name: string },
  * }} Message
  */
 
 /**
  * @typedef {{
+ *   add_right: "everyone" | "owners",
  *   archived_at: string | null,
  *   created_at: string,
  *   created_by: string,
@@ -37,6 +39,9 @@
  *   member_count: number,
  *   mention_right: "everyone" | "owners" | "nobody" | null,
  *   name: string,
+ *   post_right: "everyone" | "owners",
+ *   poster_ids: Array<string>,
+ *   reply_right: "everyone" | "owners",
  *   retention_days: number | null,
  *   seq: number,
  *   topic: string,
@@ -46,6 +51,7 @@
 
 /**
  * @typedef {{
+ *   add_right: "everyone" | "owners",
  *   archived_at: string | null,
  *   created_at: string,
  *   created_by: string,
@@ -56,7 +62,10 @@
  *   mentions: number,
  *   muted: boolean,
  *   name: string,
+ *   post_right: "everyone" | "owners",
+ *   poster_ids: Array<string>,
  *   read_seq: number,
+ *   reply_right: "everyone" | "owners",
  *   retention_days: number | null,
  *   seq: number,
  *   topic: string,
@@ -118,7 +127,7 @@
  *   message_id: string | null,
  *   read: boolean,
  *   text?: string,
- *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "provisioning_stopped" | "report",
+ *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "provisioning_stopped" | "report" | "approval",
  * }} Notification
  */
 

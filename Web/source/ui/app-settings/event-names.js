@@ -3,6 +3,7 @@
 export const eventNames = [
   "app_mention",
   "app_home_opened",
+  "assistant_thread_started",
   "message",
   "message.channels",
   "message.groups",
