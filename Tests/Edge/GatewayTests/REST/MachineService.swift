@@ -40,6 +40,13 @@ final class MachineService: ChatService, FeedSource {
         self.state.withLock { $0.now = $0.now.advanced(byMilliseconds: milliseconds) }
     }
 
+    /// Delivers the effects of effects too. A legal hold needs the most turns: five.
+    func settle() {
+        self.state.withLock { state in
+            for _ in 0..<5 { self.deliverOutboxes(&state) }
+        }
+    }
+
     /// The next commands fail so, in this order, and are not applied.
     func fail(_ failures: ServiceError...) { self.state.withLock { $0.failures += failures } }
 
