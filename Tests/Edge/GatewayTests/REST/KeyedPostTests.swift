@@ -156,6 +156,7 @@ import Testing
 
         /// What has been made, audit log apart where it may have a line more.
         func made(by post: Post) -> [String] {
+            self.service.settle()
             var counts = self.service.rowCounts
             // Each shard notes the first command that it takes, and chance places what a test makes.
             counts["record \(RecordKind.secondRules.rawValue)"] = nil
@@ -240,6 +241,7 @@ import Testing
         try await post.prepare(world)
         let first = try await world.ask(post, at: world.here)
         #expect((200..<300).contains(first.status), "\(first.text)")
+        world.service.settle()
         let made = world.service.rowCounts
         for node in [world.there, world.here] {
             world.service.advance(milliseconds: 1_500)
