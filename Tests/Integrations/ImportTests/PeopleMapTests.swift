@@ -18,7 +18,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("U1,ada,Ada\n", "two columns"), ("key,username\nU1,ada\nU2\n", "line 3: the username"),
+        ("U1,ada,Ada\n", "two columns"), ("key,username\nU1,\n", "no row"),
+        ("key,username\nU1,ada\nU2\n", "line 3: the username"),
         ("key,username\n,ada\n", "line 2: the key"), ("U1,ada\n\"U2,ben\nU3,cy\n", "line 2"),
         ("PK\u{3}\u{4}", "workbook"),
     ])

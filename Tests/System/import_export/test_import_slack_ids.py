@@ -14,6 +14,7 @@ from roostkit.rights import ok
 from roostkit.slack_app import NodeClient, SlackApp, eventually
 
 OLD = os.environ.get("ROOST_OLD_BIN")
+METADATA = {"event_type": "incident", "event_payload": {"id": 7}}
 EVENTS = ["message.channels", "message.im", "reaction_added"]
 
 
@@ -37,7 +38,7 @@ class Team(SlackExport):
         at = self.next_time()
         self.first, self.second = slack_time(at, 100), slack_time(at, 200)
         self.say(self.room, self.bot, "disk full", ts=self.first)
-        self.say(self.room, self.bot, "db down", ts=self.second)
+        self.say(self.room, self.bot, "db down", ts=self.second, bot_id=self.bot_id, metadata=METADATA)
         self.last = slack_time(self.next_time() + 123, 459)
         self.say(self.room, self.ann, f"<!subteam^{self.group}|@{self.handle}> look", ts=self.last)
         self.say(self.direct, self.ann, "hello")
@@ -83,6 +84,7 @@ def test_an_imported_bot_becomes_the_app_and_nothing_changes_for_it(admin, tmp_p
         assert refusal(slack.conversations_history, channel=team.secret) == "channel_not_found"
         history = slack.conversations_history(channel=team.room)["messages"]
         assert [message["ts"] for message in history] == [team.last, team.second, team.first]
+        assert history[1]["metadata"] == METADATA
         one = slack.conversations_history(channel=team.room, latest=team.first, inclusive=True, limit=1)
         assert texts(one["messages"]) == ["disk full"]
 

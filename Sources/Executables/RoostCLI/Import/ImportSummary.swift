@@ -64,6 +64,7 @@ struct ImportSummary {
         "invalid_text_repaired": "records with invalid characters",
         "unknown_line_ignored": "lines of an unknown type ignored",
         "reaction_dropped": "reactions dropped",
+        "metadata_dropped": "messages of apps whose metadata is too large",
         "pin_dropped": "pins dropped",
     ]
 

@@ -1,5 +1,6 @@
 import Archives
 import ChatModel
+import JSON
 import SlackFormat
 
 /// Reads one product's export format.
@@ -79,6 +80,8 @@ package struct ExportContent: Sendable {
     package var people: [String]
     /// Keys of the channels that the text names as `#name`.
     package var channels: [String]
+    /// What an app has stored with its message.
+    package var metadata: JSONObject?
 
     package init(_ post: HookPost, people: [String] = [], channels: [String] = []) {
         self.post = post

@@ -57,6 +57,8 @@ package enum PeopleMapFile {
             mapping.takesNames = true
             mappings.append(mapping)
         }
+        // People cannot be mapped after their import.
+        guard !mappings.isEmpty else { throw ImportFailure("\(path) has no row with a username") }
         return mappings
     }
 

@@ -138,6 +138,7 @@ struct ChannelMessages {
             message.endsRecord = index == parts.count - 1
             return message
         }
+        if let metadata = content.metadata, !messages[0].keep(metadata: metadata) { changes.change("metadata_dropped") }
         messages[0].microseconds = self.microseconds(of: record)
         if !record.isDeleted {
             messages[0].reactions = self.reactions(of: record, &changes)

@@ -27,13 +27,27 @@ struct OutgoingMessage: Sendable {
     var reactions: [Reaction] = []
     var mentions: [Mention] = []
     var fileIDs: [String] = []
+    var appSource: JSONValue?
     /// The report counts a record when its last part is stored.
     var endsRecord = true
+
+    private var attachments: [JSONValue] { [self.part.post.layoutAttachment, self.appSource].compactMap(\.self) }
+
+    /// As Slack's API stores it.
+    ///
+    /// - Returns: false if it does not fit beside the layout and the sender.
+    mutating func keep(metadata: JSONObject) -> Bool {
+        self.appSource = JSONObject(fields: ["type": "app_source", "metadata": metadata]).json
+        var writer = JSONWriter()
+        writer.value(JSONValue.array(self.attachments))
+        if writer.bytes.count > MessageContent.attachmentsBytesMax - 4_096 { self.appSource = nil }
+        return self.appSource != nil
+    }
 
     /// At least the size of its JSON, also after names of files were added to the text.
     var sizeBound: Int {
         let text = self.part.post.text.utf8.reduce(0) { $0 + ($1 < 0x20 ? 6 : 2) }
-        let layout = self.part.post.layoutAttachment == nil ? 0 : MessageContent.attachmentsBytesMax
+        let layout = self.attachments.isEmpty ? 0 : MessageContent.attachmentsBytesMax
         let lists = 1_200 * self.part.files.count + 400 * self.mentions.count
         let reactions = self.reactions.reduce(0) { $0 + 160 + 34 * $1.users.count }
         guard case .sender(let name, let icon) = self.author else { return 340 + text + layout + lists + reactions }
@@ -69,7 +83,9 @@ struct OutgoingMessage: Sendable {
             }
         }
         if let call = self.part.post.call { writer.field("broadcast", call == .here ? "here" : "channel") }
-        if let layout = self.part.post.layoutAttachment { writer.array("attachments", [layout]) { $0.value($1) } }
+        if case let attachments = self.attachments, !attachments.isEmpty {
+            writer.array("attachments", attachments) { $0.value($1) }
+        }
         self.writeLists(to: &writer)
     }
 

@@ -123,6 +123,7 @@ struct SlackRecords {
                 "username": sender.map(JSONValue.string) ?? .null,
                 "icon": sender.flatMap { _ in icon }.map(JSONValue.string) ?? .null,
                 "roost_text": json["roost_text"].value, "roost_layout": json["roost_layout"].value,
+                "metadata": json["bot_id"].text != nil && json["metadata"].isObject ? json["metadata"].value : .null,
                 "appendix": .array(files.compactMap(self.appendix).map(JSONValue.string)),
             ]))
     }

@@ -67,7 +67,9 @@ enum SlackText {
         }
         post.senderName = details["username"].text
         post.senderIcon = details["icon"].text
-        return ExportContent(post)
+        var content = ExportContent(post)
+        content.metadata = details["metadata"].value.asObject
+        return content
     }
 
     /// Whether the text has the name of a person or channel that the export lacks. Rich text has only the id.
