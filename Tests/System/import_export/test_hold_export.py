@@ -242,7 +242,8 @@ def test_an_erased_author_and_a_webhook_keep_their_names():
         ]
         assert export.rows("reactions")[0]["user"] == "eve"
         assert [row["author"] for row in export.rows("messages", channel_id=alerts)] == ["Alerts (integration)"]
-        assert "on db-7" in export.rows("messages", channel_id=alerts)[0]["attachments"]
+        [alert] = export.rows("messages", channel_id=alerts)
+        assert "on db-7" in alert["text"] and '"kind":"card"' in alert["attachments"]
         assert "Eve Moneypenny" in [user["real_name"] for user in export.json("users.json")]
         assert len(export.json("dms.json")[0]["members"]) == 2
 

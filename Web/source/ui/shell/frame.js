@@ -205,11 +205,11 @@ function focusIn(part) {
 
 const isWide = () => matchMedia("(min-width: 48rem)").matches
 
-/** What makes the page of a channel that the user has not joined. A public one can be read. */
+/** What makes the page of a channel that the user has not joined. A public one can be read, and a missing one gives null. */
 const visit = (channelId, again) =>
   unavailable.has(channelId)
     ? () => emptyPage({ title: phrases.notAvailable, text: phrases.opensWhenBack })
     : visitedChannel(channelId).then(
       (channel) => () => channelPage(channel),
-      (problem) => (problem.passes ? () => unloadedPage(again) : missingPage),
+      (problem) => (problem.passes ? () => unloadedPage(again) : () => null),
     )
