@@ -50,7 +50,7 @@ def event(app, kind, **fields):
 
 
 def texts(app):
-    return {each["text"] for each in app.events("message") if "text" in each}
+    return {each["text"] for each in app.events("message") if "subtype" not in each}
 
 
 def deliveries(app, **query):

@@ -59,7 +59,7 @@ extension AppEvent {
             let isSeen = !isFirst || user == self.app.bot
             return self.part(.channelCreated, if: isFirst && self.channelType == .public)
                 + self.part(.memberJoined, if: self.channelType != .direct && isSeen)
-                + self.part(.message, if: !self.channelType.isDirectOrGroup && isSeen)
+                + self.part(.message, if: !self.channelType.isDirectOrGroup && !isFirst && user != self.app.bot)
         case .memberLeft(let user, _):
             guard user != self.app.bot else { return self.part(.channelLeft, private: .groupLeft) }
             return self.part(.memberLeft) + self.part(.message, if: !self.channelType.isDirectOrGroup)
