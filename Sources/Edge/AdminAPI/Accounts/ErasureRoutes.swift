@@ -80,7 +80,8 @@ extension RouteDoc {
         details: .init(subject: "user", forbidden: "Administrators can erase people. A bot is deleted instead."))
 
     fileprivate static let getErasure = RouteDoc(
-        "getErasure", .administration, "Get the progress of a person's erasure.", [.user], answers: [.ok(erasure)])
+        "getErasure", .administration, "Get the progress of a person's erasure.", [.user], answers: [.ok(erasure)],
+        details: .init(subject: "erasure"))
 
     fileprivate static let deleteChannel = RouteDoc(
         "deleteChannel", .administration, "Delete a channel with its messages and files. This cannot be undone.",

@@ -21,7 +21,7 @@ struct StreamContent: Sendable {
     private static let blockBytesMax = 11_900
 
     /// Of the last block until the stream stops. Any other edit of the message removes it, and so ends the stream.
-    private static let openID = "roost_streaming"
+    private static let openID = "open_stream"
 
     private var options = JSONObject()
     private var parts: [Part] = []

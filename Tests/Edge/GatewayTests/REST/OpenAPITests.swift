@@ -61,14 +61,14 @@ import Testing
         "/v1/webhooks/outgoing/:id/deliveries/:delivery/redeliver", "/v1/users/me/email/verify", "/v1/admin/mail/test",
         "/v1/push/devices/:id/test", "/v1/admin/backup/now", "/v1/admin/scim/token", "/v1/admin/export",
         "/v1/apps", "/v1/bots/:id/app", "/v1/bots/:id/app/rotate", "/v1/bots/:id/home", "/v1/views/:id/submit",
-        "/v1/bots/:id/conversation",
+        "/v1/bots/:id/conversation", "/v1/oauth/grants", "/v1/admin/oauth/clients",
     ]
     /// A repetition changes nothing.
     private static let idempotent: Set = [
         "/v1/markdown", "/v1/push/devices", "/v1/apps/manifest", "/v1/messages/:id/options", "/v1/views/:id/options",
         "/v1/ephemeral/:id/options", "/v1/views/:id/close", "/v1/admin/backup/accept", "/v1/admin/backup/scrub",
         "/v1/cluster/scrub", "/v1/cluster/nodes/:id/undrain", "/v1/admin/holds/:id/release",
-        "/v1/admin/users/:id/erase",
+        "/v1/admin/users/:id/erase", "/v1/oauth/check",
     ]
 
     @Test func `a header that counts is declared where it counts`() async throws {

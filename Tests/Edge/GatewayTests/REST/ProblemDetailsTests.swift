@@ -14,7 +14,12 @@ import Testing
             operation.access != .open && operation.refusals.contains(.notFound)
                 && operation.doc.details.subject == nil
         }
-        #expect(unnamed.map(\.doc.operation) == [])
+        // These look nothing up. Their 404 says that OAuth is off.
+        let ofOAuth = [
+            "checkAuthorization", "decideAuthorization", "listOwnGrants", "listGrants", "listOAuthClients",
+            "addOAuthClient",
+        ]
+        #expect(unnamed.map(\.doc.operation) == ofOAuth)
     }
 
     @Test func `a hidden channel and a missing channel get the same detail`() async throws {
