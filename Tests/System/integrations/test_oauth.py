@@ -342,6 +342,9 @@ def test_a_person_has_at_most_fifty_grants(boss, ada, app):
     rest = ok(eve.get(GRANTS, params={"cursor": first["next_cursor"]}))
     ids = [each["id"] for each in first["items"] + rest["items"]]
     assert ids == sorted(set(ids), reverse=True) and len(ids) == 50 and rest["next_cursor"] is None
+    app.connect(ada)
+    assert [each["id"] for each in ok(boss.get(ALL_GRANTS, params={"user_id": eve.id}))["items"]] == ids
+    check_problem(boss.get(ALL_GRANTS, params={"user_id": "eve"}), 422, "invalid")
     check_problem(ada.delete(f"{GRANTS}/{ids[0]}"), 404, "not_found")
     ok(eve.delete(f"{GRANTS}/{ids[0]}"))
     assert works(app.connect(eve))

@@ -93,10 +93,10 @@ def disconnect(page, ada, channel):
     page.go("#/settings")
     page.click("Connected apps", ".settings-nav a")
     page.sees(ada.node.http + "/mcp", ".copyable")
-    for left in (1, 0):
-        page.click("Disconnect", ".connected-apps li button")
-        page.click("Disconnect", "dialog button.grave")
-        page.until(lambda left=left: len(page.all(".connected-apps li .what")) == left and not page.all("dialog[open]"))
+    page.sees("Reads and writes", ".connected-apps li")
+    assert len(page.all(".connected-apps li")) == 1 and len(ok(ada.get(GRANTS))["items"]) == 2
+    page.click("Disconnect", ".connected-apps li button")
+    page.click("Disconnect", "dialog button.grave")
     page.sees("No connected apps")
 
 
@@ -163,12 +163,12 @@ def test_an_administrator_turns_it_on_creates_an_app_and_removes_it(alone):
         page.sees("Client secret of Wiki", "dialog")
         secret, client_id = (each.text for each in page.all("dialog .copyable code"))
         app = App(alone, client_id, secret=secret)
-        holder = app.connect(ada)
+        holders = [app.connect(ada), app.connect(ada, scope="read write")]
 
         page.go("#/admin/connected-apps")
         choose("Wiki", "Disconnect")
         page.click("Disconnect", "dialog button.grave")
-        until(lambda: not works(holder))
+        until(lambda: not any(works(each) for each in holders))
         holder = holder_of(ada, app.redeem(app.code(ada)))
         page.click("Approved apps")
         choose("Wiki", "Remove")

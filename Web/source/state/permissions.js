@@ -18,7 +18,7 @@ const timeout = 700
 
 /** @type {{ role: string, permissions: Permissions } | null} */
 let known = null
-/** @type {{ role: string, until: number, request: Promise<unknown> } | null} */
+/** @type {{ role: string, until: number, request: Promise<unknown>, answer: Promise<unknown> } | null} */
 let asked = null
 
 /**
@@ -44,9 +44,16 @@ export async function knowPermissions() {
     const learn = (answer) => (known = { role, permissions: { ...answer, isKnown: true } })
     // After a failure the last answer stays.
     const request = get("/v1/users/me/permissions").then(learn, () => (asked = null))
-    asked = { role, until: Date.now() + lifetime, request: Promise.race([request, pause(timeout)]) }
+    asked = { role, until: Date.now() + lifetime, request: Promise.race([request, pause(timeout)]), answer: request }
   }
   await asked.request
+  return permissions()
+}
+
+/** As `knowPermissions`, for a view that is shown already and can wait. */
+export async function awaitPermissions() {
+  knowPermissions()
+  await asked?.answer
   return permissions()
 }
 

@@ -34,8 +34,12 @@ struct OAuthRoutes: Sendable {
                 try await self.server.whileOn().revokeGrant(try call.pathID(), of: actor.user, by: actor)
                 return .noContent
             },
-            RestRoute(.get, "\(admin)/grants", .admin(.account), doc: .listGrants) {
-                try await self.listGrants($0, of: nil)
+            RestRoute(.get, "\(admin)/grants", .admin(.account), doc: .listGrants) { call in
+                let user = call.query["user_id"].map { UserID($0) }
+                guard user != .some(nil) else {
+                    throw Problem([FieldError(field: "user_id", .invalidFormat("must be the id of a user"))])
+                }
+                return try await self.listGrants(call, of: user ?? nil)
             },
             RestRoute(.delete, "\(admin)/grants/:id", .admin(.account), doc: .revokeGrant) { call in
                 try await self.server.whileOn().revokeGrant(try call.pathID(), of: nil, by: try call.actor)
@@ -105,7 +109,7 @@ struct OAuthRoutes: Sendable {
     private func listGrants(_ call: RestCall, of user: UserID?) async throws -> RestAnswer {
         let (oauth, actions, limit) = (try self.server.whileOn(), self.server.actions, try call.limit())
         let page = ListPage(
-            name: user == nil ? "grants" : "own grants", reader: try call.actor.user,
+            name: "grants \(user?.description ?? "")", reader: try call.actor.user,
             cursors: SignedCursors(try actions.secrets()))
         let first = try page.position(call.query["cursor"]) { SessionID($0) }
         let found = try await actions.answer(ListGrants(of: user, from: first, limit: limit + 1), call.consistency)

@@ -64,7 +64,8 @@ extension RouteDoc {
         details: .init(subject: "grant"))
 
     static let listGrants = RouteDoc(
-        "listGrants", .administration, "List everyone's OAuth grants, newest first.", Parameter.page,
+        "listGrants", .administration, "List everyone's OAuth grants, newest first.",
+        [.query("user_id", .id(UserID.self), "Only this person's.")] + Parameter.page,
         answers: [oauthList(oauthGrant)], refusals: [.notFound])
 
     static let revokeGrant = RouteDoc(

@@ -14,7 +14,7 @@ import { emptyState } from "../widgets/empty-state.js"
 import { filterPills } from "../widgets/filters.js"
 import { openMenu } from "../widgets/popover.js"
 import { approveClient, clientsPath, createClient, showClient } from "./client-dialogs.js"
-import { accessOf, originOf } from "./grants.js"
+import { accessOf, disconnect, merged, originOf } from "./grants.js"
 
 /** @import { Column, Filters, Page } from "../admin/table.js" */
 /** @import { Client } from "./client-dialogs.js" */
@@ -79,12 +79,12 @@ const grantColumns = [
 
 function grantTable() {
   /** @type {(grant: Grant) => unknown} */
-  const askToEnd = ({ id, client_name, user_id }) =>
+  const askToEnd = (grant) =>
     confirm({
-      title: texts.disconnectNamed(client_name),
-      text: texts.disconnectOther(plainName(people.get(user_id))),
+      title: texts.disconnectNamed(grant.client_name),
+      text: texts.disconnectOther(plainName(people.get(grant.user_id))),
       verb: texts.disconnect,
-      act: () => remove(`${grantsPath}/${id}`).then(table.reload),
+      act: () => disconnect(grantsPath, grant).then(table.reload),
     })
   const table = dataTable({
     label: texts.views.grants,
@@ -95,7 +95,7 @@ function grantTable() {
       /** @type {Page<Grant>} */
       const page = await get(grantsPath, queryOf({}, Math.min(limit, 200), cursor))
       await people.know(page.items.map(({ user_id }) => user_id))
-      return page
+      return { ...page, items: merged(page.items) }
     },
     menu: {
       key: ({ id }) => id,

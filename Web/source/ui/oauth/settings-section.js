@@ -1,8 +1,7 @@
 // @ts-check
 // The apps that act as the user.
 
-import { knowPermissions } from "../../state/permissions.js"
-import { remove } from "../../state/rest.js"
+import { awaitPermissions } from "../../state/permissions.js"
 import { signUpOptions } from "../../state/session.js"
 import { phrases } from "../../all-phrases.js"
 import { pagedList } from "../admin/paged-list.js"
@@ -11,7 +10,7 @@ import { element, named } from "../widgets/element.js"
 import { emptyState } from "../widgets/empty-state.js"
 import { copyable } from "../widgets/once.js"
 import { briefTime, dateOf } from "../widgets/times.js"
-import { accessOf, originOf } from "./grants.js"
+import { accessOf, disconnect, merged, originOf } from "./grants.js"
 
 /** @import { Grant } from "./grants.js" */
 
@@ -20,14 +19,17 @@ const path = "/v1/oauth/grants"
 
 export function connectedAppsSection() {
   const made = element("section.connected-apps", {}, element("h2", {}, texts.title))
-  knowPermissions().then(({ isKnown, can_connect_apps }) => {
+  awaitPermissions().then(({ isKnown, can_connect_apps }) => {
     if (isKnown && !can_connect_apps) {
       return made.append(emptyState({ title: texts.noApps, text: texts.isOff, level: 3 }))
     }
     /** @type {any} */
     const parts = {
-      /** @param {Grant} grant */
-      row: (grant) => row(grant, () => list.reload()),
+      /** @type {(grant: Grant, page: { items: Grant[] }) => HTMLElement | undefined} */
+      row({ id }, { items }) {
+        const app = merged(items).find((each) => each.id === id)
+        return app && row(app, () => list.reload())
+      },
       empty: () => emptyState({ title: texts.noApps, level: 3 }),
     }
     /** @type {any} */
@@ -42,13 +44,13 @@ export function connectedAppsSection() {
 
 /** @type {(grant: Grant, reload: () => void) => HTMLElement} */
 function row(grant, reload) {
-  const { id, client_name, created_at, last_used_at } = grant
+  const { client_name, created_at, last_used_at } = grant
   const onclick = () =>
     confirm({
       title: texts.disconnectNamed(client_name),
       text: texts.disconnectAbout,
       verb: texts.disconnect,
-      act: () => remove(`${path}/${id}`).then(reload),
+      act: () => disconnect(path, grant).then(reload),
     })
   const facts = [
     accessOf(grant),

@@ -1,7 +1,7 @@
 // The user's own settings, one part at a time: `#/settings/security`.
 
 import { me } from "../../state/people.js"
-import { knowPermissions, permissions } from "../../state/permissions.js"
+import { awaitPermissions, permissions } from "../../state/permissions.js"
 import { phrases } from "../../all-phrases.js"
 import { botsSection } from "../apps/bots.js"
 import { secondFactorSection } from "../factors/settings-section.js"
@@ -52,7 +52,7 @@ export function settingsPage() {
     )
   const isOffered = (name) => name !== "connected-apps" || name === here || permissions().can_connect_apps
   const nav = element("nav.settings-nav", { "aria-label": phrases.settings }, names.filter(isOffered).map(link))
-  knowPermissions().then(() => nav.append(...names.filter(isOffered).slice(nav.childElementCount).map(link)))
+  awaitPermissions().then(() => nav.append(...names.filter(isOffered).slice(nav.childElementCount).map(link)))
   return element(
     route.part ? "main.plain.settings-page" : "main.plain.settings-page.overview",
     { "aria-label": phrases.settings },
