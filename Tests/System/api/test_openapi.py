@@ -10,7 +10,7 @@ import pytest
 import schemathesis
 from openapi_spec_validator import validate
 
-from roostkit import cleartext, erasing
+from roostkit import cleartext, erasing, oauth
 from roostkit.factors import App
 from roostkit.nodes import Cluster
 from roostkit.push import Phone, PushService
@@ -169,6 +169,26 @@ def test_what_the_comparison_leaves_out_answers_as_the_contract_says(node, contr
     for (operation, status), answer in asked.items():
         assert answer.status_code == status, f"{operation}: {answer.status_code} {answer.text}"
         operations.find_operation_by_id(operation).validate_response(answer)
+
+
+def test_oauth_answers_as_the_contract_says(alone, contract):
+    """It is off for the generated requests, because its public URL would change other answers."""
+    operations = schemathesis.openapi.from_dict(strict(contract))
+    ada = register(alone, "ada")
+    oauth.allow_clients(ada)
+    added = ada.post(oauth.CLIENTS, {"name": "Wiki", "redirect_uris": [oauth.CALLBACK], "confidential": True})
+    app = oauth.App.registered(alone)
+    holder = app.connect(ada, scope="write")
+    app.connect(ada)
+    own, everyones = ada.get(oauth.GRANTS), ada.get(oauth.ALL_GRANTS)
+    for response, status in [
+        (added, 201), (own, 200), (everyones, 200), (ada.get(oauth.CLIENTS), 200),
+        (ada.post("/v1/oauth/check", {"query": app.query()}), 200), (ada.post("/v1/oauth/check", {"query": ""}), 400),
+        (ada.post(oauth.GRANTS, {"query": app.query(), "allow": True}), 200),
+        (holder.post("/v1/messages", {"channel_id": ada.channel()["id"], "text": "a"}), 202),
+    ]:
+        assert response.status_code == status, response.text
+        operations[response.request.url.path][response.request.method].validate_response(response)
 
 
 # Requests that are wrong because they are long are refused for that.

@@ -10,7 +10,7 @@ from urllib.parse import parse_qsl
 
 from botocore.exceptions import ClientError
 
-from roostkit import cleartext
+from roostkit import cleartext, oauth
 from roostkit.files import client, place
 from roostkit.load import until
 from roostkit.nodes import Cluster
@@ -27,6 +27,7 @@ ACCOUNT = {"deactivated", "reactivated", "made a guest"}
 ROLE = ACCOUNT | {"administrator demoted", "moderator demoted"}
 MEMBERSHIP = {"removed", "left"}
 OWNERSHIP = MEMBERSHIP | {"ownership lost"}
+GRANT = ACCOUNT | {"password changed"}
 BOT = ACCOUNT | {"bot ended", "bot token replaced", "bot blocked"}
 
 ROWS = []
@@ -230,6 +231,39 @@ def incoming(creator, channel):
 @row((ACCOUNT | OWNERSHIP) - {"reactivated"})
 def incoming_webhook(scene):
     return incoming(scene.person, scene.private)
+
+
+def granted(scene):
+    """An OAuth client, and the same as the person. None before data version 5."""
+    if not oauth.allow_clients(scene.boss):
+        return None, None
+    app = oauth.App.registered(scene.boss.node)
+    return app, app.connect(scene.person)
+
+
+@row(GRANT | MEMBERSHIP)
+def grant_mcp_tool(scene):
+    app, holder = granted(scene)
+    return app and (lambda: "the plan" in oauth.tool(holder, "read_messages", channel=scene.private).text)
+
+
+@row(GRANT)
+def grant_refresh_token(scene):
+    app, holder = granted(scene)
+    return app and (lambda: app.refresh(holder).is_success)
+
+
+@row(GRANT | MEMBERSHIP)
+def grant_socket(scene):
+    app, holder = granted(scene)
+    return app and scene.listen(holder)
+
+
+@row(GRANT | MEMBERSHIP)
+def grant_download_url(scene):
+    app, holder = granted(scene)
+    url = app and ok(holder.get(f"{scene.file}/download", params={"redirect": "false"}))["url"]
+    return app and (lambda: cleartext.get(url).is_success)
 
 
 @row(BOT)

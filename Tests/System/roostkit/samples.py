@@ -13,7 +13,7 @@ from urllib.parse import quote
 
 from websockets.sync.client import connect
 
-from roostkit import cleartext, erasing, factors, files, load, sample_fourth, sample_import
+from roostkit import cleartext, erasing, factors, files, load, oauth, sample_fourth, sample_import
 from roostkit.nodes import Node, binary, free_ports
 from roostkit.rest import PASSWORD, login, register
 
@@ -265,6 +265,14 @@ def fill(node):
 
     more, kept = sample_fourth.fill(ada, ben, carl, room, said[0])
 
+    # The grant is ended, because its own end after 30 days would add to the audit log.
+    done(ada.put("/v1/admin/settings", {"oauth_clients": "approved"}))
+    almanac = oauth.App.created(ada, "Almanac", confidential=True)
+    holder = almanac.connect(ben, scope="read write")
+    holder.say(pair, "sow in April")
+    done(almanac.refresh(holder))
+    done(almanac.send("/oauth/revoke", token=holder.token))
+
     until = {f"eve /v1/{path}": due for path in ("scheduled", "reminders", "users/me", "users/me/channels")}
     rooms = (room, cellar, pair, trio)
     return [
@@ -276,6 +284,7 @@ def fill(node):
         *(f"ben /v1/search/messages?q={quote(word)}" for word in ("corrected", "füße", "seeds", "雨")),
         *(f"ben /v1/{path}" for path in ("users/me", "emoji", "notifications", f"threads/{said[0]}", f"messages/{said[0]}")),
         f"ada /v1/webhooks/incoming?channel_id={room}", "ben /v1/threads",
+        "ada /v1/admin/oauth/clients",
         "ada /v1/admin/holds", "ada /v1/admin/integrations", f"ben /v1/channels/{notices}/permissions",
         "ada /v1/bots", "ada /v1/commands", "ada /v1/webhooks/outgoing", f"ben /v1/files/{file}",
         f"ben /v1/messages/{said[1]}/reactions", f"ada /v1/messages/{said[2]}/history",

@@ -4,7 +4,7 @@ import io
 from datetime import UTC, datetime, timedelta
 
 from PIL import Image
-from roostkit import cleartext
+from roostkit import cleartext, oauth
 from roostkit.block_kit import harbour_app
 from roostkit.load import until
 from roostkit.nodes import Cluster
@@ -158,6 +158,10 @@ def furnish(cluster, receiver):
     ada.put("/v1/admin/settings", {"integrations": "approval"})
     eve.post("/v1/bots", {"username": "weather", "display_name": "Weather"})
     ada.put("/v1/admin/settings", {"integrations": "open"})
+    oauth.allow_clients(ada, nodes=cluster.nodes)
+    oauth.App.created(ada, "Harbour wiki", confidential=True).connect(eve)
+    assistant = oauth.App.registered(ada.node, "Scribe", "http://127.0.0.1/callback").connect(ada, scope="read write")
+    assistant.say(notices, "Summary: the pilot comes aboard at six.")
     tides = ada.channel("tides")["id"]
     hooks = [ada.post("/v1/webhooks/outgoing", {
         "name": name, "url": receiver.url(kind, "tides"), "channel_ids": [tides], "retry_seconds": [1]}).json()["id"]

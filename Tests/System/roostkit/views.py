@@ -122,7 +122,7 @@ VIEWS = {
     "profile-own": ("people/me",),
     "settings": ("settings",),
     **{f"settings-{part}": (f"settings/{part}",) for part in
-       ("profile", "notifications", "appearance", "messages", "security", "integrations")},
+       ("profile", "notifications", "appearance", "messages", "security", "integrations", "connected-apps")},
     "user-menu": ("", ".self"),
     "status": ("", ".self", ".menu button"),
     "password-change": ("settings/security", ".password button"),
@@ -144,7 +144,7 @@ VIEWS = {
     "keys": (CHANNEL, ("body", Keys.CONTROL + "/")),
     "nowhere": ("nowhere",),
     **{f"admin-{part}": (f"admin/{part}",) for part in
-       ("overview", "people", "invites", "channels", "integrations", "emoji", "reports", "sign-on", "holds", "audit", "settings",
+       ("overview", "people", "invites", "channels", "integrations", "connected-apps", "emoji", "reports", "sign-on", "holds", "audit", "settings",
         "mail", "backup", "cluster", "manual")},
     "setup": ("setup",),
     "invite-new": ("", ".workspace", ".menu button"),
@@ -156,6 +156,9 @@ VIEWS = {
     "admin-erase": ("admin/people?role=member", ".row-menu button", ".menu .grave:last-child"),
     "admin-delete-channel": ("admin/channels", ".row-menu button", ".menu .grave:last-child"),
     "admin-audit-person": ("admin/audit", ".chosen-filter button"),
+    "admin-apps-approved": ("admin/connected-apps?view=clients",),
+    "admin-app-approve": ("admin/connected-apps", ".admin-actions .primary", item(1)),
+    "admin-app-create": ("admin/connected-apps", ".admin-actions .primary", item(2)),
     "admin-hold-new": ("admin/holds", ".admin-actions .primary", ("dialog [name=user_ids]", "e")),
     "admin-hold": ("admin/holds", ".hold-name"),
     "admin-hold-export": ("admin/holds", ".row-menu button", item(2)),

@@ -9,8 +9,10 @@ import tarfile
 import time
 
 import pytest
-from roostkit import cleartext, mail, samples
+from roostkit import cleartext, mail, oauth, samples
+from roostkit.archives import OPTIONS, Archive, take_point
 from roostkit.load import until
+from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, Person, check_problem, login, register, unique
 from roostkit.rights import LOSSES, Scene, add, create_bot, deactivate, deactivate_and_reactivate, ok
 from roostkit.rights_table import (
@@ -87,6 +89,58 @@ def test_the_table_of_rights_for_trigger_ids(boss, receiver):
             if opened["ok"] == (loss in ends_with):
                 found.append(f"{name} is wrong after: {loss}")
     assert not found, "\n".join(found)
+
+
+def own_grant(scene):
+    return ok(scene.person.get(oauth.GRANTS))["items"][0]["id"]
+
+
+# Each gets the scene, the client and its tokens. A setting is undone at once, which must bring nothing back.
+GRANT_LOSSES = {
+    "signed out elsewhere": lambda scene, *_: ok(scene.person.delete("/auth/sessions")),
+    "disconnected": lambda scene, *_: ok(scene.person.delete(f"{oauth.GRANTS}/{own_grant(scene)}")),
+    "revoked by an administrator": lambda scene, *_: ok(scene.boss.delete(f"{oauth.ALL_GRANTS}/{own_grant(scene)}")),
+    "revoked by the client": lambda _, app, holder: ok(app.send("/oauth/revoke", token=holder.token)),
+    "client removed": lambda scene, app, _: ok(scene.boss.delete(f"{oauth.CLIENTS}/{app.id}")),
+    "only approved clients": lambda scene, *_: oauth.allow_clients(scene.boss, "approved"),
+    "turned off": lambda scene, *_: oauth.allow_clients(scene.boss, "off"),
+}
+
+
+@pytest.mark.parametrize("loss", GRANT_LOSSES)
+def test_what_else_ends_a_grant(boss, receiver, loss):
+    oauth.allow_clients(boss)
+    scene = Scene(boss, receiver, "member")
+    app = oauth.App.created(boss) if loss == "client removed" else oauth.App.registered(boss.node)
+    holder = app.connect(scene.person)
+    with scene.sockets:
+        has_heard = scene.listen(holder)
+        GRANT_LOSSES[loss](scene, app, holder)
+        oauth.allow_clients(boss)
+        until(lambda: not oauth.works(holder), 10, "the end of the token")
+        assert app.refresh(holder).is_client_error and ok(scene.person.get(oauth.GRANTS))["items"] == []
+        witness = scene.listen(scene.person)
+        scene.announce()
+        until(witness)
+        assert not has_heard()
+
+
+@pytest.mark.long
+def test_a_restore_ends_all_grants(tmp_path):
+    archive = Archive(tmp_path)
+    with archive.cluster(1) as cluster:
+        ada = register(cluster.start().nodes[0], "ada")
+        oauth.allow_clients(ada)
+        app = oauth.App.created(ada, confidential=True)
+        holder = app.connect(ada)
+        take_point(ada)
+    with Cluster(1, OPTIONS) as cluster:
+        archive.restore(cluster.nodes[0])
+        app.node = cluster.start().nodes[0]
+        ada = login(app.node, "ada")
+        assert not oauth.works(holder.on(app.node)) and oauth.error_of(app.refresh(holder)) == (400, "invalid_grant")
+        assert ok(ada.get(oauth.ALL_GRANTS))["items"] == []
+        assert oauth.works(app.connect(ada))
 
 
 # Mail has its own rows, because each needs a verified address and probing a link uses it up.
