@@ -93,6 +93,9 @@
  *   | { type: "view.updated" | "view.published", bot_id: string, view: View }
  *   | { type: "view.closed", bot_id: string, view: View, all: boolean }
  *   | { type: "ephemeral.deleted", ephemeral_id: string, channel_id: string }
+ *   | { type: "message.streaming", channel_id: string, message_id: string, edited_at: string | null, position: number, blocks: unknown[] }
+ *   | { type: "assistant.status", channel_id: string, thread_id: string, user_id: string, text: string }
+ *   | { type: "assistant.updated", bot_id: string, item: { thread_id: string | null, title: string | null, prompts_title: string | null, prompts: { title: string, message: string }[] } }
  *   | { type: "typing", channel_id: string, user_id: string, stopped?: boolean }
  *   | { type: "presence.changed", user_id: string, status: Status, until: string | null }
  *   | { type: "session.revoked", session_id: string }
