@@ -179,6 +179,6 @@ def test_a_later_run_adds_the_files_that_were_skipped_or_failed(admin, tmp_path)
             for file in message["files"]]
     assert [cleartext.get(url).content for url in urls] == [b"walrus", b"the other one"]
     assert admin.get(f"/v1/files/{message['files'][0]['id']}").status_code == 404
-    eventually(lambda: ok(author.get("/v1/search", params={"q": "walrus"}))["items"], "the file's text")
+    eventually(lambda: ok(author.get("/v1/search/messages", params={"q": "walrus"}))["items"], "the file's text")
     probe = {"amendments": [{"at": export.clock, "note": "see"}]}
     assert admin.post(f"/v1/admin/import/channels/{first.channel_id(room)}/amendments", probe).status_code == 422

@@ -169,10 +169,12 @@ def test_a_conversation_that_began_in_roost_gets_its_id(admin, tmp_path):
     export, other = SlackExport(), register(admin.node, unique("other"))
     people = {export.user(unique("there")): each.name for each in (admin, other)}
     direct = export.channel(None, people, "dms")
-    ok(admin.get("/api/conversations.open", params={"users": other.id}))
+    opened = ok(admin.get("/api/conversations.open", params={"users": other.id}))["channel"]["id"]
     maps = [part for key, name in people.items() for part in ("--map", f"{key}={name}")]
     run_import(admin, "slack", export.write(tmp_path / "export.zip"), *maps)
-    assert ok(admin.get("/api/conversations.info", params={"channel": direct}))["channel"]["user"] == other.id
+    # The id is the import's last write, and the node's copy of the directory follows a moment later.
+    found = eventually(lambda: ok(admin.get("/api/conversations.info", params={"channel": direct})).get("channel"))
+    assert found["id"] == opened
 
 
 def test_the_id_follows_a_channel_that_has_become_private(admin, tmp_path):
