@@ -47,8 +47,8 @@ def fill_slack_ids(admin):
         {"at": START, "n": 1, "microseconds": 200},
         {"at": START, "n": 2, "note": note, "file_id": begun["file"]["id"]}])
     assert [each["status"] for each in added["items"]] == ["added", "added"]
-    replies = f"/api/conversations.replies?channel=C0SAMPLE&ts={START // 1000}"
-    paths = (f"{replies}.000100", f"{replies}.000200", f"/v1/messages?channel_id={channel}", "/v1/bots?imported=true")
+    paths = ("/api/conversations.members?channel=C0SAMPLE", f"/v1/messages?channel_id={channel}",
+             "/v1/bots?imported=true")
     return [f"{admin.name} {path}" for path in paths]
 
 
