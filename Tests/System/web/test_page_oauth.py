@@ -156,7 +156,7 @@ def test_an_administrator_turns_it_on_creates_an_app_and_removes_it(alone):
         until(lambda: ada.get(CLIENTS).is_success)
         page.go("#/admin/connected-apps")
         page.click("Add app")
-        page.click("Create your own", ".menu button")
+        page.click("Create your own…", ".menu button")
         page.fill("name", "Wiki")
         page.fill("redirect_uris", "https://notes.example/callback")
         page.click("Create", "dialog button")
@@ -166,12 +166,12 @@ def test_an_administrator_turns_it_on_creates_an_app_and_removes_it(alone):
         holders = [app.connect(ada), app.connect(ada, scope="read write")]
 
         page.go("#/admin/connected-apps")
-        choose("Wiki", "Disconnect")
+        choose("Wiki", "Disconnect…")
         page.click("Disconnect", "dialog button.grave")
         until(lambda: not any(works(each) for each in holders))
         holder = holder_of(ada, app.redeem(app.code(ada)))
         page.click("Approved apps")
-        choose("Wiki", "Remove")
+        choose("Wiki", "Remove…")
         page.click("Remove", "dialog button.grave")
         page.sees("No approved apps")
         assert not works(holder)

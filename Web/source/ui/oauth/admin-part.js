@@ -53,11 +53,18 @@ export function connectedAppsPart(filters, keep) {
   function draw({ oauth_clients = "off", integrations }) {
     if (oauth_clients === "off") {
       const action = { text: texts.openSettings, href: "#/admin/settings" }
-      return made.replaceChildren(emptyState({ title: texts.offTitle, text: texts.offAbout, action }))
+      return made.replaceChildren(
+        emptyState({ title: texts.offTitle, text: texts.offAbout, action }),
+        manualLink("oauth"),
+      )
     }
     const rule = oauth_clients === "any" && integrations !== "approval" ? texts.anyAllowed : texts.onlyApproved
     add.hidden = false
-    made.replaceChildren(element("div.table-tools", {}, pills, element("p.quiet", {}, rule)), place)
+    made.replaceChildren(
+      element("div.table-tools", {}, pills, element("p.quiet", {}, rule)),
+      place,
+      manualLink("oauth"),
+    )
     place.append((filters.view === "clients" ? clientTable() : grantTable()).element)
   }
 
@@ -65,16 +72,15 @@ export function connectedAppsPart(filters, keep) {
   const load = () =>
     get("/v1/admin/settings").then(draw, () => made.replaceChildren(element("ul", {}, notLoaded(load))))
   load()
-  return Object.assign(made, { actions: [manualLink("oauth"), add] })
+  return Object.assign(made, { actions: [add] })
 }
 
 /** @type {Column<Grant>[]} */
 const grantColumns = [
   { title: texts.app, cell: (grant) => subject(tile("link"), named(grant.client_name), named(originOf(grant))) },
-  { title: texts.person, kind: "medium", cell: ({ user_id }) => signed(people.get(user_id)) },
+  { title: texts.person, cell: ({ user_id }) => signed(people.get(user_id)) },
   { title: texts.accessTitle, kind: "extra medium", cell: accessOf },
-  { title: texts.connected, kind: "minor", cell: ({ created_at }) => timeCell(created_at) },
-  { title: texts.lastUsed, kind: "extra medium", cell: ({ last_used_at }) => timeCell(last_used_at) },
+  { title: texts.lastUsed, kind: "minor", cell: ({ last_used_at }) => timeCell(last_used_at) },
 ]
 
 function grantTable() {
