@@ -1741,7 +1741,6 @@ export default {
     app: "App",
     person: "Person",
     accessTitle: "Zugriff",
-    connected: "Verbunden",
     lastUsed: "Zuletzt verwendet",
     noGrantsAbout: "Eine App erscheint hier, sobald jemand sie in seinem Namen handeln lässt.",
     noClients: "Keine freigegebenen Apps",

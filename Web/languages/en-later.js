@@ -1325,7 +1325,6 @@ export default {
     app: "App",
     person: "Person",
     accessTitle: "Access",
-    connected: "Connected",
     lastUsed: "Last used",
     noGrantsAbout: "An app appears here when someone lets it act as them.",
     noClients: "No approved apps",

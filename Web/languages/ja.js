@@ -1666,7 +1666,6 @@ export default {
     app: "アプリ",
     person: "ユーザー",
     accessTitle: "アクセス",
-    connected: "接続日",
     lastUsed: "最終使用",
     noGrantsAbout: "ユーザーがアプリを接続すると、ここに表示されます。",
     noClients: "承認済みのアプリはありません",
