@@ -104,8 +104,9 @@ ROWS = [
     row("a guest announces nothing", "post schedule", "posting_restricted", who="guest", restricted="post"),
     row("a bot announces nothing through its owner", "post schedule", "posting_restricted",
         who="bot", restricted="post"),
-    row("a bot does not join to be refused", "post schedule upload", "posting_restricted",
+    row("a bot does not join to be refused", "post schedule", "posting_restricted",
         who="bot", restricted="post", role=None),
+    row("a bot does not join to be refused", "upload", "forbidden", who="bot", restricted="post", role=None),
     row("a member responds to announcements", "reply schedule_reply react invite", ALLOWED, restricted="post"),
     row("an author deletes an announcement", "delete", ALLOWED, restricted="post", message="own"),
     row("replies can be restricted", "reply schedule_reply", "posting_restricted", restricted="reply", hook=AS_OWNER),
@@ -260,7 +261,8 @@ NOT_ADAPTED = """
     api.test auth.test team.info team.profile.get bots.info emoji.list files.info chat.getPermalink chat.postEphemeral
     chat.scheduledMessages.list chat.deleteScheduledMessage assistant.threads.setStatus conversations.setPurpose
     users.conversations users.profile.get users.lookupByEmail users.getPresence users.setPresence usergroups.users.list
-    views.open views.push views.update views.publish dialog.open
+    views.open views.push views.update views.publish dialog.open chat.startStream chat.appendStream chat.stopStream
+    assistant.threads.setTitle assistant.threads.setSuggestedPrompts agents.sessions.rename agents.sessions.setStatus
 """.split()
 
 

@@ -109,7 +109,8 @@ def test_lost_responses_and_an_expired_token_cost_nothing(node, admin, tmp_path)
         output = finish(process)
         assert process.returncode == 0, output
         assert proxy.count("POST /auth/refresh") == 1
-    assert set(faults) == {"users", "channels", "files", "PUT", "complete", "messages", "members", "finish"}
+    assert set(faults) == {
+        "users", "slack-ids", "channels", "files", "PUT", "complete", "messages", "members", "finish"}
     assert "Imported 2 of 2 records." in output
     first, second = run_import(admin, "slack", path).history(room)
     assert [file["name"] for file in first["files"]] == ["plan.txt"]

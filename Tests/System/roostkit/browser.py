@@ -42,6 +42,9 @@ class Browser:
         self.driver = webdriver.Chrome(options, webdriver.ChromeService(DRIVER))
         self.resize(*size)
         self.theme(theme)
+        # The browser lists only the first 250 requests, and a client that is served from its folder makes more.
+        self.driver.execute_cdp_cmd(
+            "Page.addScriptToEvaluateOnNewDocument", {"source": "performance.setResourceTimingBufferSize(2000)"})
         self.address = address
         self.driver.get(address)
 

@@ -136,7 +136,7 @@ UNNAMED = {
     "DELETE /v1/emoji/{}", "GET /auth/sessions", "DELETE /auth/sessions", "POST /auth/logout", "POST /auth/introspect",
     "GET /v1/users/me/sidebar", "PATCH /v1/users/me/sidebar", "GET /v1/groups", "POST /v1/groups", "GET /v1/groups/{}",
     "PATCH /v1/groups/{}", "DELETE /v1/groups/{}", "GET /v1/groups/{}/members",
-    "GET /v1/saved", "GET /v1/saved-ids",
+    "GET /v1/saved", "GET /v1/saved-ids", "GET /v1/users/me/permissions",
     "GET /v1/push/key", "GET /v1/push/devices", "POST /v1/push/devices",
     "POST /v1/users/me/email/verify",
     "GET /auth/second-factor", "POST /auth/totp", "POST /auth/totp/confirm", "DELETE /auth/totp", "GET /auth/passkeys",
@@ -146,6 +146,8 @@ UNNAMED = {
     "GET /v1/bots", "POST /v1/bots", "GET /v1/commands", "POST /v1/commands/{}/answer",
     "POST /v1/webhooks/outgoing", "GET /v1/links/preview", "GET /v1/links/image", "GET /v1/files/usage",
 }
+# test_oauth.py tries these with OAuth turned on, and with another person's grant.
+UNNAMED |= {"GET /v1/oauth/grants", "POST /v1/oauth/grants", "DELETE /v1/oauth/grants/{}", "POST /v1/oauth/check"}
 # These need a running app. test_slack_interactions.py tries them with another person's view and ephemeral message.
 UNNAMED |= {
     "GET /v1/apps", "POST /v1/bots/{}/home", "POST /v1/bots/{}/conversation", "POST /v1/bots/{}/shortcuts",

@@ -13,6 +13,7 @@ import pytest
 from roostkit import cleartext
 from roostkit.rest import PASSWORD, check_problem, raw, register, unique
 from roostkit.routes import fill
+from roostkit.slack_app import eventually
 
 pytestmark = pytest.mark.neighbours
 
@@ -214,6 +215,20 @@ def test_every_answer_is_sealed(cluster, contract, ada):
         check_seals(httpx.Response(400, headers=lines), request[:30])
 
 
+@pytest.fixture
+def oauth(cluster):
+    """Its lists are 404 while it is off."""
+    def save(clients, url):
+        assert cluster.admin.put("/v1/admin/settings", {"oauth_clients": clients, "public_url": url}).is_success
+
+    save("any", cluster.nodes[0].http)
+    for node in cluster.nodes:
+        eventually(lambda node=node: cluster.admin.on(node).get("/v1/oauth/grants").is_success)
+    yield
+    save("off", None)
+
+
+@pytest.mark.usefixtures("oauth")
 def test_pages_have_a_size_and_cursors_one_reader(cluster, contract, ada, ben):
     """Sizes that are none, forged cursors and those of other people, lists or nodes' secrets: 422."""
     stem = unique("page")

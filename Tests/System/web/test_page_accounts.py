@@ -79,7 +79,7 @@ def test_an_administrator_repairs_an_account(node, page):
     page.click("Close", "dialog button")
     page.sees("@ada", ".subject .quiet")
     page.go("#/admin/audit")
-    page.sees(f"from @{ada.name} to @ada")
+    page.sees("changed the username of")
     page.sees("vouched for the email address")
     page.go("#/admin/sign-on")
     page.sees("Role of new accounts: Guest", ".sign-on-admin li")
