@@ -162,7 +162,7 @@ def test_a_guest_is_told_when_the_account_ends(ada):
         page.go(f"#/join/{invite}")
         page.sees("It ends 30 days after you create it.")
         inspect(page, "guest-sign-up")
-        page.fill("username", "visitor")
+        page.fill("username", "contractor")
         page.fill("password", "a long enough password\n")
         page.find(".frame")
         page.go("#/settings/profile")

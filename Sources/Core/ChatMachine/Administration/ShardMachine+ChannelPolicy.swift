@@ -24,7 +24,7 @@ extension ShardMachine {
         }
     }
 
-    /// How long the channel really keeps messages; nil is for ever.
+    /// How long the channel really keeps messages; nil means forever.
     func retentionDays(in index: ChannelPlace) -> UInt32? {
         let days = self.channels.values[index].extra.retentionDays ?? self.workspaceCopy?.retentionDays
         return self.channelPolicy.bounded(retentionDays: days)

@@ -3,7 +3,7 @@ import ClusterModel
 
 // An invite's channels and days take effect in the command that opens the account, so they happen exactly once.
 
-/// An invite's terms, as a sign-up that is under way has been promised them.
+/// An invite's terms, as they were promised to a sign-up in progress.
 struct InvitePromise: Sendable, Equatable {
     let terms: InviteTerms
     let inviter: UserID

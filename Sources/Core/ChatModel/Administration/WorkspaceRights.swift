@@ -62,7 +62,7 @@ package struct ChannelPolicy: Sendable, Hashable {
         return min(self.retentionDaysMin ?? 1, most)...most
     }
 
-    /// The nearest retention period within the bounds. nil is for ever.
+    /// The nearest retention period within the bounds. nil means forever.
     package func bounded(retentionDays days: UInt32?) -> UInt32? {
         guard let days else { return self.retentionDaysMax }
         return min(max(days, self.retentionDays.lowerBound), self.retentionDays.upperBound)
