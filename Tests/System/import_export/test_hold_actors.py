@@ -59,11 +59,20 @@ def test_an_old_session_needs_the_password(tmp_path):
         node = cluster.start().nodes[0]
         admin = register(node, "boss")
         hold = held.place(admin, everything=True)
+        room, leaver = admin.channel()["id"], register(node, "eve").id
         node.terminate()
         node.environment.update(clock.ahead(node.folder, 1))
         node.start().wait_ready()
         renewal = cleartext.post(f"{node.http}/auth/refresh", json={"refresh_token": admin.grant["refresh_token"]})
         admin = Person(node, ok(renewal))
-        check_problem(admin.post("/v1/admin/export", {"hold_id": hold}), 403, "password_required")
+        for response in (
+            admin.post("/v1/admin/export", {"hold_id": hold}),
+            admin.post("/v1/admin/holds", {"name": "Another", "everything": True}),
+            admin.patch(f"/v1/admin/holds/{hold}", {"name": "Renamed"}),
+            admin.post(f"/v1/admin/holds/{hold}/release"),
+            admin.post(f"/v1/admin/users/{leaver}/erase", {"messages": "keep"}),
+            admin.delete(f"/v1/admin/channels/{room}"),
+        ):
+            check_problem(response, 403, "password_required")
         ok(admin.post("/v1/admin/export", {"hold_id": hold, **held.PROOF}))
         assert "use --user" in rot.ctl(admin, "export", "--hold", hold, "--out", tmp_path / "a.zip", status=1).stderr
