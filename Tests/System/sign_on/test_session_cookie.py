@@ -40,6 +40,17 @@ def test_neither_part_is_good_alone(cluster, signed_in):
     assert fresh.status_code == 200 and kept(fresh) != cookie and fresh.json()["refresh_token"] != rest
 
 
+def test_a_page_that_got_the_cookies_of_a_refresh_but_not_its_body_can_retry(cluster, signed_in):
+    node, rest = cluster.nodes[0], signed_in.json()["refresh_token"]
+    lost = ask(node, "refresh", {"refresh_token": rest}, kept(signed_in))
+    current, previous = (field.split(";")[0] for field in lost.headers.get_list("Set-Cookie"))
+    retried = ask(node, "refresh", {"refresh_token": rest}, f"{current}; {previous}")
+    assert retried.status_code == 200, retried.text
+    assert retried.json()["refresh_token"] == lost.json()["refresh_token"]
+    assert retried.headers.get_list("Set-Cookie") == lost.headers.get_list("Set-Cookie")
+    assert ask(node, "refresh", {"refresh_token": lost.json()["refresh_token"]}, previous).status_code == 401
+
+
 @pytest.mark.parametrize("origin", ["https://evil.example", "null", "", "http://127.0.0.1:1"])
 def test_other_pages_can_not_use_the_cookie(cluster, name, signed_in, origin):
     node = cluster.nodes[0]
@@ -92,6 +103,11 @@ def test_the_page_stays_signed_in(public):
                     "return JSON.parse(localStorage['roost.session']).until > Date.now()"))
             assert "roost-" not in page.driver.execute_script("return document.cookie")
             if public:      # The nodes are one host, which has one cookie for both.
+                # Without the Inbox's module, the client would move to another origin, which has its own storage.
+                page.go("#/inbox")
+                page.find("main.inbox")
+                page.go("#/browse")
+                page.until(lambda: not page.all("main.inbox"))
                 first.kill()
                 page.driver.execute_script(END)
                 page.go("#/inbox")

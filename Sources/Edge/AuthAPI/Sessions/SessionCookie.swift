@@ -13,6 +13,8 @@ struct SessionCookie: Sendable {
     private static let path = "/auth"
     /// Cookies of one name that a browser may have for several domains.
     private static let valuesMax = 4
+    /// Longer than a used token can be retried.
+    private static let previousSeconds: Int64 = 60
 
     /// The first is the one that is set. The others were, while the cluster had other addresses.
     private let names: [String]
@@ -51,8 +53,18 @@ struct SessionCookie: Sendable {
         return (String(token.dropLast(Self.length)), self.field(String(token.suffix(Self.length)), seconds: seconds))
     }
 
+    /// The field that keeps the end of the token that a refresh has used. A page that is reloaded during the response
+    /// has the new cookie but the old rest, and could not retry without it.
+    func keeping(used token: String) -> String {
+        self.field(String(token.suffix(Self.length)), seconds: Self.previousSeconds, name: self.previousName)
+    }
+
+    private var previousName: String { "\(self.names[0])-previous" }
+
     /// The whole tokens that it may be, by what the browser has sent.
-    func join(_ rest: String, _ request: Request) -> [String] { self.values(in: request).map { rest + $0 } }
+    func join(_ rest: String, _ request: Request) -> [String] {
+        (self.values(in: request) + Self.values(of: [self.previousName], in: request)).map { rest + $0 }
+    }
 
     /// The field that deletes the cookie; nil where there is none.
     func removal(_ request: Request) -> String? {
@@ -94,8 +106,8 @@ struct SessionCookie: Sendable {
         return Array(values.prefix(Self.valuesMax))
     }
 
-    private func field(_ value: String, seconds: Int64) -> String {
-        "\(self.names[0])=\(value); Path=\(Self.path); Max-Age=\(seconds); HttpOnly; SameSite=Strict"
+    private func field(_ value: String, seconds: Int64, name: String? = nil) -> String {
+        "\(name ?? self.names[0])=\(value); Path=\(Self.path); Max-Age=\(seconds); HttpOnly; SameSite=Strict"
             + (self.domain.map { "; Domain=\($0)" } ?? "") + (self.isSecure ? "; Secure" : "")
     }
 }

@@ -123,10 +123,16 @@ struct SessionRoutes: Sendable {
             isHTTPS: call.context.source.scheme == "https")
     }
 
-    private func claim(of token: String, _ call: RestCall) throws -> RefreshClaim? {
+    private typealias WholeToken = (text: String, claim: RefreshClaim)
+
+    /// The authentic token that `token` is, alone or with a cookie.
+    private func whole(_ token: String, _ call: RestCall) throws -> WholeToken? {
         let tokens = RefreshTokens(try self.actions.secrets())
-        if let claim = tokens.claim(of: token) { return claim }
-        return try self.cookie(of: call)?.join(token, call.request).lazy.compactMap { tokens.claim(of: $0) }.first
+        if let claim = tokens.claim(of: token) { return (token, claim) }
+        for text in try self.cookie(of: call)?.join(token, call.request) ?? [] {
+            if let claim = tokens.claim(of: text) { return (text, claim) }
+        }
+        return nil
     }
 
     // MARK: Refresh
@@ -134,11 +140,13 @@ struct SessionRoutes: Sendable {
     private func refresh(_ call: RestCall) async throws -> RestAnswer {
         let cookie = try self.sessionCookie(call)
         let request = try RefreshRequest(try await call.object())
-        let claim: RefreshClaim? = try await self.authenticator.keyWatch.verifying {
-            try self.claim(of: request.refreshToken, call)
+        let used: WholeToken? = try await self.authenticator.keyWatch.verifying {
+            try self.whole(request.refreshToken, call)
         }
-        guard let claim else { throw Problem(.invalidRefreshToken) }
-        return Self.response(try await self.signIn.refresh(claim), cookie, status: .ok)
+        guard let used else { throw Problem(.invalidRefreshToken) }
+        var answer = Self.response(try await self.signIn.refresh(used.claim), cookie, status: .ok)
+        if let cookie { answer.headers[values: .setCookie].append(cookie.keeping(used: used.text)) }
+        return answer
     }
 
     // MARK: Logout
@@ -148,7 +156,7 @@ struct SessionRoutes: Sendable {
         var fields = FieldReader(try await RestBody.optionalObject(call.request))
         let token = fields.optionalString("refresh_token")
         if let problem = fields.problem { throw problem }
-        try await self.signIn.signOut(actor, refresh: try token.flatMap { try self.claim(of: $0, call) })
+        try await self.signIn.signOut(actor, refresh: try token.flatMap { try self.whole($0, call)?.claim })
         var answer = RestAnswer.noContent
         answer.headers[.setCookie] = try self.cookie(of: call)?.removal(call.request)
         return answer
