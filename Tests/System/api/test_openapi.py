@@ -219,7 +219,7 @@ checks.positive_data_acceptance.expected-statuses = ["2xx", 401, 403, 404, 409, 
 
 # No schema says which tokens are valid, or which addresses can be mailed to.
 [[operations]]
-include-path-regex = "^/(auth/(email|links|password|unsubscribe)/|v1/admin/(mail|invites)|v1/users/me/email)"
+include-path-regex = "^/(auth/(email|links|password|unsubscribe)/|v1/admin/(mail|invites|users/.*/email)|v1/users/me/email)"
 checks.positive_data_acceptance.expected-statuses = ["2xx", 303, 401, 403, 404, 409, 410, 422, 429, "5xx"]
 # A password's minimum is in bytes, and `minLength` counts characters. One that is long enough gets 410 for its token.
 checks.negative_data_rejection.expected-statuses = [400, 401, 403, 404, 405, 409, 410, 413, 414, 415, 422, 429, 431, "5xx"]
@@ -254,6 +254,11 @@ checks.positive_data_acceptance.expected-statuses = ["2xx", 401, 403, 404, 409, 
 [[operations]]
 include-path-regex = "^/v1/admin/export"
 checks.positive_data_acceptance.expected-statuses = ["2xx", 401, 403, 404, 409, 422, 429, "5xx"]
+
+# With `ids`, the other parameters are ignored.
+[[operations]]
+include-operation-id = "findUsers"
+checks.negative_data_rejection.expected-statuses = ["2xx", 400, 401, 403, 404, 405, 414, 422, 429, 431, "5xx"]
 
 # What a merge patch makes of the settings is judged, not the patch.
 [[operations]]

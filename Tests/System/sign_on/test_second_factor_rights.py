@@ -18,7 +18,7 @@ def test_a_required_second_factor_stops_what_a_session_opened(receiver):
     with one_node(receiver) as node:
         boss = register(node.start().wait_ready(), "boss")
         App.enrol(boss)
-        without, enrolled = scenes = [Scene(boss, receiver, "member") for _ in range(2)]
+        without, enrolled = scenes = [Scene(boss, receiver, "admin") for _ in range(2)]
         App.enrol(enrolled.person)
         with without.sockets, enrolled.sockets:
             rows = [create for create, ends_with, _ in ROWS if "signed out" in ends_with]
