@@ -105,9 +105,9 @@ def test_the_page_stays_signed_in(public):
             if public:      # The nodes are one host, which has one cookie for both.
                 # Without the Inbox's module, the client would move to another origin, which has its own storage.
                 page.go("#/inbox")
-                page.find("main.inbox")
+                page.find("main h1", "Inbox")
                 page.go("#/browse")
-                page.until(lambda: not page.all("main.inbox"))
+                page.find("main h1", "hannels")
                 first.kill()
                 page.driver.execute_script(END)
                 page.go("#/inbox")
