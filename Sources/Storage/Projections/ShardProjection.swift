@@ -87,8 +87,13 @@ package final class ShardProjection: Sendable {
         guard FileWork.exists(path + "-wal"), try FileWork.length(path + "-wal") > 0 else { return }
         let withoutWAL = "file:" + path.utf8.map { String(format: "%%%02X", $0) }.joined() + "?immutable=1"
         // The file alone is unreadable after a crash in the middle of a checkpoint. The WAL repairs that.
-        guard let alone = try? Self.appliedIndex(ofFileAt: withoutWAL), try Self.appliedIndex(ofFileAt: path) < alone
-        else { return }
+        guard let alone = try? Self.appliedIndex(ofFileAt: withoutWAL) else { return }
+        do throws(ProjectionError) {
+            guard try Self.appliedIndex(ofFileAt: path) < alone else { return }
+        } catch {
+            // Old and new pages may not even fit together.
+            guard case .corrupt = error else { throw error }
+        }
         for suffix in ["-wal", "-shm"] { try FileWork.remove(path + suffix) }
         let verdict = try DatabaseQueue(path: withoutWAL, configuration: Self.configuration(isReader: true))
             .read { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }

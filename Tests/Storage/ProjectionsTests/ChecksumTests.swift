@@ -102,6 +102,30 @@ import Testing
         #expect(try self.digest(again.projection, step: 1 << 20) == self.digest(shard.projection, step: 1 << 20))
     }
 
+    @Test func `damage to any frame of a checkpointed WAL loses nothing`() throws {
+        let (folder, crashed) = (try Folder(), try Folder())
+        var shard = try folder.shard([])
+        for text in Self.texts.prefix(3) {
+            shard.post(text)
+            try shard.write()
+        }
+        let wal = try Data(contentsOf: URL(fileURLWithPath: folder.file + "-wal"))
+        _ = try shard.projection.checkpoint()
+        let digest = try self.digest(shard.projection, step: 1 << 20)
+        let frames = stride(from: 32, to: wal.count, by: 24 + 4096)
+        #expect(frames.underestimatedCount > 20)
+        for frame in frames {
+            try FileWork.removeDatabase(crashed.file)
+            try FileManager.default.copyItem(atPath: folder.file, toPath: crashed.file)
+            var damaged = wal
+            damaged[frame + 2_000] ^= 1
+            try damaged.write(to: URL(fileURLWithPath: crashed.file + "-wal"))
+            let again = try Shard(crashed.file)
+            #expect(try self.digest(again.projection, step: 1 << 20) == digest, "frame at \(frame)")
+            try again.projection.close()
+        }
+    }
+
     @Test func `the digest depends on content, and not on batches, steps or checksums`() throws {
         let (one, other) = (try Folder(), try Folder())
         var (single, batched) = (try self.filled(one), try self.filled(other, checksums: false, batch: 100))
