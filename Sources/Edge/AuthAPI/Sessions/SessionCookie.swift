@@ -13,7 +13,7 @@ struct SessionCookie: Sendable {
     private static let path = "/auth"
     /// Cookies of one name that a browser may have for several domains.
     private static let valuesMax = 4
-    /// Longer than a used token can be retried.
+    /// Must outlast the grace period in which a client may retry a refresh.
     private static let previousSeconds: Int64 = 60
 
     /// The first is the one that is set. The others were, while the cluster had other addresses.
@@ -53,8 +53,8 @@ struct SessionCookie: Sendable {
         return (String(token.dropLast(Self.length)), self.field(String(token.suffix(Self.length)), seconds: seconds))
     }
 
-    /// The field that keeps the end of the token that a refresh has used. A page that is reloaded during the response
-    /// has the new cookie but the old rest, and could not retry without it.
+    /// A `Set-Cookie` value that keeps the end of the previous token. If a page reloads before it reads the response,
+    /// the browser has the new cookie while the page still stores the previous token's first part.
     func keeping(used token: String) -> String {
         self.field(String(token.suffix(Self.length)), seconds: Self.previousSeconds, name: self.previousName)
     }
