@@ -107,7 +107,7 @@ def test_the_page_stays_signed_in(public):
                 page.go("#/inbox")
                 page.find("main h1", "Inbox")
                 page.go("#/browse")
-                page.find("main h1", "Browse channels")
+                page.find("main h1", "All channels")
                 first.kill()
                 page.driver.execute_script(END)
                 page.go("#/inbox")
