@@ -180,6 +180,13 @@ package final class ShardRouter: @unchecked Sendable {
     /// Nothing enters a log that a node of the active version would stop at.
     func mayPropose(_ command: any Command) -> Bool {
         guard self.settings.introducedIn(command.kind) <= self.activeVersion else { return false }
+        // Finding the tagged fields costs an encoding, so it is done only until the upgrade is finalized. An effect is
+        // exempt: its source ran under the version that it needs, and a refusal would count as its delivery.
+        if self.activeVersion < FeatureRange.current.highest, command.kind != .applyEffect,
+            command.taggedFieldsVersion > self.activeVersion
+        {
+            return false
+        }
         return self.activeVersion >= .fourth || command.post?.content.isAlsoInChannel != true
     }
 

@@ -18,6 +18,8 @@ package struct FeatureVersion: Hashable, Sendable, Comparable {
     package static let fourth = FeatureVersion(4)
     /// Shard files have checksums, replicas compare their contents, and nodes have zones.
     package static let fifth = FeatureVersion(5)
+    /// Stored values may have tagged fields.
+    package static let sixth = FeatureVersion(6)
     package static func < (left: FeatureVersion, right: FeatureVersion) -> Bool { left.rawValue < right.rawValue }
 }
 
@@ -39,7 +41,7 @@ package struct FeatureRange: Hashable, Sendable {
     }
 
     /// What this build supports.
-    package static let current = FeatureRange(from: .first, through: .fifth)
+    package static let current = FeatureRange(from: .first, through: .sixth)
 
     package func contains(_ version: FeatureVersion) -> Bool { self.lowest <= version && version <= self.highest }
 }

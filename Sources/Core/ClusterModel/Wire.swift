@@ -8,8 +8,8 @@
 //
 // Nothing here traps on foreign bytes: every read is checked and throws.
 
-/// A value with a binary form. Forms are versioned by *number*: a changed meaning is a new number
-/// in the table that names it, never a changed layout of an old one.
+/// A value with a binary form. A released layout never changes. A later field is a `TaggedField`, and a changed meaning
+/// is a new number in the table that names the value.
 public protocol Wire: Sendable {
     func encode(into writer: inout ByteWriter)
     init(from reader: inout ByteReader) throws(WireError)
@@ -63,6 +63,8 @@ public struct StaticStringName: Hashable, Sendable, ExpressibleByStringLiteral, 
 /// Appends binary forms to an array. Reuse one with `removeAll(keepingCapacity:)` on hot paths.
 public struct ByteWriter: Sendable {
     @usableFromInline var storage: [UInt8]
+    /// The highest data version of a tagged field that was written, or 0.
+    @usableFromInline var fieldsVersion: UInt16 = 0
     @inlinable
     public var bytes: [UInt8] { self.storage }
 
@@ -78,6 +80,7 @@ public struct ByteWriter: Sendable {
     @inlinable
     public mutating func removeAll(keepingCapacity: Bool = true) {
         self.storage.removeAll(keepingCapacity: keepingCapacity)
+        self.fieldsVersion = 0
     }
 
     @inlinable

@@ -22,12 +22,12 @@ struct EntryScan {
                 var reader = ByteReader(bytes, in: place)
                 _ = try reader.read(UInt8.self)  // The version of the rules.
                 let time: Timestamp = try reader.read()
-                let kind: CommandKind = try reader.read()
-                if isNew, kind != .claimBackupLease, kind != .recordBackupPoint {
+                let head = try CommandHead(from: &reader)
+                if isNew, head.kind != .claimBackupLease, head.kind != .recordBackupPoint {
                     self.firstWrite = self.firstWrite ?? time
                 }
-                guard kind == .settleFile else { continue }
-                let command = try SettleFile(from: &reader)
+                guard head.kind == .settleFile else { continue }
+                let command = try SettleFile(from: &reader, after: head)
                 self.settled[command.file] = command.state
             }
         }

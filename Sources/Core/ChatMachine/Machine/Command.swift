@@ -5,7 +5,9 @@ import ClusterModel
 ///
 /// Each command is a type in a file of its own that says all there is to say of it: number, shard, size check, binary
 /// form, answer and rule. What could be forgotten has no default. ARCHITECTURE.md shows how to add one.
-package protocol Command<Answer>: Sendable {
+///
+/// A released command gains a field by listing it in `taggedFields`. Its encoder and decoder stay as they are.
+package protocol Command<Answer>: Extensible {
     /// What a caller gets. Refusals are thrown.
     associatedtype Answer: Sendable
 
@@ -46,7 +48,7 @@ package protocol Command<Answer>: Sendable {
     // through `any Command` they cost one jump, and nothing behind it is boxed.
     func apply(on machine: inout ShardMachine, _ effects: inout ApplyEffects) -> CommandResult
     static func apply(
-        from reader: inout ByteReader, as kind: CommandKind, on machine: inout ShardMachine,
+        from reader: inout ByteReader, after head: CommandHead, on machine: inout ShardMachine,
         _ effects: inout ApplyEffects, afterReading begin: (inout ShardMachine, inout ApplyEffects) -> Void
     ) throws(WireError) -> CommandResult
 }
@@ -59,6 +61,7 @@ extension Command {
     package var kind: CommandKind { Self.kind }
     package static var introducedIn: FeatureVersion { .first }
     package static var awaitsEffects: Bool { true }
+    package static var taggedFields: [TaggedField<Self>] { [] }
 
     package init(from reader: inout ByteReader, as kind: CommandKind) throws(WireError) {
         try self.init(from: &reader)
@@ -77,10 +80,10 @@ extension Command {
     }
 
     package static func apply(
-        from reader: inout ByteReader, as kind: CommandKind, on machine: inout ShardMachine,
+        from reader: inout ByteReader, after head: CommandHead, on machine: inout ShardMachine,
         _ effects: inout ApplyEffects, afterReading begin: (inout ShardMachine, inout ApplyEffects) -> Void
     ) throws(WireError) -> CommandResult {
-        let command = try Self(from: &reader, as: kind)
+        let command = try Self(from: &reader, after: head)
         guard reader.isAtEnd else { throw .trailingBytes(reader.remaining) }
         begin(&machine, &effects)
         return command.apply(on: &machine, &effects)
@@ -147,18 +150,42 @@ extension KeyedCommand {
 
 // MARK: The binary form
 
+/// What precedes a command's own bytes: its tagged fields, if it has any, and its number.
+package struct CommandHead: Sendable {
+    fileprivate let fields: EncodedFields
+    package let kind: CommandKind
+
+    /// - Throws: `.unknownKind` for the number of a later version: skipping it would let replicas differ.
+    package init(from reader: inout ByteReader) throws(WireError) {
+        self.fields = try reader.readFields()
+        self.kind = try reader.read()
+    }
+}
+
+extension Command {
+    package init(from reader: inout ByteReader, after head: CommandHead) throws(WireError) {
+        try self.init(from: &reader, as: head.kind)
+        if !head.fields.isEmpty { try head.fields.assign(to: &self) }
+    }
+
+    /// The first data version whose nodes can read its tagged fields, and those of the values in it.
+    package var taggedFieldsVersion: FeatureVersion {
+        var writer = ByteWriter()
+        writer.write(command: self)
+        return writer.taggedFieldsVersion
+    }
+}
+
 extension ByteWriter {
-    /// The number, then the command.
     package mutating func write(command: any Command) {
-        self.write(command.kind)
+        self.write(fieldsOf: command, before: command.kind)
         command.encode(into: &self)
     }
 }
 
 extension ByteReader {
-    /// - Throws: `.unknownKind` for the number of a later version: skipping it would let replicas differ.
     package mutating func readCommand() throws(WireError) -> any Command {
-        let kind: CommandKind = try self.read()
-        return try kind.type.init(from: &self, as: kind)
+        let head = try CommandHead(from: &self)
+        return try head.kind.type.init(from: &self, after: head)
     }
 }

@@ -4,7 +4,7 @@ import ClusterModel
 /// The numbers of commands in the log, and whose they are: two lines for each.
 ///
 /// They are for ever: changed semantics are a new number, and an unknown one stops a node instead of being skipped.
-/// A new command takes the lowest free number. docs/internals/schema.md lists them with their layouts.
+/// A new command takes the lowest free number. `scripts/numbers` lists them in docs/internals/numbers.md.
 ///
 /// Reserved, never written by a released version: 2, 3, 4, 6, 9, 18, 34, 37, 53, 64, 65.
 package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {

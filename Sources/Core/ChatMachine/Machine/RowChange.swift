@@ -3,7 +3,7 @@ import ClusterModel
 
 // What apply changes, row by row: enough to build the same state again without the log.
 
-/// The number of a record's kind; docs/internals/schema.md says what stands in each.
+/// The kind of a record. Records are restored in the order of these numbers.
 package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case clock = 1
     case epoch = 2
@@ -146,7 +146,7 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case surface = 162
 }
 
-/// The number of an item's kind; docs/internals/schema.md says what stands in each.
+/// The kind of an item: a row that only reads use, and that the machine never loads.
 package enum ItemKind: UInt16, Hashable, Sendable, CaseIterable {
     case messageText = 1
     case edit = 2

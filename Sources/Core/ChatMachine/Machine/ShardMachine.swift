@@ -134,13 +134,13 @@ package struct ShardMachine: Sendable, Equatable {
         var reader = ByteReader(bytes, in: place)
         let rules = try reader.readRules()
         let time: Timestamp = try reader.read()
-        let kind: CommandKind = try reader.read()
+        let head = try CommandHead(from: &reader)
         self.rules = rules
         defer { self.rules = FeatureRange.current.highest }
-        let result = try kind.type.apply(from: &reader, as: kind, on: &self, &effects) { machine, effects in
+        let result = try head.kind.type.apply(from: &reader, after: head, on: &self, &effects) { machine, effects in
             machine.begin(index, time, &effects)
         }
-        return (result, kind)
+        return (result, head.kind)
     }
 
     private mutating func begin(_ index: LogIndex, _ time: Timestamp, _ effects: inout ApplyEffects) {

@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of what Accounts.swift declares. docs/internals/schema.md lists every number.
+// The binary forms of what Accounts.swift declares.
 
 extension ContentPolicy: ByteCoded { package static var wireName: StaticStringName { "ContentPolicy" } }
 

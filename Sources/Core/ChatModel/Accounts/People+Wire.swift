@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of users, sessions and the cluster's secrets. docs/internals/schema.md lists every number.
+// The binary forms of users, sessions and the cluster's secrets.
 
 /// How long the texts of a value may be in bytes for it to be decoded at all.
 ///

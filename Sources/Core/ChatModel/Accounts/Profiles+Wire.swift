@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of what Profiles.swift declares. docs/internals/schema.md lists every number.
+// The binary forms of what Profiles.swift declares.
 
 extension NotifyLevel: ByteCoded { package static var wireName: StaticStringName { "NotifyLevel" } }
 

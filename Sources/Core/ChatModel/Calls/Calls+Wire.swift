@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of what Calls.swift declares. docs/internals/schema.md lists every number.
+// The binary forms of what Calls.swift declares.
 
 extension CallSeat: Wire {
     package func encode(into writer: inout ByteWriter) {

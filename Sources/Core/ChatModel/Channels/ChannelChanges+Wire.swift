@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of what ChannelChanges.swift declares. docs/internals/schema.md lists every number.
+// The binary forms of what ChannelChanges.swift declares.
 
 extension ChannelPatch: Wire {
     package func encode(into writer: inout ByteWriter) {

@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of channels and members. docs/internals/schema.md lists every number.
+// The binary forms of channels and members.
 
 extension ChannelType: ByteCoded { package static var wireName: StaticStringName { "ChannelType" } }
 extension ChannelRole: ByteCoded { package static var wireName: StaticStringName { "ChannelRole" } }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of events and notices. docs/internals/schema.md lists every number.
+// The binary forms of events and notices.
 
 /// The number of an event's kind: the tag of its body, and its bit in `EventKinds`.
 package enum EventKind: UInt16, Sendable, Hashable, CaseIterable {

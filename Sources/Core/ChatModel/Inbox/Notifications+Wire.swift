@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of what Notifications.swift declares. docs/internals/schema.md lists every number.
+// The binary forms of what Notifications.swift declares.
 
 extension NotificationKind: ByteCoded { package static var wireName: StaticStringName { "NotificationKind" } }
 

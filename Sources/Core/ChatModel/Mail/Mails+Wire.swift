@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of what Mails.swift declares. docs/internals/schema.md lists every number.
+// The binary forms of what Mails.swift declares.
 
 extension AccountMail.Kind: ByteCoded { package static var wireName: StaticStringName { "AccountMail.Kind" } }
 

@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of what Messages.swift declares. docs/internals/schema.md lists every number.
+// The binary forms of what Messages.swift declares.
 
 extension Broadcast: Wire {
     private enum Kind: UInt16, ByteCoded {

@@ -1,6 +1,6 @@
 import ClusterModel
 
-// The binary forms of what Searching.swift declares. docs/internals/schema.md lists every number.
+// The binary forms of what Searching.swift declares.
 
 extension SearchOrder: ByteCoded { package static var wireName: StaticStringName { "SearchOrder" } }
 
