@@ -2,8 +2,8 @@ import ChatMachine
 import ChatModel
 import ClusterModel
 
-// The values of what a team does beyond posting, in an order of their own: they come behind the first ones, which the
-// golden table was made with.
+// The samples of data versions 2 to 5. They share random streams, so nothing may be inserted or reordered here.
+// A new sample belongs in NamedSamples.swift.
 
 extension ValueGenerator {
     /// The kinds at the end of the golden table.
@@ -40,6 +40,13 @@ extension ValueGenerator {
         .putFileText,
         .putExtendedSettings, .markChannelUnread, .markThreadUnread,
         .postHookAnswer, .changeSettings, .demoteMemberAndBots,
+    ]
+
+    /// The queries that are neither early nor latest, and share the first stream.
+    static let middleQueries: [QueryKind] = [
+        .account, .accounts, .invites, .workspace, .emoji, .flags, .audit, .profile, .settings, .sessions,
+        .notifications, .drafts, .scheduled, .reminders, .sidebar, .keyedAnswer, .member, .edits, .reactions, .pins,
+        .thread, .sharing, .search,
     ]
 
     static let latestQueries: [QueryKind] = [
@@ -80,13 +87,13 @@ extension ValueGenerator {
     /// One value of every later case, behind all others.
     mutating func laterSamples() -> [Sample] {
         var samples: [Sample] = []
-        for kind in CommandKind.allCases where !Self.isEarly(kind) && !Self.latest.contains(kind) {
+        for kind in CommandKind.allCases where !Self.isEarly(kind) && !Self.latest.contains(kind) && !kind.isNamed {
             samples.append(Sample("\(kind)", self.command(kind)))
             self.skipReservedNumbers(after: kind)
         }
         // Number 99 stood here, which no node ever sent. The values behind it follow from what it drew.
         _ = [self.entry(), self.entry()]
-        for kind in QueryKind.allCases where !Self.isEarly(kind) && !Self.latestQueries.contains(kind) {
+        for kind in QueryKind.allCases where Self.middleQueries.contains(kind) {
             samples.append(Sample("\(kind)", self.query(kind)))
         }
         for refusal in Refusal.allCases where (18...21).contains(refusal.rawValue) {

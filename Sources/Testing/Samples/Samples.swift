@@ -50,12 +50,16 @@ extension LoggedCommand: Equatable {
 
 /// Values under one seed: the same on every machine.
 struct ValueGenerator {
+    let seed: UInt64
     var generator: SeededGenerator
     /// Where ids, times and texts come from, and who acts. nil for the golden values.
     var live: LiveWorld?
     var liveActor: Principal?
 
-    init(seed: UInt64) { self.generator = SeededGenerator(seed: seed) }
+    init(seed: UInt64) {
+        self.seed = seed
+        self.generator = SeededGenerator(seed: seed)
+    }
 
     mutating func number(_ bound: UInt64 = 1 << 40) -> UInt64 {
         let draw = self.generator.next()
@@ -222,6 +226,6 @@ extension ValueGenerator {
             Sample("events", QueryAnswer.events([self.event(), self.event()], head: self.number())),
         ]
         for kind in late { samples.append(Sample("\(kind)", self.command(kind))) }
-        return samples + self.laterSamples()
+        return samples + self.laterSamples() + self.namedSamples()
     }
 }

@@ -1,21 +1,39 @@
 import ClusterModel
 import Testing
 
+@testable import ChatMachine
 @testable import ChatModel
 @testable import Samples
 
 @Suite struct GoldenTests {
-    /// The table in `Golden.swift` is what older nodes wrote to their disks. A change here is a change of the
-    /// format: give the new layout a new number instead.
+    /// The table in `Golden.swift` is what older nodes wrote to their disks. A changed line is a changed format: use a
+    /// tagged field or a new number instead. The order of the lines does not matter.
     @Test func `no number and no layout has changed`() {
         var values = ValueGenerator(seed: 2024)
         let now = values.samples().map { "\($0.name) \(Self.hexadecimal($0.bytes))" }
         let golden = Golden.table.split(separator: "\n").map(String.init)
-        #expect(now.count == golden.count)
-        for (new, old) in zip(now, golden) where new != old {
-            Issue.record("was \(old)\nis  \(new)")
+        for line in Set(golden).subtracting(now).sorted() { Issue.record("No sample has these bytes any more: \(line)") }
+        for line in Set(now).subtracting(golden).sorted() { Issue.record("If it is new, add to Golden.swift: \(line)") }
+    }
+
+    @Test func `a named sample does not depend on what was drawn before it`() {
+        var values = ValueGenerator(seed: 1)
+        let first = values.sample("a") { $0.user() }
+        _ = values.samples()
+        #expect(values.sample("a") { $0.user() }.bytes == first.bytes)
+        #expect(values.sample("b") { $0.user() }.bytes != first.bytes)
+        #expect(ValueGenerator(seed: 2).sample("a") { $0.user() }.bytes != first.bytes)
+    }
+
+    @Test func `every command and query has a golden line`() {
+        let tags = Dictionary(grouping: Golden.table.split(separator: "\n")) { $0.prefix { $0 != "." } }
+            .mapValues { $0.map { $0.drop { $0 != " " }.dropFirst() } }
+        for kind in CommandKind.allCases {
+            #expect(tags["Command"]?.contains { $0.starts(with: Self.hexadecimal(kind.tagBytes)) } == true, "\(kind)")
         }
-        if now != golden { print(now.joined(separator: "\n")) }
+        for kind in QueryKind.allCases {
+            #expect(tags["Query"]?.contains { $0.starts(with: Self.hexadecimal(kind.tagBytes)) } == true, "\(kind)")
+        }
     }
 
     static func hexadecimal(_ bytes: [UInt8]) -> String {

@@ -1,0 +1,44 @@
+import ChatMachine
+import ChatModel
+import ClusterModel
+
+// The samples from data version 6 on. Each has a random stream that is seeded by its name, so adding one changes no other.
+
+extension ValueGenerator {
+    /// New commands and queries are listed here by themselves. Add any other new value or tagged field to `values`.
+    func namedSamples() -> [Sample] {
+        let values: [Sample] = []
+        let commands: [Sample] = CommandKind.allCases.filter(\.isNamed).map { kind in
+            Sample("\(kind)", self.value(named: "Command.\(kind)") { $0.command(kind) })
+        }
+        let queries: [Sample] = QueryKind.allCases.filter(\.isNamed).map { kind in
+            Sample("\(kind)", self.value(named: "Query.\(kind)") { $0.query(kind) })
+        }
+        return values + commands + queries
+    }
+
+    /// Depends only on the name and on this generator's seed.
+    func value<Value>(named name: String, _ make: (inout ValueGenerator) -> Value) -> Value {
+        var values = ValueGenerator(seed: StableHash.combined(self.seed, StableHash.of(name.utf8)))
+        return make(&values)
+    }
+
+    /// A sample of the tagged field `name` of a value or a command, which `make` must set.
+    func sample<Value: Wire & Equatable>(_ name: String, _ make: (inout ValueGenerator) -> Value) -> Sample {
+        Sample(name, self.value(named: "\(Value.self).\(name)", make))
+    }
+    func sample<Value: Command>(_ name: String, _ make: (inout ValueGenerator) -> Value) -> Sample {
+        Sample(name, AnyCommand(self.value(named: "\(Value.self).\(name)", make)), type: "\(Value.self)")
+    }
+}
+
+extension CommandKind {
+    var isNamed: Bool { self.type.introducedIn >= .sixth }
+}
+
+extension QueryKind {
+    var isNamed: Bool {
+        !ValueGenerator.isEarly(self) && !ValueGenerator.middleQueries.contains(self)
+            && !ValueGenerator.latestQueries.contains(self)
+    }
+}
