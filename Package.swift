@@ -76,6 +76,7 @@ let package = Package(
         .executable(name: "roost", targets: ["roost"]),
         .executable(name: "roost-simulate", targets: ["roost-simulate"]),
         .executable(name: "roost-load", targets: ["roost-load"]),
+        .executable(name: "roost-benchmarks", targets: ["roost-benchmarks"]),
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
@@ -380,6 +381,16 @@ let package = Package(
                 "Replication", "Routing", "HistoryChecker", "ChaosReport", nioCore, nioPosix, nioHTTP1, nioWebSocket,
                 httpClient, arguments, log,
             ]),
+
+        // Time and allocations of the parts that every message passes.
+        .target(name: "CAllocations", path: "Benchmarks/CAllocations"),
+        .executableTarget(
+            name: "roost-benchmarks",
+            dependencies: [
+                "CAllocations", "ClusterModel", "ChatModel", "Placement", "Raft", "ChatMachine", "WriteAheadLog",
+                "Projections", "PeerTransport", nioCore, nioPosix, log,
+            ],
+            path: "Benchmarks/RoostBenchmarks", swiftSettings: swiftSettings),
 
         // Testing.
         module("Testing", "Samples", ["ClusterModel", "ChatModel", "ChatMachine"]),
