@@ -15,12 +15,13 @@ import httpx
 from roostkit import cleartext
 
 ROOT = Path(__file__).resolve().parents[3]
+DEBUG_BUILD = ROOT / ".build" / "debug" / "roost"
 READY_LINE = re.compile(r"^ready node=(\S+) http=(\S+) peers=(\S+)$", re.M)
 
 
 def binary():
     """The program under test: ROOST_BIN, else the debug build."""
-    path = Path(os.environ.get("ROOST_BIN", ROOT / ".build" / "debug" / "roost"))
+    path = Path(os.environ.get("ROOST_BIN", DEBUG_BUILD))
     if not path.exists():
         raise SystemExit(f"{path} does not exist: build it with `scripts/build debug`")
     return str(path)
@@ -120,6 +121,9 @@ class Node:
         self.starts += 1
         self._out = self.folder / f"out.{self.starts}"
         environment = {k: v for k, v in os.environ.items() if not k.startswith("ROOST_")}
+        # Other builds refuse the variable. A test that needs the real hash sets it to "0".
+        if Path(self.program or binary()).resolve() == DEBUG_BUILD.resolve():
+            environment["ROOST_CHEAP_PASSWORDS"] = "1"
         # Tests post links; nothing may follow them out of the machine.
         environment.update(SWIFT_BACKTRACE="enable=no", **{"ROOST_LINK_PREVIEWS": "off", **self.environment})
         with open(self._out, "wb") as out, open(self.folder / "log", "ab") as log:

@@ -1,5 +1,6 @@
 import Failpoints
 import Foundation
+import Identity
 import Logging
 import WriteAheadLog
 
@@ -10,6 +11,18 @@ import WriteAheadLog
 enum ChaosControl {
     private static let socketVariable = "ROOST_CHAOS_SOCKET"
     private static let failpointVariable = "ROOST_FAILPOINTS"
+    private static let passwordVariable = "ROOST_CHEAP_PASSWORDS"
+
+    /// Tests create a thousand accounts, and can ask for a hash that costs almost nothing.
+    static func passwordCost(environment: [String: String], logger: Logger) throws(UsageError) -> ScryptCost {
+        guard environment[self.passwordVariable] == "1" else { return .standard }
+        #if DEBUG || ROOST_CHAOS
+            logger.info("New password hashes are weak, for tests", metadata: ["variable": "\(self.passwordVariable)"])
+            return ScryptCost(logRounds: 4, blockSize: 1, parallelism: 1)
+        #else
+            throw UsageError("this build has no weak password hash: unset \(self.passwordVariable)")
+        #endif
+    }
 
     /// Before the log is opened.
     static func start(dataDirectory: String, environment: [String: String], logger: Logger) throws {

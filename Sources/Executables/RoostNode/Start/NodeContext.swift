@@ -1,5 +1,6 @@
 import Descriptors
 import Foundation
+import Identity
 import Logging
 import NIOCore
 import NIOPosix
@@ -20,6 +21,7 @@ struct NodeContext: Sendable {
     /// One thread, so that busy clients never delay a heartbeat: all shards, and the connections that Raft speaks over.
     let replicationLoop: MultiThreadedEventLoopGroup
     let descriptors: DescriptorReserve
+    let passwordCost: ScryptCost
 
     /// Claims the data directory and starts the threads.
     init(_ settings: ServeSettings) throws {
@@ -29,6 +31,8 @@ struct NodeContext: Sendable {
         self.refusals.check(logger: self.logger)
         try ChaosControl.start(
             dataDirectory: self.dataDirectory, environment: ProcessInfo.processInfo.environment, logger: self.logger)
+        self.passwordCost = try ChaosControl.passwordCost(
+            environment: ProcessInfo.processInfo.environment, logger: self.logger)
         self.clusterKeys = try Self.clusterKeys(settings, self.logger)
         self.accessLog = try AccessLogFile.open(settings.accessLog, logger: self.logger)
         self.group = MultiThreadedEventLoopGroup(numberOfThreads: System.coreCount)
