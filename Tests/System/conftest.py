@@ -28,8 +28,6 @@ def pytest_configure():
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items):
-    # Workers take files in this order. By name, the last files are short, so that the workers end together.
-    items.sort(key=lambda item: item.path.name)
     for item in items:
         if item.path.name == "test_chaos.py":
             item.add_marker(pytest.mark.heavy)
@@ -101,8 +99,7 @@ def admin(cluster):
 class Neighbours:
     """The people that checks marked `neighbours` have in common.
 
-    A new account costs a hash of its password, in a debug build a second of a core: longer than most checks take. Those
-    that look only at what they have made themselves need no new one.
+    A new account takes longer than most checks. Those that look only at what they have made themselves need none.
     """
 
     # How many checks share an account, so that its lists stay within a page, and for how long its token is good.

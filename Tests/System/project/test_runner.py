@@ -96,6 +96,10 @@ def test_a_name_selects_its_tests(name, selection):
     (["--quick", "threads"], "usage:"),
     (["outbox.test::x"], "use --filter"),
     (["--fast"], "usage:"),
+    (["--long", "--part", "3/2"], "--part needs K/N"),
+    (["--part"], "--part needs K/N"),
+    (["--resume", "RaftTests"], "--resume takes one folder or file"),
+    (["--long", "--quick"], "cannot be used with"),
 ])
 def test_a_wrong_argument_is_refused_before_the_build(arguments, message):
     done = script("test", *arguments)

@@ -1,0 +1,183 @@
+"""A whole run of `scripts/test`, on a small project: failures, interruptions, --resume, --part and the durations."""
+
+import os
+import signal
+import subprocess
+import sys
+from collections import Counter
+
+import pytest
+
+from roostkit.load import until
+from roostkit.nodes import ROOT
+from scripts.suite import durations
+from scripts.suite.__main__ import STEPS
+from scripts.suite.steps import Unit
+
+MAIN = """
+import sys
+from pathlib import Path
+from scripts.suite.run import main
+from scripts.suite.steps import Command, SystemTests
+
+def command(name, **options):
+    return Command(name, ["sh", "-c", f"echo {name} >>.build/ran; ! test -e .build/fail-{name}"], **options)
+
+sys.exit(main(Path.cwd(), [
+    command("lint", reads_tests=True), SystemTests("parallel", workers=int(sys.argv[1])), SystemTests("serial"),
+    SystemTests("long-parallel", is_long=True, needs=[command("tools")]), command("mutants", is_long=True),
+], sys.argv[2:]))
+"""
+TESTS = """
+import os, pathlib, time, pytest
+
+def body(name):
+    with open(".build/ran", "a") as file:
+        file.write(name + "\\n")
+    if os.path.exists(f".build/crash-{name}"):
+        os._exit(3)
+    try:
+        for _ in range(1200):
+            if not os.path.exists(f".build/hold-{name}"):
+                break
+            time.sleep(0.05)
+    finally:
+        pathlib.Path(f".build/left-{name}").touch()
+    assert not os.path.exists(f".build/fail-{name}")
+"""
+FILES = {
+    "api/test_a.py": {"a1": "", "a2": "", "a_long": "long"},
+    "api/test_b.py": {"b": "", "b_page": "browser"},
+    "project/test_p.py": {"p": "serial"},
+}
+ALL = ["lint", "a1", "a2", "b", "b_page", "p", "tools", "a_long", "mutants"]
+
+
+class Project:
+    def __init__(self, root):
+        self.root, self.workers = root, 1
+        self.write(".gitignore", ".build\n__pycache__\n")
+        self.write(".build/ran", "")
+        self.write("source.swift", "")
+        self.write("Tests/System/pytest.ini", "[pytest]\naddopts = -p no:cacheprovider -W ignore\n")
+        for file, tests in FILES.items():
+            lines = [(f"@pytest.mark.{mark}\n" if mark else "") + f"def test_{name}(): body('{name}')\n"
+                     for name, mark in tests.items()]
+            self.write(f"Tests/System/{file}", TESTS + "".join(lines))
+        subprocess.run(["git", "init", "-q"], cwd=root, check=True)
+
+    def write(self, name, text=""):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        with (self.root / name).open("a") as file:
+            file.write(text)
+
+    def start(self, *arguments):
+        (self.root / ".build/ran").write_text("")
+        variables = {"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTEST_PLUGINS": "xdist.plugin"}
+        return subprocess.Popen([sys.executable, "-c", MAIN, str(self.workers), *arguments], cwd=self.root, text=True,
+                                env=os.environ | variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                start_new_session=True)
+
+    def ran(self):
+        return (self.root / ".build/ran").read_text().split()
+
+    def run(self, *arguments, status=0):
+        process = self.start(*arguments)
+        self.output = process.communicate(timeout=300)[0]
+        self.summary = self.output.partition("== summary")[2]
+        assert process.returncode == status, self.output
+        return self.ran()
+
+
+@pytest.fixture
+def project(tmp_path):
+    return Project(tmp_path)
+
+
+def test_a_run_goes_on_after_failures_and_resumes_with_them(project):
+    project.workers = 2
+    for name in ("lint", "a2"):
+        project.write(f".build/fail-{name}")
+    assert sorted(project.run("--long", status=1)) == sorted(ALL)
+    assert "Failed:\n  lint: exit status 1\n  api/test_a.py::test_a2\n4 of 6 " in project.summary
+    assert "To run the others: scripts/test --long --resume\n" in project.summary
+
+    for name in ("lint", "a2"):
+        (project.root / f".build/fail-{name}").unlink()
+    assert project.run("--long", "--resume") == ["lint", "a1", "a2"]
+    assert "then passed unchanged:\n  api/test_a.py::test_a2\n  lint: exit status 1\n6 of 6 " in project.summary
+
+
+@pytest.mark.long
+def test_a_change_repeats_only_what_it_can_affect(project):
+    assert project.run("--long") == ALL
+    subprocess.run(["git", "add", "."], cwd=project.root, check=True)
+    project.run("--durations")
+    assert project.run("--long", "--resume") == []
+    project.write("Tests/System/api/test_b.py", "# corrected\n")
+    assert project.run("--long", "--resume") == ["lint", "b", "b_page", "p"]
+    project.write("source.swift", "// changed\n")
+    assert sorted(project.run("--long", "--resume")) == sorted(ALL)
+
+
+@pytest.mark.parametrize(("kill", "number"), [(os.killpg, signal.SIGINT), (os.kill, signal.SIGTERM)])
+def test_an_interrupted_run_cleans_up_and_resumes_at_its_file(project, kill, number):
+    project.write(".build/hold-b_page")
+    process = project.start("--long")
+    until(lambda: "b_page" in project.ran(), 120, "the held test")
+    project.run("--long", status=2)
+    assert "another run" in project.output
+    kill(process.pid, number)
+    assert "2 of 6 " in process.communicate(timeout=120)[0] and process.returncode == 130
+    assert (project.root / ".build/left-b_page").exists()
+
+    (project.root / ".build/hold-b_page").unlink()
+    project.write(".build/test-results.jsonl", '{"step": "cut off')
+    assert project.run("--long", "--resume") == ALL[3:]
+    assert "6 of 6 " in project.summary
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("workers", [1, 2])
+def test_a_crash_of_pytest_is_a_failure(project, workers):
+    project.workers = workers
+    project.write(".build/crash-b")
+    assert "p" in project.run(status=1)
+    assert "api/test_b.py" in project.summary.partition("Failed:")[2]
+
+
+@pytest.mark.long
+def test_a_step_whose_preparation_fails_does_not_pass(project):
+    project.write(".build/fail-tools")
+    assert project.run("--long", status=1) == [name for name in ALL if name != "a_long"]
+    assert "long-parallel: did not run, because it needs: tools\n5 of 6 " in project.summary
+
+
+@pytest.mark.long
+def test_a_quick_run_does_not_count_for_whole_files(project):
+    assert project.run("--quick") == ["lint", "a1", "a2", "b"]
+    assert project.run("--resume") == ["a1", "a2", "b", "b_page", "p"]
+
+
+def test_parts_add_up_to_a_run_and_start_with_their_longest_file(project):
+    project.write(durations.FILE, "10\tlint\n10\tparallel\tapi/test_a.py\n80\tparallel\tapi/test_b.py\n40\tmutants\n")
+    assert project.run("--long", "--part", "1/2") == ["lint", "b", "b_page", "a1", "a2"]
+    assert project.run("--long", "--part", "2/2") == ALL[5:]
+    assert "6 of 6 " in project.summary
+
+
+@pytest.mark.long
+def test_a_folder_can_be_resumed_alone(project):
+    assert project.run("--long", "--resume", "Tests/System/api") == ["a1", "a2", "b", "b_page", "tools", "a_long"]
+    assert project.run("--long", "--resume") == ["lint", "p", "mutants"]
+
+
+@pytest.mark.parametrize("count", [1, 2, 6, 50, 999])
+def test_any_number_of_parts_has_each_unit_once_and_no_part_is_much_longer(count):
+    units = [Unit(step.name, f"test_{number}.py") for step in STEPS for number in range(10)]
+    # Every seventh is new, and has no duration yet.
+    seconds = {unit: index * 37 % 200 for index, unit in enumerate(units) if index % 7} | {Unit("release build"): 900}
+    costs = dict(zip(units, durations.costs(units, STEPS, seconds), strict=True))
+    parts = [durations.part(units, list(costs.values()), number, count) for number in range(1, count + 1)]
+    assert Counter(unit for part in parts for unit in part) == Counter(units)
+    assert max(sum(costs[unit] for unit in part) for part in parts) <= sum(costs.values()) / count + max(costs.values())

@@ -1,0 +1,1 @@
+"""Runs the steps of `scripts/test`, records their results, and resumes or divides a run."""

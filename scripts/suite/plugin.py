@@ -1,0 +1,91 @@
+"""The pytest plugin of a run. It lists the tests by group and file, or runs some of the files and records each."""
+
+import json
+from collections import Counter, defaultdict
+from pathlib import Path
+from typing import TypedDict
+
+import pytest
+
+from .results import Result, Results
+from .steps import Unit
+
+
+class PlannedFile(TypedDict):
+    fingerprint: str
+    test_count: int
+
+
+class Plan(TypedDict):
+    root: str
+    group: str
+    # In the order in which they start.
+    files: dict[str, PlannedFile]
+
+
+def group_of(item: pytest.Item) -> str:
+    marks = {mark.name for mark in item.iter_markers()}
+    if "release" in marks:
+        return "release"
+    group = next((mark for mark in ("serial", "heavy") if mark in marks), "parallel")
+    return f"long-{group}" if "long" in marks else group
+
+
+def file_of(node_id: str) -> str:
+    return node_id.partition("::")[0]
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--suite-list", type=Path, help="write the group, file and number of the tests to this file")
+    parser.addoption("--suite-plan", type=Path, help="run the files of the plan in this file")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if path := config.getoption("--suite-plan"):
+        plan: Plan = json.loads(path.read_text())
+        config.pluginmanager.register(Selection(plan))
+        # The workers of xdist send their reports to the first process.
+        if not hasattr(config, "workerinput"):
+            config.pluginmanager.register(Recorder(plan))
+
+
+def pytest_collection_finish(session: pytest.Session) -> None:
+    if path := session.config.getoption("--suite-list"):
+        counts = Counter(Unit(group_of(item), file_of(item.nodeid)) for item in session.items)
+        path.write_text(json.dumps([[*unit, count] for unit, count in sorted(counts.items())]))
+
+
+class Selection:
+    def __init__(self, plan: Plan) -> None:
+        self.plan = plan
+
+    @pytest.hookimpl(trylast=True)
+    def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
+        order = {file: index for index, file in enumerate(self.plan["files"])}
+        chosen = [item for item in items if group_of(item) == self.plan["group"] and file_of(item.nodeid) in order]
+        items[:] = sorted(chosen, key=lambda item: order[file_of(item.nodeid)])
+
+
+class Recorder:
+    """Records a file when its last test has ended, so a file that is interrupted runs again from its start."""
+
+    def __init__(self, plan: Plan) -> None:
+        self.plan = plan
+        self.results = Results(Path(plan["root"]))
+        self.seconds: dict[str, float] = defaultdict(float)
+        self.failures: dict[str, set[str]] = defaultdict(set)
+        self.ended: Counter[str] = Counter()
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        file = file_of(report.nodeid)
+        self.seconds[file] += report.duration
+        if report.failed:
+            self.failures[file].add(report.nodeid)
+        # xdist reports the crash of a worker in a phase of its own.
+        if report.when in ("setup", "call"):
+            return
+        self.ended[file] += 1
+        planned = self.plan["files"][file]
+        if self.ended[file] == planned["test_count"]:
+            seconds, failures = round(self.seconds[file], 1), sorted(self.failures[file])
+            self.results.add(Result(self.plan["group"], file, planned["fingerprint"], seconds, failures))

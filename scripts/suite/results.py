@@ -1,0 +1,65 @@
+"""The results of earlier runs, one JSON object to a line. Each is appended at once, so an interruption loses none."""
+
+import json
+import sys
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from .steps import Unit
+
+FILE = ".build/test-results.jsonl"
+LINES_MAX = 20_000
+
+
+@dataclass(frozen=True)
+class Result:
+    step: str
+    file: str
+    # Of what the unit depends on; see `Tree`.
+    fingerprint: str
+    seconds: float
+    # The tests that failed, or a command's name and exit status.
+    failures: list[str] = field(default_factory=list)
+
+    @property
+    def unit(self) -> Unit:
+        return Unit(self.step, self.file)
+
+
+class Results:
+    def __init__(self, root: Path) -> None:
+        self.path = root / FILE
+
+    def add(self, result: Result) -> None:
+        with self.path.open("a") as file:
+            file.write(json.dumps(asdict(result)) + "\n")
+
+    def all(self) -> list[Result]:
+        results = []
+        for line in self.path.read_text(errors="replace").splitlines() if self.path.exists() else ():
+            try:
+                results.append(Result(**json.loads(line)))
+            except (ValueError, TypeError):
+                print(f"test: ignoring a damaged line of {FILE}", file=sys.stderr)
+        return results
+
+    def compact(self) -> None:
+        """Drops the oldest lines, and one that a crash has cut off."""
+        kept = self.all()[-LINES_MAX:]
+        self.path.parent.mkdir(exist_ok=True)
+        temporary = self.path.with_suffix(".new")
+        temporary.write_text("".join(json.dumps(asdict(result)) + "\n" for result in kept))
+        temporary.replace(self.path)
+
+    def on_tree(self, fingerprints: Mapping[Unit, str]) -> dict[Unit, list[Result]]:
+        """The results that still count for each unit, oldest first."""
+        found: dict[Unit, list[Result]] = {unit: [] for unit in fingerprints}
+        for result in self.all():
+            if fingerprints.get(result.unit) == result.fingerprint:
+                found[result.unit].append(result)
+        return found
+
+
+def has_passed(history: list[Result]) -> bool:
+    return bool(history) and not history[-1].failures

@@ -1,0 +1,201 @@
+"""One run: chooses its units, runs their steps whatever fails, and reports."""
+
+import argparse
+import fcntl
+import re
+import signal
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import NoReturn
+
+from . import durations, execution
+from .plugin import Plan, PlannedFile
+from .results import Result, Results, has_passed
+from .steps import Command, Step, SystemTests, Unit
+from .tree import Tree
+
+CLOSING_LINE = re.compile(r"^.*Test run with \d+ test.*$", re.MULTILINE)
+
+
+class Run:
+    def __init__(self, root: Path, steps: Sequence[Step], counts: Mapping[Unit, int], selection: Sequence[str]) -> None:
+        """`counts` has the number of tests in each unit that pytest finds with the arguments `selection`."""
+        self.root, self.steps, self.counts, self.selection = root, steps, counts, selection
+        self.results, self.seconds, self.tree = Results(root), durations.read(root), Tree(root)
+        # In the order of the steps, and within a step by name.
+        self.fingerprints: dict[Unit, str] = {}
+        for step in steps:
+            if isinstance(step, Command):
+                self.fingerprints[Unit(step.name)] = self.tree.of_command(step.reads_tests)
+            for unit in sorted(unit for unit in counts if unit.step == step.name):
+                self.fingerprints[unit] = self.tree.of_system_tests(unit.file)
+        self.prepared: dict[str, bool] = {}
+        self.times: list[tuple[str, float]] = []
+        # Of this run alone.
+        self.failures: list[str] = []
+
+    def passed(self) -> set[Unit]:
+        return {unit for unit, history in self.results.on_tree(self.fingerprints).items() if has_passed(history)}
+
+    def costs(self, units: Sequence[Unit]) -> list[float]:
+        return durations.costs(units, self.steps, self.seconds)
+
+    def perform(self, units: Sequence[Unit]) -> None:
+        for step in self.steps:
+            if not (own := [unit for unit in units if unit.step == step.name]):
+                continue
+            if missing := [need.name for need in step.needs if not self.prepare(need)]:
+                self.failures.append(f"{step.name}: did not run, because it needs: {', '.join(missing)}")
+            elif isinstance(step, Command):
+                self.run_command(step, self.fingerprints[own[0]])
+            else:
+                self.run_tests(step, own)
+
+    def prepare(self, need: Command) -> bool:
+        if need.name not in self.prepared:
+            self.prepared[need.name] = self.run_command(need, self.tree.shared)
+        return self.prepared[need.name]
+
+    def run_command(self, step: Command, fingerprint: str) -> bool:
+        began = self.begin(step)
+        status = execution.call(self.root, step.arguments, {"ROOST_BIN": str(self.root / ".build/debug/roost")})
+        failures = [f"{step.name}: exit status {status}"] if status else []
+        self.results.add(Result(step.name, "", fingerprint, round(self.end(step, began), 1), failures))
+        self.failures += failures
+        return status == 0
+
+    def run_tests(self, step: SystemTests, units: Sequence[Unit]) -> None:
+        files = {
+            unit.file: PlannedFile(fingerprint=self.fingerprints[unit], test_count=self.counts[unit])
+            for unit in durations.longest_first(units, self.seconds)
+        }
+        plan = Plan(root=str(self.root), group=step.name, files=files)
+        earlier, began = len(self.results.all()), self.begin(step)
+        try:
+            status = execution.run_tests(self.root, step, plan, self.selection)
+        finally:
+            new = self.results.all()[earlier:]
+            failures = [name for result in new for name in result.failures]
+            self.failures += failures
+        self.end(step, began)
+        # If pytest itself has failed, no file of the step counts.
+        is_broken = status != 0 and not failures
+        for unit in units if is_broken else sorted(set(units) - {result.unit for result in new}):
+            failure = f"{unit}: pytest ended with exit status {status}"
+            self.results.add(Result(*unit, self.fingerprints[unit], 0, [failure]))
+            self.failures.append(failure)
+
+    def begin(self, step: Step) -> float:
+        print(f"\n== {step.name}", flush=True)
+        return time.monotonic()
+
+    def end(self, step: Step, began: float) -> float:
+        self.times.append((step.name, time.monotonic() - began))
+        return self.times[-1][1]
+
+    def report(self, resume: str) -> None:
+        print("\n== summary")
+        for name, seconds in self.times:
+            print(f"{seconds:5.0f} s  {name}")
+        histories = self.results.on_tree(self.fingerprints).values()
+        unsteady = {name for history in histories if has_passed(history) for old in history for name in old.failures}
+        for title, names in ("Failed and then passed unchanged:", sorted(unsteady)), ("Failed:", self.failures):
+            if names:
+                print(title, *names, sep="\n  ")
+        if Tree(self.root).hashes.items() != self.tree.hashes.items() and "" not in self.tree.hashes:
+            print("Files changed during the run. Its results count for the tree as it was at the start.")
+        passed, total = len(self.passed()), len(self.fingerprints)
+        print(f"{passed} of {total} steps and test files have passed on this tree.")
+        if passed < total:
+            print(f"To run the others: {resume}")
+        for step in self.steps:
+            if isinstance(step, Command) and step.logs and step.name in dict(self.times):
+                for log in sorted(self.root.glob(step.logs)):
+                    print(*CLOSING_LINE.findall(log.read_text(errors="replace"))[-1:])
+
+
+def part_number(text: str) -> tuple[int, int]:
+    match = re.fullmatch(r"([1-9][0-9]{0,2})/([1-9][0-9]{0,2})", text)
+    if not match or int(match[1]) > int(match[2]):
+        raise argparse.ArgumentTypeError(f"'{text}' is not K/N with 1 <= K <= N <= 999, such as 2/6")
+    return int(match[1]), int(match[2])
+
+
+def parse(arguments: Sequence[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/test")
+    modes = parser.add_mutually_exclusive_group()
+    for mode in ("quick", "swift-only", "long", "durations"):
+        modes.add_argument(f"--{mode}", dest="mode", action="store_const", const=mode)
+    parser.add_argument("--resume", action="store_true")
+    parser.add_argument("--part", type=part_number)
+    parser.add_argument("path", nargs="?", help="a folder or file of Tests/System")
+    return parser.parse_args(arguments)
+
+
+def chosen_steps(steps: Sequence[Step], mode: str | None, path: str | None) -> list[Step]:
+    chosen = [step for step in steps if mode in ("long", "durations") or not step.is_long]
+    if mode in ("quick", "swift-only"):
+        # The commands that precede the system tests, and for --quick the first group of those.
+        first = next(index for index, step in enumerate(chosen) if isinstance(step, SystemTests))
+        chosen = chosen[: first + (mode == "quick")]
+    return [step for step in chosen if not path or isinstance(step, SystemTests)]
+
+
+def raise_terminated(*_: object) -> NoReturn:
+    raise execution.Terminated
+
+
+def main(root: Path, steps: Sequence[Step], arguments: Sequence[str]) -> int:
+    options = parse(arguments)
+    # A shell's background job ignores SIGINT, and its children would too.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, raise_terminated)
+    (root / ".build").mkdir(exist_ok=True)
+    with (root / ".build/test.lock").open("w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            return run_locked(root, chosen_steps(steps, options.mode, options.path), options)
+        except BlockingIOError:
+            print("test: another run is using this checkout")
+            return 2
+        except KeyboardInterrupt:
+            return 130
+
+
+def run_locked(root: Path, steps: Sequence[Step], options: argparse.Namespace) -> int:
+    selection = [options.path or "Tests/System", *(["-m", "not browser"] if options.mode == "quick" else [])]
+    has_system_tests = any(isinstance(step, SystemTests) for step in steps)
+    counts = execution.list_tests(root, selection) if has_system_tests else {}
+    if counts is None:
+        return 1
+    run = Run(root, steps, counts, selection)
+    run.results.compact()
+    if options.mode == "durations":
+        needs = dict.fromkeys(Unit(need.name) for step in steps for need in step.needs)
+        unknown = durations.record(root, [*needs, *run.fingerprints], run.results.all())
+        print(f"Wrote {durations.FILE}. Steps and test files that have never passed here: {unknown}")
+        return 0
+    if options.mode == "quick":
+        # These are only some tests of each file, and must not count for all of them.
+        run.fingerprints |= {unit: f"quick {value}" for unit, value in run.fingerprints.items() if unit.file}
+
+    units = list(run.fingerprints)
+    if not units:
+        print("test: nothing to run; --long includes the tests marked long")
+        return 5
+    if options.part:
+        units = durations.part(units, run.costs(units), *options.part)
+    if options.resume:
+        passed = run.passed()
+        units = [unit for unit in units if unit not in passed]
+    print(f"Running {len(units)} of {len(run.fingerprints)} steps and test files: "
+          f"about {sum(run.costs(units)) / 60:.0f} minutes on two cores.", flush=True)
+    words = ["scripts/test", options.mode and f"--{options.mode}", "--resume", options.path]
+    try:
+        run.perform(units)
+    finally:
+        run.report(resume=" ".join(filter(None, words)))
+    return 1 if run.failures else 0
