@@ -1,11 +1,10 @@
-"""The tables of numbers: schema.md lists what the source defines, and every table has room to grow."""
+"""The tables of numbers: numbers.md lists what the source defines, and every table has room to grow."""
 import re
-
-import pytest
+import subprocess
 
 from roostkit.nodes import ROOT
 
-SCHEMA = (ROOT / "docs/internals/schema.md").read_text()
+NUMBERS = (ROOT / "docs/internals/numbers.md").read_text()
 SOURCES = {path: path.read_text() for path in (ROOT / "Sources").rglob("*.swift")}
 # Bytes of fixed layouts, of other people's protocols, or only in memory.
 ONE_BYTE = {
@@ -19,41 +18,18 @@ def cases(source, name):
     return sorted(int(number, 0) for number in re.findall(r"case `?\w+`? = (\w+)", body))
 
 
-def defined(file, name):
-    [source] = [text for path, text in SOURCES.items() if path.stem == file and "Core" in path.parts]
-    return cases(source, name)
+def test_the_page_lists_exactly_the_numbers_in_use_and_none_is_reserved():
+    done = subprocess.run([ROOT / "scripts/numbers", "--check"], capture_output=True, text=True, timeout=120)
+    assert done.returncode == 0, done.stderr
+    for row in ("| 70 | postMessage |", "| 2 | (reserved) |", "| 103 | (reserved) |", "| 57 | bookmarks |"):
+        assert row in NUMBERS
 
 
-def listed(table):
-    """The numbers of a section's first column, or of a row of the small enumerations."""
-    if row := re.search(rf"^\| {table} \|(.*)", SCHEMA, re.MULTILINE):
-        return sorted(map(int, re.findall(r"(?:^|·) (\d+) (?!\(reserved)", row[1])))
-    section = SCHEMA.split(f"\n## {table}\n")[1].split("\n## ")[0]
-    cells = re.findall(r"^\| ([\d, ]+) \|", section, re.MULTILINE)
-    return sorted(int(number) for cell in cells for number in cell.split(","))
-
-
-@pytest.mark.parametrize(("table", "file", "name"), [
-    ("Commands", "CommandKind", "CommandKind"),
-    ("Events", "Events+Wire", "EventKind"),
-    ("Effects between shards", "Outbox+Wire", "Kind"),
-    ("Records of a projection", "RowChange", "RecordKind"),
-    ("Items of a projection", "RowChange", "ItemKind"),
-    ("user notice", "Events+Wire", "Kind"),
-    ("query", "QueryKind", "QueryKind"),
-    ("query answer", "QueryAnswers+Wire", "Kind"),
-    ("command result", "Results+Wire", "Kind"),
-    ("refusal", "Results", "Refusal"),
-])
-def test_the_schema_lists_exactly_the_numbers_in_use(table, file, name):
-    assert listed(table) == defined(file, name) != []
-
-
-def test_reserved_numbers_are_not_in_use():
-    commands = re.search(r"Numbers (.*?) are reserved", SCHEMA)[1]
-    assert set(map(int, re.findall(r"\d+", commands))).isdisjoint(defined("CommandKind", "CommandKind"))
-    queries = re.search(r"^\| query \|.*", SCHEMA, re.MULTILINE)[0]
-    assert set(map(int, re.findall(r"(\d+) \(reserved", queries))).isdisjoint(defined("QueryKind", "QueryKind"))
+def test_every_tagged_field_is_listed_and_has_a_golden_line():
+    fields = re.findall(r"^\| \[`(\w+)`\]\S+ \| \d+ \| ([\w.]+) \|", NUMBERS, re.MULTILINE)
+    assert len(fields) == sum(text.count("TaggedField(") for text in SOURCES.values())
+    golden = (ROOT / "Tests/Core/ChatModelTests/Golden.swift").read_text()
+    assert [field for field in map(".".join, fields) if f" {field} " not in golden] == []
 
 
 def test_only_fixed_layouts_have_tables_of_one_byte_and_none_uses_the_escape():

@@ -2,6 +2,8 @@ import ChatModel
 import ClusterModel
 
 /// The numbers of queries between nodes, for ever, and whose they are: two lines for each.
+///
+/// Reserved: 103.
 package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case nameOwner = 1
     case listedChannels = 2
