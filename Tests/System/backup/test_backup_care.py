@@ -25,11 +25,11 @@ from roostkit.files import upload
 from roostkit.load import until
 from roostkit.metrics import metric
 from roostkit.nodes import Cluster
+from roostkit.releases import at_data_version
 from roostkit.rest import login, register
 from roostkit.rights import ok
 from roostkit.volumes import volume
 
-OLD = os.environ.get("ROOST_OLD_BIN")
 long = pytest.mark.long
 
 
@@ -466,12 +466,11 @@ def test_any_node_shows_problems_and_passes_orders_on(tmp_path):
 # The previous release
 
 @long
-@pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release")
 def test_the_writer_continues_and_repairs_an_archive_of_the_previous_release(tmp_path):
     archive = Archive(tmp_path)
     with archive.cluster(1) as cluster:
         node = cluster.nodes[0]
-        node.program = OLD
+        node.program = at_data_version(4)
         ada = register(cluster.start().nodes[0], "ada")
         room = ada.channel()["id"]
         upload(ada, room, "old.bin", os.urandom(1_000))
@@ -487,7 +486,7 @@ def test_the_writer_continues_and_repairs_an_archive_of_the_previous_release(tmp
         assert not [name for name in archive.objects() if KINDS["claim"](name) or KINDS["notes"](name)]
         assert not (node.data / "backup-place").exists()
 
-        node.program = OLD
+        node.program = at_data_version(4)
         take_point(restart(node))
         assert len(archive.clusters()[0]["ranges"]) == 1
         node.program = None

@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import os
 import re
 import sqlite3
 from unittest import mock
@@ -17,17 +16,14 @@ from roostkit.load import Writers, until
 from roostkit.metrics import metric
 from roostkit.nodes import ROOT, Cluster
 from roostkit.push import Phone, PushService
+from roostkit.releases import PREVIOUS as OLD
+from roostkit.releases import data_version, needs_previous
 from roostkit.rest import PASSWORD, Person, login, register, unique
 from roostkit.rights import ok
 from roostkit.views import TITLE, Tour
 from websockets.sync.client import connect
 
-OLD = os.environ.get("ROOST_OLD_BIN")
-pytestmark = [
-    pytest.mark.long,
-    pytest.mark.heavy,
-    pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release"),
-]
+pytestmark = [pytest.mark.long, pytest.mark.heavy, needs_previous]
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
 ALARMING = re.compile(r"^\S+ (error|critical) |WireError|decod|malformed|unknown(Kind|Case|Target)", re.I)
 CARD = {"color": "danger", "title": "Frost", "fields": [{"title": "Low", "value": "-3", "short": True}]}
@@ -278,9 +274,11 @@ def use_mixed_cluster(workspace, rolled_back=None):
     use_other_features(workspace, new, old)
     take_point(workspace.ada.on(old))
     assert workspace.ada.on(new).post("/v1/cluster/upgrade/finalize").status_code == 409
-    assert workspace.ada.on(new).post("/v1/cluster/scrub").json()["code"] == "unsupported_version"
-    assert workspace.ada.on(new).post("/v1/cluster/keys/rotate").json()["code"] == "unsupported_version"
-    assert not any(has_checksums(file) for node in nodes for file in (node.data / "shards").glob("*.sqlite"))
+    assert workspace.cluster.report(workspace.ada.token, new)["versions"]["active"] == data_version(OLD)
+    if data_version(OLD) < 5:
+        assert workspace.ada.on(new).post("/v1/cluster/scrub").json()["code"] == "unsupported_version"
+        assert workspace.ada.on(new).post("/v1/cluster/keys/rotate").json()["code"] == "unsupported_version"
+        assert not any(has_checksums(file) for node in nodes for file in (node.data / "shards").glob("*.sqlite"))
     check_nodes(workspace.cluster)
 
 

@@ -1,20 +1,15 @@
-"""What the previous release left: closed channels, shared push endpoints, apps and people who were not erased."""
-
-import os
+"""What data version 4 left: closed channels, shared push endpoints, apps and people who were not erased."""
 
 import pytest
 from roostkit.exports import closed_teams, readable, run_import
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.push import devices, register_device
+from roostkit.releases import at_data_version
 from roostkit.rest import Person, check_problem, register, unique
 from roostkit.rights import ok
 
-OLD = os.environ.get("ROOST_OLD_BIN")
-pytestmark = [
-    pytest.mark.long,
-    pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release"),
-]
+pytestmark = pytest.mark.long
 
 
 def create_app(owner):
@@ -31,13 +26,13 @@ def test_finalizing_repairs_what_the_previous_release_left(tmp_path, monkeypatch
             node.program = program
             node.start().wait_ready()
 
-        node.program = OLD
+        node.program = at_data_version(4)
         cluster.start()
         admin, ada, ben, leaver = (register(node, name) for name in ("boss", "ada", "ben", "leaver"))
         export = closed_teams("1")
         path = export.write(tmp_path / "export.zip")
         with monkeypatch.context() as old:
-            old.setenv("ROOST_BIN", OLD)
+            old.setenv("ROOST_BIN", at_data_version(4))
             result = run_import(admin, "mattermost", path)
         assert readable(export, result, admin) == set()
         shared, single, mixed = ({"platform": "fcm", "token": name} for name in ("shared", "single", "mixed"))
@@ -54,7 +49,7 @@ def test_finalizing_repairs_what_the_previous_release_left(tmp_path, monkeypatch
         apps.append(create_app(admin))
         ids += [register_device(person, mixed)["id"] for person in (ben, ada)]
         # The old release still reads everything that was written.
-        restart(OLD)
+        restart(at_data_version(4))
         assert len(devices(ada)) == 3 and len(devices(ben)) == 2
         restart(None)
         until(lambda: admin.post("/v1/cluster/upgrade/finalize").status_code == 204, what="finalizing")

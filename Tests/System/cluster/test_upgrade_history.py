@@ -1,4 +1,4 @@
-"""A large workspace of the previous release reads the same after a rolling upgrade. ROOST_OLD_BIN names that release.
+"""A large workspace of data version 4 reads the same after a rolling upgrade, which migrates its files.
 
 ROOST_UPGRADE_MESSAGES sets the size. A million messages need release builds."""
 
@@ -13,16 +13,15 @@ from roostkit.lived_in import lived_in
 from roostkit.load import Writers, until
 from roostkit.metrics import metric
 from roostkit.nodes import Cluster
+from roostkit.releases import at_data_version
 from roostkit.rest import Person, register
 
 from sample.api import SampleError
 
-OLD = os.environ.get("ROOST_OLD_BIN")
 MESSAGES = int(os.environ.get("ROOST_UPGRADE_MESSAGES", 30_000))
 pytestmark = [
     pytest.mark.long,
     pytest.mark.heavy,
-    pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release"),
 ]
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
 PATIENCE = 120 + MESSAGES // 1000
@@ -117,7 +116,7 @@ def has_migrated(node):
 def test_history_and_search_stay_the_same_when_a_node_is_killed_during_the_migration():
     with Cluster(3, OPTIONS) as cluster:
         for node in cluster.nodes:
-            node.program = OLD
+            node.program = at_data_version(4)
         sample = lived_in(cluster.start(), people=200, channels=100, messages=MESSAGES, days=365)
         sample.api.patience = PATIENCE
 

@@ -1,25 +1,21 @@
-"""Rotation and a second cluster key wait for `finalize`, and then keep what the previous release has signed."""
-import os
+"""Rotation and a second cluster key wait for `finalize`, and then keep what was signed at data version 4."""
 import signal
 
 import pytest
 from roostkit.archives import roost
 from roostkit.load import until
 from roostkit.nodes import Cluster
+from roostkit.releases import at_data_version
 from roostkit.rest import check_problem, refresh, register
 from roostkit.rights import create_bot, ok
 
-OLD = os.environ.get("ROOST_OLD_BIN")
-pytestmark = [
-    pytest.mark.long,
-    pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release"),
-]
+pytestmark = pytest.mark.long
 
 
 def test_keys_are_replaced_only_after_finalize():
     with Cluster(3, ("--registration", "open", "--rate-limits", "off", "--shards", "16")) as cluster:
         for node in cluster.nodes:
-            node.program = OLD
+            node.program = at_data_version(4)
         first = cluster.start().nodes[0]
         ada = register(first, "ada")
         cluster.wait_replicated(ada.token)

@@ -1,20 +1,18 @@
 """Six real nodes in three zones, with the sample workspace."""
 
-import os
-
 import pytest
 from roostkit.lived_in import lived_in
 from roostkit.load import until
 from roostkit.metrics import metric
 from roostkit.nodes import Cluster
 from roostkit.operating import ctl
+from roostkit.releases import at_data_version
 from roostkit.rest import login, register
 
 from sample.people import DEACTIVATED
 
 pytestmark = pytest.mark.heavy
 
-OLD = os.environ.get("ROOST_OLD_BIN")
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 SIZES = {"people": 12, "channels": 16, "messages": 200}
 
@@ -191,11 +189,10 @@ def test_a_rolling_restart_gives_a_cluster_its_zones():
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release")
 def test_zones_that_are_given_during_an_upgrade_take_effect_at_finalize():
     with Cluster(6, OPTIONS) as cluster:
         for node in cluster.nodes:
-            node.program = OLD
+            node.program = at_data_version(4)
         workspace = lived_in(cluster.start(), **SIZES)
         ada = login(cluster.nodes[0], "ada")
 
@@ -215,7 +212,7 @@ def test_zones_that_are_given_during_an_upgrade_take_effect_at_finalize():
             waiting = settled(ada, 6)
             assert (waiting["survives"], layouts(waiting), placement(waiting)) == ("node", {"---"}, before)
 
-            until(lambda: status(ada)["versions"]["supported"] == 5, 60, "every node to report its versions")
+            until(lambda: status(ada)["versions"]["supported"] > 4, 60, "every node to report its versions")
             assert ctl(cluster, ada, "upgrade", "finalize").returncode == 0
             until(lambda: layouts(status(ada)) == {"abc"}, 240, "a voter in each zone")
             assert settled(ada, 6)["survives"] == "zone"

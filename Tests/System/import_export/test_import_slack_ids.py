@@ -1,7 +1,5 @@
 """After an import, a team's bots go on with the ids that they have stored."""
 
-import os
-
 import pytest
 from slack_sdk.errors import SlackApiError
 
@@ -9,11 +7,11 @@ from roostkit import cleartext
 from roostkit.archives import OPTIONS
 from roostkit.exports import SlackExport, run_import, slack_time
 from roostkit.nodes import Cluster
+from roostkit.releases import at_data_version
 from roostkit.rest import register, unique
 from roostkit.rights import ok
 from roostkit.slack_app import NodeClient, SlackApp, eventually
 
-OLD = os.environ.get("ROOST_OLD_BIN")
 METADATA = {"event_type": "incident", "event_payload": {"id": 7}}
 EVENTS = ["message.channels", "message.im", "reaction_added"]
 
@@ -191,7 +189,6 @@ def test_the_id_follows_a_channel_that_has_become_private(admin, tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release")
 def test_a_workspace_of_the_previous_release_gets_the_ids_by_repeating_the_import(tmp_path, monkeypatch):
     team = Team()
     team.say(team.room, team.ann, "", files=[team.file("plan.txt")])
@@ -199,7 +196,7 @@ def test_a_workspace_of_the_previous_release_gets_the_ids_by_repeating_the_impor
     with Cluster(1, OPTIONS) as cluster:
         [node] = cluster.nodes
         with monkeypatch.context() as previous:
-            previous.setenv("ROOST_BIN", OLD)
+            previous.setenv("ROOST_BIN", at_data_version(4))
             cluster.start()
             admin = register(node, "admin")
             result = run_import(admin, "slack", path)

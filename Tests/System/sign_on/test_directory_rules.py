@@ -1,7 +1,6 @@
 """The directory decides: roles, matches, managed accounts, refusals, and deprovisioning that has stopped."""
 
 import json
-import os
 import subprocess
 
 import pytest
@@ -13,12 +12,12 @@ from roostkit.mail import Folder, call, invited, mail_options, reset_token
 from roostkit.nodes import Cluster, binary
 from roostkit.oidc import Provider, Visitor, providers_option, sign_in
 from roostkit.operating import new_password, reset
+from roostkit.releases import at_data_version
 from roostkit.rest import PASSWORD, login, register, unique
 from roostkit.rights import ok
 from roostkit.sample_import import send
 from roostkit.scim_client import SCIM, TOKEN, check_error, values
 
-OLD = os.environ.get("ROOST_OLD_BIN")
 ROLES = {"admins": "admin", "contractors": "guest"}
 OFF = {"op": "replace", "path": "active", "value": "False"}
 ON = {"op": "replace", "path": "active", "value": True}
@@ -447,7 +446,6 @@ def test_deprovisioning_that_has_stopped_is_loud(boss):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release")
 def test_the_upgrade_locks_nobody_out_and_old_roles_end_with_their_groups(tmp_path):
     with Provider() as idp:
         options = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
@@ -462,7 +460,7 @@ def test_the_upgrade_locks_nobody_out_and_old_roles_end_with_their_groups(tmp_pa
             def enter_by_name(user, **claims):
                 return enter(boss, sub="id of " + user["userName"], preferred_username=user["userName"], **claims)
 
-            node.program = OLD
+            node.program = at_data_version(4)
             boss = register(node.start().wait_ready(), "boss")
             boss.idp = idp
             ok(boss.put("/v1/admin/settings", {"public_url": node.http}))
@@ -475,7 +473,7 @@ def test_the_upgrade_locks_nobody_out_and_old_roles_end_with_their_groups(tmp_pa
             restart(None)
             assert enter_by_name(ben).id == ben["id"] and role(boss, enter_by_name(ada, groups=[])) == "admin"
             assert role(boss, enter(boss, sub="first", groups=[])) == "member"
-            restart(OLD)
+            restart(at_data_version(4))
             assert [role(boss, each) for each in (admin, *claimed)] == ["admin", "member", "admin"]
 
             restart(None)
@@ -509,14 +507,13 @@ def test_the_last_administrator_holds_up_no_loss(tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release")
 def test_accounts_of_the_previous_release_follow_the_rules(tmp_path):
     with Provider() as idp:
         options = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
         providers = {"acme": idp.settings(roles=ROLES), "plain": idp.settings()}
         with Cluster(1, options + providers_option(tmp_path, providers)) as cluster:
             node = cluster.nodes[0]
-            node.program = OLD
+            node.program = at_data_version(4)
             boss = register(node.start().wait_ready(), "boss")
             boss.idp = idp
             ok(boss.put("/v1/admin/settings", {"public_url": node.http}))
