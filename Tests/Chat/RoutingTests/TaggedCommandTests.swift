@@ -62,7 +62,8 @@ private struct GrownEndSession: UserCommand {
         let (router, record) = (try await cluster.start(1, founding: true).router, cluster.record(1))
         #expect(await cluster.eventually { (try? await router.result(RegisterNode(record))) == .done })
         let start = NodeStart(
-            node: record.id, boot: record.boot, nonce: 7, address: record.address, clientAddress: "", versions: .current)
+            node: record.id, boot: record.boot, nonce: 7, address: record.address, clientAddress: "", versions: .current
+        )
         _ = try await router.result(StartNode(start))
         #expect(try await router.result(SetActiveVersion(.fifth)) == .done)
 

@@ -12,7 +12,9 @@ import Testing
         var values = ValueGenerator(seed: 2024)
         let now = values.samples().map { "\($0.name) \(Self.hexadecimal($0.bytes))" }
         let golden = Golden.table.split(separator: "\n").map(String.init)
-        for line in Set(golden).subtracting(now).sorted() { Issue.record("No sample has these bytes any more: \(line)") }
+        for line in Set(golden).subtracting(now).sorted() {
+            Issue.record("No sample has these bytes any more: \(line)")
+        }
         for line in Set(now).subtracting(golden).sorted() { Issue.record("If it is new, add to Golden.swift: \(line)") }
     }
 
