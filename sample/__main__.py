@@ -43,7 +43,10 @@ def run_fill(urls: list[str], plan: Plan) -> None:
 
 
 def run_live(urls: list[str], plan: Plan, options: argparse.Namespace) -> None:
-    with attach(urls, plan, PATIENCE_SECONDS).live(options.rate, options.connected) as traffic:
+    # Imported here so that `fill` needs only the standard library.
+    from sample.live import live
+
+    with live(attach(urls, plan, PATIENCE_SECONDS), options.rate, options.connected) as traffic:
         print(f"Sending for {options.seconds:g} s. Press Ctrl-C to stop.", flush=True)
         end = time.monotonic() + options.seconds
         try:

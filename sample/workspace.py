@@ -1,20 +1,16 @@
 """A sample workspace on a running cluster: its ids, and requests in the name of its people."""
 
-import contextlib
 import threading
 import time
 import zlib
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sample import media
 from sample.api import Api, SampleError
 from sample.history import history
 from sample.people import ADMIN, BOT
 from sample.plan import Plan
-
-if TYPE_CHECKING:
-    from sample.traffic import Traffic
 
 PASSWORD = "correct horse battery staple"
 
@@ -105,13 +101,3 @@ class Workspace:
                 )
                 if actual != expected:
                     raise SampleError(f"message {number} of {channel.name} is {actual}, but should be {expected}")
-
-    @contextlib.contextmanager
-    def live(self, rate: float = 20, people: int = 6) -> Iterator["Traffic"]:
-        """While the context is open, that many people are connected and send `rate` messages a second."""
-        # Only this needs more than the standard library.
-        from sample.clients import WebClients
-        from sample.traffic import Traffic
-
-        with WebClients(self, people) as clients, Traffic(self, clients, rate, self.plan.all_channels) as traffic:
-            yield traffic

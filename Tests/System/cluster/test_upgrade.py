@@ -20,6 +20,7 @@ from roostkit.push import Phone, PushService
 from roostkit.rest import PASSWORD, Person, login, register, unique
 from roostkit.rights import ok
 from roostkit.views import TITLE, Tour
+from sample.live import live
 from websockets.sync.client import connect
 
 OLD = os.environ.get("ROOST_OLD_BIN")
@@ -75,7 +76,7 @@ class Workspace:
     @contextlib.contextmanager
     def under_load(self, step):
         """The sample's people talk before, during and after the step. Other clients post, and retry only once."""
-        with self.sample.live(rate=5) as traffic, Writers(self.ada, lambda: self.cluster.nodes) as writers:
+        with live(self.sample, rate=5) as traffic, Writers(self.ada, lambda: self.cluster.nodes) as writers:
             traffic.wait(10)
             until(lambda: writers.count >= 30, 60, "messages before the step")
             yield

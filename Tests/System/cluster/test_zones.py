@@ -10,6 +10,7 @@ from roostkit.nodes import Cluster
 from roostkit.operating import ctl
 from roostkit.rest import login, register
 
+from sample.live import live
 from sample.people import DEACTIVATED
 
 pytestmark = pytest.mark.heavy
@@ -88,7 +89,7 @@ def test_six_nodes_lose_a_zone_under_load():
         survivors = [node for node in cluster.nodes if node not in lost]
         ada = ada.on(survivors[0])
         until(lambda: can_stop(cluster, ada, *lost), 60, "a zone that can stop")
-        with workspace.live(rate=20) as traffic:
+        with live(workspace, rate=20) as traffic:
             traffic.wait(30)
             for node in lost:
                 node.kill()
@@ -130,7 +131,7 @@ def test_a_dead_zones_replicas_are_rebuilt_and_move_back():
         ada = login(cluster.nodes[0], "ada")
         before = settled(ada, 6)
         lost = cluster.nodes[2::3]
-        with workspace.live(rate=5) as traffic:
+        with live(workspace, rate=5) as traffic:
             for node in lost:
                 node.kill()
             during = settled(ada, 4)
@@ -176,7 +177,7 @@ def test_a_rolling_restart_gives_a_cluster_its_zones():
         ada = login(cluster.nodes[0], "ada")
         before = settled(ada, 6)
         assert (before["survives"], layouts(before)) == ("node", {"---"})
-        with workspace.live(rate=5) as traffic:
+        with live(workspace, rate=5) as traffic:
             for node in cluster.nodes:
                 label(cluster, node)
                 restart(cluster, ada, node)
@@ -205,7 +206,7 @@ def test_zones_that_are_given_during_an_upgrade_take_effect_at_finalize():
             return is_placed and len(report["shards"]) == 17 and placement(report)
 
         before = until(old_placement, 120, "every shard in its place")
-        with workspace.live(rate=5) as traffic:
+        with live(workspace, rate=5) as traffic:
             for node in cluster.nodes:
                 node.program = None
                 label(cluster, node)

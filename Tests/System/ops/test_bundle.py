@@ -12,6 +12,7 @@ from roostkit.nodes import ROOT, Cluster
 from roostkit.receiver import Receiver
 from roostkit.rest import PASSWORD, login
 from roostkit.rights import ok
+from sample.live import live
 
 
 def bundle_of(node, *options, status=None):
@@ -73,7 +74,7 @@ def test_a_bundle_of_the_lived_in_workspace_has_no_secret_token_or_text(tmp_path
             # Another server's words reach the log, so this one repeats a secret there.
             smtp.refusals["new@example.org"] = "550 No sesame of the node here"
             tokens = issue_tokens(ada, workspace.channel_ids["general"], receiver)
-            with workspace.live(rate=20) as traffic:
+            with live(workspace, rate=20) as traffic:
                 traffic.wait(20)
             ada.say(workspace.channel_ids["general"], "The merger is on Tuesday")
             until(lambda: "sesame of the node" in node.tail(100_000), 30, "the refusal in the log")

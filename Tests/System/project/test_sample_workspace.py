@@ -16,6 +16,7 @@ from roostkit.rest import login, register
 
 from sample import PASSWORD, Plan, SampleError, fill
 from sample.filling import attach
+from sample.live import live
 
 SMALLEST = {"people": 12, "channels": 6, "messages": 100}
 
@@ -125,7 +126,7 @@ def test_another_process_finds_it_again(workspace):
 
 def test_live_traffic_has_the_mix_and_outlasts_a_node(workspace, nodes):
     nodes.wait_replicated(workspace.token("ada"))
-    with workspace.live(rate=50, people=4) as traffic:
+    with live(workspace, rate=50, people=4) as traffic:
         traffic.wait(40)
         nodes.nodes[workspace.node_of("ben")].kill()
         traffic.wait(80)
