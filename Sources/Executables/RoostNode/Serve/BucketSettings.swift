@@ -29,8 +29,8 @@ package struct BucketSettings: Sendable {
 
     /// - Returns: nil where files are on the disks alone.
     static func resolve(_ source: SettingsSource, _ options: ServeOptions) throws -> BucketSettings? {
-        let store = source[.filesStore, options.filesStore].flatMap { $0 == "disk" ? nil : $0 }
-        let left = source[.filesMoveFrom, options.filesMoveFrom]
+        let store = source[.filesStore, options.files.filesStore].flatMap { $0 == "disk" ? nil : $0 }
+        let left = source[.filesMoveFrom, options.files.filesMoveFrom]
         guard store == nil || left == nil else {
             throw UsageError("--files-move-from: files can only move from a bucket to local disks; omit --files-store")
         }
@@ -142,7 +142,8 @@ package struct BucketSettings: Sendable {
 
 extension BucketSettings.Service {
     init(_ options: ServeOptions) {
-        self.init(endpoint: options.s3Endpoint, region: options.s3Region, pathStyle: options.s3PathStyle)
+        self.init(
+            endpoint: options.files.s3Endpoint, region: options.files.s3Region, pathStyle: options.files.s3PathStyle)
     }
 }
 

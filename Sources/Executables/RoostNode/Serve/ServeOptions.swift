@@ -1,10 +1,32 @@
 import ArgumentParser
 
 /// The options of `roost serve` as they stand on the command line. Defaults are in `ServeSettings`, since
-/// the environment and the file come in between.
+/// the environment and the file come in between. Groups with the same title share a heading in the help.
 package struct ServeOptions: ParsableArguments {
+    @OptionGroup(title: "Node") var node: NodeOptions
+    @OptionGroup(title: "Clients") var clients: ClientOptions
+    @OptionGroup(title: "TLS") var tls: CertificateOptions
+    @OptionGroup(title: "TLS") var acme: ACMEOptions
+    @OptionGroup(title: "Cluster") var cluster: ClusterOptions
+    @OptionGroup(title: "Accounts") var accounts: AccountOptions
+    @OptionGroup(title: "Logs and metrics") var monitoring: MonitoringOptions
+    @OptionGroup(title: "Files") var files: FileOptions
+    @OptionGroup(title: "Backup") var backup: BackupOptions
+    @OptionGroup(title: "Mail") var mail: MailOptions
+    @OptionGroup(title: "Push notifications") var push: PushOptions
+    @OptionGroup(title: "Calls") var turn: TURNOptions
+    @OptionGroup(title: "Outgoing connections") var proxy: ProxyOptions
+    @OptionGroup(title: "Outgoing connections") var outgoing: OutgoingOptions
+
+    package init() {}
+}
+
+struct NodeOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The node's data directory (default: ./roost-data).", valueName: "dir"))
     var data: String?
+    @Option(
+        help: ArgumentHelp("A JSON configuration file. Its keys are the names of these options.", valueName: "file"))
+    var config: String?
     @Option(
         help: ArgumentHelp(
             """
@@ -14,8 +36,43 @@ package struct ServeOptions: ParsableArguments {
             valueName: "file"))
     var workspaceMarker: String?
     @Option(
+        help: ArgumentHelp(
+            "Override the data versions that this node advertises, to test an upgrade.", valueName: "low-high",
+            visibility: .hidden))
+    var featureVersions: String?
+}
+
+struct ClientOptions: ParsableArguments {
+    @Option(
         help: ArgumentHelp("The address to listen on for clients (default: 127.0.0.1:8080).", valueName: "host:port"))
     var listen: String?
+    @Option(
+        help: ArgumentHelp(
+            "The URL at which browsers reach this node. The web client fails over between the nodes' public URLs.",
+            valueName: "url"))
+    var publicUrl: String?
+    @Option(
+        help: ArgumentHelp(
+            "Reverse proxies whose X-Forwarded-For and X-Forwarded-Proto headers are trusted (default: none).",
+            valueName: "cidr,…"))
+    var trustedProxies: String?
+    @Option(help: ArgumentHelp("Enforce rate limits: on or off (default: on).", valueName: "switch"))
+    var rateLimits: String?
+    @Option(
+        help: ArgumentHelp(
+            "Serve the web client from this directory instead of the built-in copy. Files are read on every request.",
+            valueName: "dir"))
+    var web: String?
+}
+
+struct CertificateOptions: ParsableArguments {
+    @Option(help: ArgumentHelp("The TLS certificate chain for client connections, in PEM format.", valueName: "file"))
+    var tlsCert: String?
+    @Option(help: ArgumentHelp("The TLS private key, in PEM format, mode 0600.", valueName: "file"))
+    var tlsKey: String?
+}
+
+struct ClusterOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             "The address to listen on for other nodes (default: 127.0.0.1:7400).", valueName: "host:port"))
@@ -47,54 +104,6 @@ package struct ServeOptions: ParsableArguments {
             valueName: "file"))
     var clusterKeyFile: String?
     @Option(
-        help: ArgumentHelp("A JSON configuration file. Its keys are the names of these options.", valueName: "file"))
-    var config: String?
-    @Option(help: ArgumentHelp("The TLS certificate chain for client connections, in PEM format.", valueName: "file"))
-    var tlsCert: String?
-    @Option(help: ArgumentHelp("The TLS private key, in PEM format, mode 0600.", valueName: "file"))
-    var tlsKey: String?
-    @OptionGroup var acme: ACMEOptions
-    @Option(
-        help: ArgumentHelp(
-            "Certificate authorities, in PEM format, that outgoing TLS connections trust in addition to the system's.",
-            valueName: "file"))
-    var caFile: String?
-    @OptionGroup var proxy: ProxyOptions
-    @Option(
-        help: ArgumentHelp(
-            """
-            Let the proxy resolve the names in webhooks, apps, Web Push and previews: on or off. It must then refuse \
-            private addresses itself (default: off).
-            """,
-            valueName: "switch"))
-    var proxyResolves: String?
-    @Option(
-        help: ArgumentHelp(
-            "The OIDC, SAML and LDAP providers: a JSON file of mode 0600, the same on every node.", valueName: "file"))
-    var providers: String?
-    @Option(
-        help: ArgumentHelp(
-            "Serve /metrics on this address instead of the client port. /health and /ready are served on both.",
-            valueName: "host:port"))
-    var metricsListen: String?
-    @Option(
-        help: ArgumentHelp(
-            "The registration mode of a new cluster: open, invite or closed (default: invite).", valueName: "mode"))
-    var registration: String?
-    @Option(help: ArgumentHelp("Enforce rate limits: on or off (default: on).", valueName: "switch"))
-    var rateLimits: String?
-    @Option(
-        help: ArgumentHelp(
-            "The log level: trace, debug, info, notice, warning or error (default: info).", valueName: "level"))
-    var logLevel: String?
-    @Option(help: ArgumentHelp("The log format: text or json (default: text).", valueName: "format"))
-    var logFormat: String?
-    @Option(
-        help: ArgumentHelp(
-            "Write a JSON line for each HTTP request, without tokens or message texts (default: off).",
-            valueName: "file|stdout|off"))
-    var accessLog: String?
-    @Option(
         help: ArgumentHelp(
             "The number of shards, 16 to 1024. It cannot be changed after bootstrap (default: 32).", valueName: "n"))
     var shards: String?
@@ -114,37 +123,39 @@ package struct ServeOptions: ParsableArguments {
         help: ArgumentHelp(
             "The most that this node sends in a second to move or repair shards (default: 64M).", valueName: "size"))
     var moveRate: String?
+}
+
+struct AccountOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Serve the web client from this directory instead of the built-in copy. Files are read on every request.",
-            valueName: "dir"))
-    var web: String?
+            "The registration mode of a new cluster: open, invite or closed (default: invite).", valueName: "mode"))
+    var registration: String?
     @Option(
         help: ArgumentHelp(
-            "The URL at which browsers reach this node. The web client fails over between the nodes' public URLs.",
-            valueName: "url"))
-    var publicUrl: String?
+            "The OIDC, SAML and LDAP providers: a JSON file of mode 0600, the same on every node.", valueName: "file"))
+    var providers: String?
+}
+
+struct MonitoringOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Reverse proxies whose X-Forwarded-For and X-Forwarded-Proto headers are trusted (default: none).",
-            valueName: "cidr,…"))
-    var trustedProxies: String?
+            "The log level: trace, debug, info, notice, warning or error (default: info).", valueName: "level"))
+    var logLevel: String?
+    @Option(help: ArgumentHelp("The log format: text or json (default: text).", valueName: "format"))
+    var logFormat: String?
     @Option(
         help: ArgumentHelp(
-            """
-            Addresses or CIDR ranges that outgoing webhooks, Slack apps and Web Push may reach even if they are \
-            private or use plain HTTP.
-            """,
-            valueName: "ip:port,…"))
-    var webhookAllow: String?
+            "Write a JSON line for each HTTP request, without tokens or message texts (default: off).",
+            valueName: "file|stdout|off"))
+    var accessLog: String?
     @Option(
         help: ArgumentHelp(
-            """
-            Restrict outgoing webhooks, Slack apps, Web Push and link previews to these ports on public addresses \
-            (default: all ports).
-            """,
-            valueName: "port,…"))
-    var webhookPorts: String?
+            "Serve /metrics on this address instead of the client port. /health and /ready are served on both.",
+            valueName: "host:port"))
+    var metricsListen: String?
+}
+
+struct FileOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The maximum size of an uploaded file (default: 1G).", valueName: "size"))
     var fileSizeMax: String?
     @Option(
@@ -180,6 +191,38 @@ package struct ServeOptions: ParsableArguments {
             "Put the bucket name in the URL path instead of the host name (default: on with --s3-endpoint).",
             valueName: "on|off"))
     var s3PathStyle: String?
+}
+
+struct OutgoingOptions: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            """
+            Let the proxy resolve the names in webhooks, apps, Web Push and previews: on or off. It must then refuse \
+            private addresses itself (default: off).
+            """,
+            valueName: "switch"))
+    var proxyResolves: String?
+    @Option(
+        help: ArgumentHelp(
+            "Certificate authorities, in PEM format, that outgoing TLS connections trust in addition to the system's.",
+            valueName: "file"))
+    var caFile: String?
+    @Option(
+        help: ArgumentHelp(
+            """
+            Addresses or CIDR ranges that outgoing webhooks, Slack apps and Web Push may reach even if they are \
+            private or use plain HTTP.
+            """,
+            valueName: "ip:port,…"))
+    var webhookAllow: String?
+    @Option(
+        help: ArgumentHelp(
+            """
+            Restrict outgoing webhooks, Slack apps, Web Push and link previews to these ports on public addresses \
+            (default: all ports).
+            """,
+            valueName: "port,…"))
+    var webhookPorts: String?
     @Option(
         help: ArgumentHelp(
             "Fetch linked pages to show link previews: on or off (default: on).",
@@ -190,20 +233,9 @@ package struct ServeOptions: ParsableArguments {
             "Private addresses that link previews may fetch for members, or none (default: those of --webhook-allow).",
             valueName: "ip:port,…"))
     var previewAllow: String?
-    @OptionGroup var backup: BackupOptions
-    @OptionGroup var mail: MailOptions
-    @OptionGroup var push: PushOptions
-    @OptionGroup var turn: TURNOptions
     @Option(
         help: ArgumentHelp(
             "The pauses between attempts to send a mail or a push notification (default: 10,60,300,… for a day).",
             valueName: "seconds,…"))
     var deliveryRetrySeconds: String?
-    @Option(
-        help: ArgumentHelp(
-            "Override the data versions that this node advertises, to test an upgrade.", valueName: "low-high",
-            visibility: .hidden))
-    var featureVersions: String?
-
-    package init() {}
 }

@@ -78,30 +78,30 @@ package struct ServeSettings: Sendable {
         let source = try SettingsSource(options)
         var settings = ServeSettings()
         settings.warnings = source.warnings
-        if let data = source[.data, options.data] { settings.dataDirectory = data }
+        if let data = source[.data, options.node.data] { settings.dataDirectory = data }
         guard !settings.dataDirectory.isEmpty else { throw UsageError("--data: the path is empty") }
-        if let path = source[.workspaceMarker, options.workspaceMarker], !path.isEmpty {
+        if let path = source[.workspaceMarker, options.node.workspaceMarker], !path.isEmpty {
             settings.workspaceMarker = path
         }
         settings.acme = try ACMESettings.resolve(source, options.acme)
         if settings.acme != nil { settings.listen = PeerAddress(host: "0.0.0.0", port: 443) }
-        if let text = source[.listen, options.listen] { settings.listen = try ownAddress(text, "listen") }
-        if let text = source[.peerListen, options.peerListen] {
+        if let text = source[.listen, options.clients.listen] { settings.listen = try ownAddress(text, "listen") }
+        if let text = source[.peerListen, options.cluster.peerListen] {
             settings.peerListen = try ownAddress(text, "peer-listen")
         }
-        if let text = source[.peerAdvertise, options.peerAdvertise] {
+        if let text = source[.peerAdvertise, options.cluster.peerAdvertise] {
             settings.peerAdvertise = try address(text, "peer-advertise", anyPort: false)
         }
         guard settings.peerAdvertise != nil || !["0.0.0.0", "::"].contains(settings.peerListen.host) else {
             throw UsageError("--peer-advertise is required: other nodes cannot connect to \(settings.peerListen)")
         }
-        if let text = source[.zone, options.zone], !text.isEmpty {
+        if let text = source[.zone, options.cluster.zone], !text.isEmpty {
             guard let zone = Zone(text) else {
                 throw UsageError("--zone: '\(text)' is not 1 to 63 letters, digits, '-', '_' or '.'")
             }
             settings.zone = zone
         }
-        if let text = source[.seeds, options.seeds] {
+        if let text = source[.seeds, options.cluster.seeds] {
             settings.seeds = try text.split(separator: ",", omittingEmptySubsequences: false).map {
                 try address($0.trimmingCharacters(in: .whitespaces), "seeds", anyPort: false)
             }
@@ -109,8 +109,8 @@ package struct ServeSettings: Sendable {
                 throw UsageError("--seeds: the list contains a duplicate address")
             }
         }
-        settings.clusterKeyFile = source[.clusterKeyFile, options.clusterKeyFile]
-        switch (source[.tlsCert, options.tlsCert], source[.tlsKey, options.tlsKey]) {
+        settings.clusterKeyFile = source[.clusterKeyFile, options.cluster.clusterKeyFile]
+        switch (source[.tlsCert, options.tls.tlsCert], source[.tlsKey, options.tls.tlsKey]) {
         case (nil, nil): break
         case (let certificate?, let key?):
             try Self.refuseReadableByOthers(key, "tls-key")
@@ -125,70 +125,70 @@ package struct ServeSettings: Sendable {
         guard settings.httpListen == nil || settings.tls != nil || settings.acme != nil else {
             throw UsageError("--http-listen redirects to HTTPS, so it requires --tls-domain or --tls-cert")
         }
-        if let path = source[.caFile, options.caFile] {
+        if let path = source[.caFile, options.outgoing.caFile] {
             _ = try OutgoingTLS.read(path)
             settings.caFile = path
         }
-        settings.proxy = try options.proxy.resolve(source, resolves: options.proxyResolves)
-        if let path = source[.providers, options.providers] {
+        settings.proxy = try options.proxy.resolve(source, resolves: options.outgoing.proxyResolves)
+        if let path = source[.providers, options.accounts.providers] {
             settings.providersFile = path
             settings.providers = try Providers.read(path)
         }
-        if let text = source[.metricsListen, options.metricsListen] {
+        if let text = source[.metricsListen, options.monitoring.metricsListen] {
             settings.metricsListen = try ownAddress(text, "metrics-listen")
         }
-        if let text = source[.registration, options.registration] {
+        if let text = source[.registration, options.accounts.registration] {
             guard let mode = Registration(name: text.lowercased()) else {
                 throw UsageError("--registration: '\(text)' is not open, invite or closed")
             }
             settings.registration = mode
         }
-        if let text = source[.rateLimits, options.rateLimits] {
+        if let text = source[.rateLimits, options.clients.rateLimits] {
             settings.rateLimits = try Self.choice(text, "rate-limits", ["on": true, "off": false], Self.truths)
         }
-        if let text = source[.logLevel, options.logLevel] {
+        if let text = source[.logLevel, options.monitoring.logLevel] {
             guard let level = Logger.Level(rawValue: text.lowercased()) else {
                 throw UsageError("--log-level: '\(text)' is not trace, debug, info, notice, warning or error")
             }
             settings.logLevel = level
         }
-        if let text = source[.logFormat, options.logFormat] {
+        if let text = source[.logFormat, options.monitoring.logFormat] {
             settings.logsJSON = try Self.choice(text, "log-format", ["json": true, "text": false])
         }
-        if let text = source[.accessLog, options.accessLog], text != "off", Self.truths[text] != false {
+        if let text = source[.accessLog, options.monitoring.accessLog], text != "off", Self.truths[text] != false {
             // It would otherwise become the name of a file.
             guard !["", "-", "on", "stderr"].contains(text), Self.truths[text] == nil else {
                 throw UsageError("--access-log: '\(text)' is not a file's path, stdout or off")
             }
             settings.accessLog = text
         }
-        if let text = source[.shards, options.shards] {
+        if let text = source[.shards, options.cluster.shards] {
             guard let count = Int(text), ShardMap.shardCounts.contains(count) else {
                 throw UsageError("--shards: '\(text)' is not a number from 16 to 1024")
             }
             settings.shardCount = count
         }
-        if let text = source[.deadAfter, options.deadAfter] {
+        if let text = source[.deadAfter, options.cluster.deadAfter] {
             guard let seconds = UInt64(text), (1...86_400).contains(seconds) else {
                 throw UsageError("--dead-after: '\(text)' is not a number of seconds from 1 to 86400")
             }
             settings.steward.deadAfterMilliseconds = seconds * 1_000
         }
         settings.upkeep = try UpkeepSettings(source, options)
-        if let url = source[.publicURL, options.publicUrl] {
+        if let url = source[.publicURL, options.clients.publicUrl] {
             guard WebAddress.isOrigin(url) else {
                 throw UsageError("--public-url: '\(url)' is not http(s)://HOST[:PORT]")
             }
             settings.publicURL = url
         }
-        settings.trustedProxies = try Self.proxies(source[.trustedProxies, options.trustedProxies] ?? "")
-        if let text = source[.webhookAllow, options.webhookAllow] {
+        settings.trustedProxies = try Self.proxies(source[.trustedProxies, options.clients.trustedProxies] ?? "")
+        if let text = source[.webhookAllow, options.outgoing.webhookAllow] {
             settings.webhookAllow = try Self.allowedAddresses(text, .webhookAllow)
         }
-        if let text = source[.previewAllow, options.previewAllow] {
+        if let text = source[.previewAllow, options.outgoing.previewAllow] {
             settings.previewAllow = text == "none" ? [] : try Self.allowedAddresses(text, .previewAllow)
         }
-        if let text = source[.webhookPorts, options.webhookPorts] {
+        if let text = source[.webhookPorts, options.outgoing.webhookPorts] {
             settings.webhookPorts = try text.split(separator: ",", omittingEmptySubsequences: false).map { item in
                 let item = item.trimmingCharacters(in: .whitespaces)
                 guard let port = UInt16(item), port > 0 else {
@@ -197,23 +197,23 @@ package struct ServeSettings: Sendable {
                 return port
             }
         }
-        if let text = source[.fileSizeMax, options.fileSizeMax] {
+        if let text = source[.fileSizeMax, options.files.fileSizeMax] {
             guard let size = ByteSize(text), 1...FileRecord.sizeMax ~= size.bytes else {
                 let most = ByteSize(bytes: FileRecord.sizeMax)
                 throw UsageError("--file-size-max: '\(text)' is not a size such as 500M or 2G, up to \(most)")
             }
             settings.fileSizeMax = size
         }
-        settings.fileQuota = try Self.quota(source[.fileQuota, options.fileQuota], "file-quota")
+        settings.fileQuota = try Self.quota(source[.fileQuota, options.files.fileQuota], "file-quota")
         settings.workspaceFileQuota = try Self.quota(
-            source[.workspaceFileQuota, options.workspaceFileQuota], "workspace-file-quota")
-        if let text = source[.clamd, options.clamd] {
+            source[.workspaceFileQuota, options.files.workspaceFileQuota], "workspace-file-quota")
+        if let text = source[.clamd, options.files.clamd] {
             guard let address = ScannerAddress(text) else {
                 throw UsageError("--clamd: '\(text)' is not HOST:PORT or a socket path")
             }
             settings.scanner = address
         }
-        if let text = source[.linkPreviews, options.linkPreviews] {
+        if let text = source[.linkPreviews, options.outgoing.linkPreviews] {
             settings.linkPreviews = try Self.choice(text, "link-previews", ["on": true, "off": false], Self.truths)
         }
         settings.push = try PushConfiguration(source, options.push)
@@ -221,7 +221,7 @@ package struct ServeSettings: Sendable {
             .map { "mailto:\($0.address)" }
         settings.warnings += settings.push.warnings
         settings.turn = try TURNSettings.resolve(source, options.turn)
-        if let text = source[.deliveryRetrySeconds, options.deliveryRetrySeconds] {
+        if let text = source[.deliveryRetrySeconds, options.outgoing.deliveryRetrySeconds] {
             guard let schedule = RetrySchedule(text) else {
                 throw UsageError(
                     "--delivery-retry-seconds: '\(text)' is not a list of 1 to 100 numbers from 1 to 86400")
@@ -233,13 +233,13 @@ package struct ServeSettings: Sendable {
         settings.backup = try BackupConfiguration(
             source, options, dataDirectory: settings.dataDirectory, clusterKeyPath: settings.clusterKeyPath)
         settings.warnings += settings.backup.warnings
-        if let path = source[.web, options.web] {
+        if let path = source[.web, options.clients.web] {
             guard FileManager.default.fileExists(atPath: path + "/index.html") else {
                 throw UsageError("--web: index.html not found in '\(path)'")
             }
             settings.webFolder = path
         }
-        if let text = source[.featureVersions, options.featureVersions] {
+        if let text = source[.featureVersions, options.node.featureVersions] {
             let parts = text.split(separator: "-").compactMap { UInt16($0) }
             guard parts.count == 2, let range = FeatureRange(FeatureVersion(parts[0]), FeatureVersion(parts[1])) else {
                 throw UsageError("--feature-versions: '\(text)' is not LOW-HIGH")

@@ -41,7 +41,7 @@ package enum ServiceEnvironment {
 
     /// The data directory alone, which is needed even if other settings are invalid.
     package static func dataDirectory(_ options: ServeOptions) throws -> String {
-        try SettingsSource(options)[.data, options.data] ?? ServeSettings().dataDirectory
+        try SettingsSource(options)[.data, options.node.data] ?? ServeSettings().dataDirectory
     }
 
     /// The user of this process, which after `adopt` is the node's.
@@ -51,7 +51,7 @@ package enum ServiceEnvironment {
 
     private static func meansPackagedService(_ options: ServeOptions) -> Bool {
         let isNamed =
-            [options.data, options.config].contains { $0 != nil }
+            [options.node.data, options.node.config].contains { $0 != nil }
             || ["ROOST_DATA", "ROOST_CONFIG"].contains { ProcessInfo.processInfo.environment[$0] != nil }
         guard !isNamed, access(ServeSettings().dataDirectory, F_OK) != 0 else { return false }
         return access(Self.packagedFile, F_OK) == 0 || errno == EACCES

@@ -13,7 +13,7 @@ package struct SettingsSource {
         "ROOST_CONFIG", "ROOST_SERVER", "ROOST_TOKEN_FILE", "ROOST_CHAOS_SOCKET", "ROOST_FAILPOINTS", "ROOST_BIN",
     ]
 
-    package init(_ options: ServeOptions) throws { try self.init(config: options.config) }
+    package init(_ options: ServeOptions) throws { try self.init(config: options.node.config) }
 
     package init(config: String?, environment: [String: String] = ProcessInfo.processInfo.environment) throws {
         self.environment = environment
