@@ -35,8 +35,12 @@ package struct RoostCommand: AsyncParsableCommand {
     /// Exit status: 0 done, 1 failed, 2 asked for something that does not exist or makes no sense.
     private static func runCommand() async {
         do {
-            var command = try Self.parseAsRoot()
-            if var asynchronous = command as? any AsyncParsableCommand {
+            let arguments: [String] = CtlCommand.movingTerminator(in: Array(CommandLine.arguments.dropFirst()))
+            var command = try Self.parseAsRoot(arguments)
+            if var ctl = command as? any CtlSubcommand {
+                try CtlHelp.refuseForeignOptions(in: arguments, of: type(of: ctl))
+                try await reportingFailures { try await ctl.run() }
+            } else if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else {
                 try command.run()
@@ -53,6 +57,7 @@ package struct RoostCommand: AsyncParsableCommand {
             let message = Self.fullMessage(for: error)
             if status == .success {
                 print(message)
+                if message == Self.helpMessage(for: CtlCommand.self) { print("\n" + CtlHelp.index) }
                 Foundation.exit(0)
             }
             if !message.isEmpty { FileHandle.standardError.write(Data((message + "\n").utf8)) }

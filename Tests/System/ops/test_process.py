@@ -108,8 +108,8 @@ def test_a_missing_configuration_file_is_named(tmp_path):
 
 def test_the_commands_in_the_help_of_ctl_fit_80_columns():
     text = roost("ctl", "--help", env=os.environ | {"COLUMNS": "80"}).stdout
-    table = next(part for part in text.split("\n\n") if part.startswith("status  "))
-    assert all("  " in line for line in table.splitlines()), table
+    table = next(part for part in text.split("\n\n") if part.startswith("SUBCOMMANDS:"))
+    assert all(re.match(r"  \S+  +\S", line) for line in table.splitlines()[1:]), table
 
 
 def test_a_normal_shutdown_with_a_metrics_listener_logs_no_error():

@@ -2,13 +2,24 @@ import ArgumentParser
 import Export
 import Foundation
 
-/// `roost ctl export`.
-struct ExportCommand {
-    let path: String
-    let request: ExportRequest
-    let ctl: CtlOptions
+struct ExportCommand: CtlSubcommand {
+    static let configuration: CommandConfiguration = .ctl(
+        "export", "Export the history in Slack's format.", arguments: "--out <file>",
+        details: "Without --private or --hold, it leaves out private channels and direct messages.",
+        example: "--out roost.zip --since 2026-03-01")
+
+    @OptionGroup(title: CtlHelp.ownTitle) var options: ExportOptions
+    @OptionGroup(title: CtlHelp.commonTitle) var ctl: CtlOptions
+
+    private var path: String { self.options.out ?? "" }
+
+    func validate() throws {
+        guard !self.path.isEmpty else { throw ValidationError("Use 'export --out FILE.zip'.") }
+        _ = try self.options.request()
+    }
 
     func run() async throws {
+        let request: ExportRequest = try self.options.request()
         let progress = ImportProgressLine()
         let summary: SlackExport.Summary
         do {
@@ -17,9 +28,9 @@ struct ExportCommand {
                 progress.say("roost: warning: \(self.path) exists, and is replaced when the export is complete.")
                 guard Question.allows("Replace it?") else { throw ExportFailure("canceled; nothing was changed") }
             }
-            let export = try SlackExport(to: self.path, isOfHold: self.request.hold != nil)
+            let export = try SlackExport(to: self.path, isOfHold: request.hold != nil)
             let connection = ImportConnection(try await self.ctl.session(), notify: progress.say)
-            let source = try await ClusterExport(connection, self.request)
+            let source = try await ClusterExport(connection, request)
             summary = try await export.write(
                 from: source, cluster: source.start.clusterID, onlyUser: source.start.userID, hold: source.hold
             ) {
@@ -41,10 +52,10 @@ struct ExportCommand {
             print(
                 "Wrote \(self.path): " + counts.map { "\($0) \($1)\($0 == 1 ? "" : "s")" }.joined(separator: ", ") + "."
             )
-            if self.request.hold != nil, !summary.errors.isEmpty {
+            if request.hold != nil, !summary.errors.isEmpty {
                 print("The export is not complete. Its hold.json lists what is missing.")
             }
-            if !self.request.includesPrivate, self.request.hold == nil {
+            if !request.includesPrivate, request.hold == nil {
                 print("Private channels and direct messages are not included. Add --private for them.")
             }
         }

@@ -22,10 +22,6 @@ struct ExportOptions: ParsableArguments {
     @Option(help: ArgumentHelp("End with this day in UTC, or before this RFC 3339 time.", valueName: "time"))
     var until: String?
 
-    var isGiven: Bool {
-        self.includesPrivate || [self.out, self.onlyUser, self.hold, self.since, self.until].contains { $0 != nil }
-    }
-
     func request() throws -> ExportRequest {
         guard self.hold == nil || self.onlyUser == nil else {
             throw ValidationError("A hold's export has whole conversations. Use --hold or --only-user, not both.")

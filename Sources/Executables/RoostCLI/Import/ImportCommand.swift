@@ -4,16 +4,25 @@ import Foundation
 import Import
 import RoostNode
 
-/// `roost ctl import`.
-struct ImportCommand {
-    enum Source: String {
+struct ImportCommand: CtlSubcommand {
+    static let configuration: CommandConfiguration = .ctl(
+        "import", "Import a Slack or Mattermost export.", arguments: "<kind> <path>",
+        details: """
+            If it is interrupted, run the same command again; nothing is added twice. --proxy and --no-proxy apply \
+            only to --fetch-files.
+            """,
+        example: "slack export.zip --dry-run --report report.json")
+
+    enum Source: String, CaseIterable, ExpressibleByArgument {
         case slack, mattermost
     }
 
-    let source: Source
-    let path: String
-    let options: ImportOptions
-    let ctl: CtlOptions
+    @Argument(help: ArgumentHelp("The program that wrote the export.", valueName: "kind")) var source: Source
+    @Argument(help: "The export: a ZIP file or a folder.") var path: String
+    @OptionGroup(title: CtlHelp.ownTitle) var options: ImportOptions
+    @OptionGroup(title: CtlHelp.commonTitle) var ctl: CtlOptions
+
+    func validate() throws { try self.options.check() }
 
     func run() async throws {
         // Whatever is wrong on this machine shows before a password is asked for, and before anything is written.

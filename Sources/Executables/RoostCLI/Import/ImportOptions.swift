@@ -42,7 +42,7 @@ struct ImportOptions: ParsableArguments {
             valueName: "url"))
     var filesOrigin: String?
 
-    @OptionGroup(title: "With --fetch-files") var proxy: ProxyOptions
+    @OptionGroup var proxy: ProxyOptions
 
     @Flag(help: "Keep the channels public that an import would make private, or has made private before.")
     var keepPublic = false
@@ -58,13 +58,8 @@ struct ImportOptions: ParsableArguments {
     @Flag(help: "Take all email addresses of the export as verified.")
     var trustEmails = false
 
-    var isGiven: Bool {
-        self.report != nil || self.dryRun || !self.maps.isEmpty || self.links != nil || self.fetchFiles
-            || self.filesOrigin != nil || self.keepPublic || !self.publicTeams.isEmpty || self.publishUsed
-            || self.trustEmails || self.mapFile != nil || self.mapByEmail || self.proxy.isGiven
-    }
-
-    func validate() throws {
+    /// Not `validate`, which would run in `roost ctl` and point to its help instead of this command's.
+    func check() throws {
         _ = try self.usernames()
         _ = try self.origin()
         guard !self.publishUsed || self.keepPublic || !self.publicTeams.isEmpty else {

@@ -21,8 +21,6 @@ package struct ProxyOptions: ParsableArguments {
 
     package init() {}
 
-    package var isGiven: Bool { self.proxy != nil || self.noProxy != nil }
-
     /// Makes it the proxy of this process. Call it before the first request.
     package func apply(_ source: SettingsSource) throws { OutgoingProxy.current = try self.resolve(source) }
 

@@ -5,6 +5,11 @@ struct NodeOperations {
     let session: CtlSession
     let options: CtlOptions
 
+    init(_ options: CtlOptions) async throws {
+        self.session = try await options.session()
+        self.options = options
+    }
+
     /// - Parameter waitSeconds: nil to return as soon as the drain has begun.
     func drain(_ name: String, waitSeconds: Int?) async throws {
         let before: ClusterReport = try await self.session.report()

@@ -1,7 +1,15 @@
 import ArgumentParser
 
 /// `roost ctl scrub`: has every shard's replicas read their files and compare them.
-struct ScrubCommand {
+struct ScrubCommand: CtlSubcommand {
+    static let configuration: CommandConfiguration = .ctl(
+        "scrub", "Check all shard files, and repair damaged replicas.",
+        details: """
+            Returns once the scrub is requested; 'roost ctl status' shows the result. With --wait, it prints the \
+            result, and exits with 1 if a fault remains or a shard could not be checked.
+            """,
+        example: "--wait")
+
     private struct Summary: Encodable {
         let ok: Int
         let repaired: Int
@@ -9,19 +17,19 @@ struct ScrubCommand {
         let pending: Int
     }
 
-    let options: CtlOptions
-    /// Nil to return as soon as the scrub is requested.
-    let waitSeconds: Int?
+    @OptionGroup(title: CtlHelp.ownTitle) var waiting: WaitOption
+    @OptionGroup(title: CtlHelp.ownTitle) var limit: WaitLimitOption
+    @OptionGroup(title: CtlHelp.commonTitle) var options: CtlOptions
 
-    func run(_ session: CtlSession) async throws {
-        var session: CtlSession = session
+    func run() async throws {
+        var session: CtlSession = try await self.options.session()
         try await session.api.act("/v1/cluster/scrub", token: session.token)
         var report: ClusterReport = try await session.report()
-        guard let seconds = self.waitSeconds else {
+        guard self.waiting.wait else {
             guard !self.options.json else { return try self.options.print(Self.summary(of: report)) }
             return print("scrubbing \(report.shards.count) shards; 'roost ctl status' shows the result")
         }
-        let deadline: ContinuousClock.Instant = .now + .seconds(seconds)
+        let deadline: ContinuousClock.Instant = .now + .seconds(self.limit.waitSeconds ?? 7 * 86_400)
         var (told, stuckSince): (Int, ContinuousClock.Instant?) = (0, nil)
         while true {
             let pending: [ClusterReport.Shard] = report.shards.filter { $0.scrubPending == true }

@@ -1,8 +1,26 @@
+import ArgumentParser
 import Foundation
 import NIOHTTP1
 
+struct KeysCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = .ctl(
+        "keys", "Replace the signing keys.", arguments: "<subcommand>", example: "rotate",
+        subcommands: [RotateKeysCommand.self])
+
+    func run() throws { throw CtlHelp.missingSubcommand(of: Self.self) }
+}
+
+struct RotationOption: ParsableArguments {
+    @Flag(help: "End all old keys at once. This signs everybody out, and ends bots' and scripts' tokens.")
+    var now = false
+}
+
 /// `roost ctl keys rotate`: replaces the keys that sign tokens, URLs, cursors and links.
-struct RotateKeysCommand {
+struct RotateKeysCommand: CtlSubcommand {
+    static let configuration: CommandConfiguration = .ctl(
+        "keys rotate", "Replace the signing keys.",
+        details: "Old signatures stay valid until they expire. After a theft, add --now.", example: "--user ada")
+
     private struct Rotation: Codable {
         let keyID: String
         let now: Bool
@@ -13,11 +31,12 @@ struct RotateKeysCommand {
         }
     }
 
-    let options: CtlOptions
-    let now: Bool
+    @OptionGroup(title: CtlHelp.ownTitle) var oldKeys: RotationOption
+    @OptionGroup(title: CtlHelp.commonTitle) var options: CtlOptions
 
-    func run(_ session: CtlSession) async throws {
-        let body: Data = try JSONEncoder().encode(["now": self.now])
+    func run() async throws {
+        let session: CtlSession = try await self.options.session()
+        let body: Data = try JSONEncoder().encode(["now": self.oldKeys.now])
         let rotation: Rotation
         do {
             rotation = try session.api.decode(
@@ -30,7 +49,7 @@ struct RotateKeysCommand {
         }
         guard !self.options.json else { return try self.options.print(rotation) }
         print("signing key \(rotation.keyID)")
-        guard self.now else {
+        guard self.oldKeys.now else {
             return print("Old signatures stay valid until they expire. Only 'keys rotate --now' stops a thief.")
         }
         print(
