@@ -14,7 +14,7 @@ package struct SettingsSource {
         "ROOST_CHEAP_PASSWORDS",
     ]
 
-    package init(_ options: ServeOptions) throws { try self.init(config: options.config) }
+    package init(_ options: ServeOptions) throws { try self.init(config: options.node.config) }
 
     package init(config: String?, environment: [String: String] = ProcessInfo.processInfo.environment) throws {
         self.environment = environment
