@@ -1,8 +1,7 @@
 """Who may not know of a thing learns nothing of it: every route and every frame that names one, asked by those who
 are outside. See docs/internals/security-tests.md.
 
-The table below has each route of the contract that names something by an id; a route that is in the contract and not
-in the table fails the first check.
+The tables below have each route that takes an id, except open and privileged ones. A missing route fails the first test.
 """
 import asyncio
 import json
@@ -15,7 +14,7 @@ import pytest
 
 from roostkit import cleartext
 from roostkit.rest import register, unique
-from roostkit.routes import OPEN, fill
+from roostkit.routes import ROUTES, fill
 from roostkit.sockets import ask, connect, run, signed_in
 from roostkit.timing import ahead_rounded
 
@@ -130,33 +129,19 @@ PERSONAL = {
     ("GET", "/v1/webhooks/outgoing/{outgoing}/deliveries/{delivery}"): None,
     ("POST", "/v1/webhooks/outgoing/{outgoing}/deliveries/{delivery}/redeliver"): {},
 }
-# Lists and own things: they name nothing, so they must show nothing. Checked by `test_no_list_shows…`, and those that
-# only make things by the checks of what they make.
-UNNAMED = {
-    "GET /v1/users/me", "PUT /v1/users/me/password", "GET /v1/threads", "GET /v1/users/me/channels", "GET /v1/users/me/settings", "PUT /v1/users/me/settings",
-    "PATCH /v1/users/me/settings",
-    "PATCH /v1/users/me", "GET /v1/notifications", "PUT /v1/notifications/read", "GET /v1/users/me/drafts",
-    "DELETE /v1/users/me/drafts/{}", "GET /v1/scheduled", "GET /v1/reminders", "PUT /v1/presence", "GET /v1/presence",
-    "POST /v1/channels", "GET /v1/channels", "POST /v1/dms", "GET /v1/search/messages", "GET /v1/search/files",
-    "GET /v1/users", "GET /v1/search/users", "GET /v1/users/{}", "GET /v1/emoji", "POST /v1/emoji",
-    "DELETE /v1/emoji/{}", "GET /auth/sessions", "DELETE /auth/sessions", "POST /auth/logout", "POST /auth/introspect",
-    "GET /v1/users/me/sidebar", "PATCH /v1/users/me/sidebar", "GET /v1/groups", "POST /v1/groups", "GET /v1/groups/{}",
-    "PATCH /v1/groups/{}", "DELETE /v1/groups/{}", "GET /v1/groups/{}/members",
-    "GET /v1/saved", "GET /v1/saved-ids", "GET /v1/users/me/permissions",
-    "GET /v1/push/key", "GET /v1/push/devices", "POST /v1/push/devices",
-    "POST /v1/users/me/email/verify",
-    "GET /auth/second-factor", "POST /auth/totp", "POST /auth/totp/confirm", "DELETE /auth/totp", "GET /auth/passkeys",
-    "POST /auth/recovery-codes", "POST /auth/passkeys/options", "POST /auth/passkeys", "DELETE /auth/passkeys/{}",
-    "GET /auth/identities", "POST /auth/identities", "DELETE /auth/identities/{}",
-    "POST /v1/apps", "POST /v1/apps/manifest",
-    "GET /v1/bots", "POST /v1/bots", "GET /v1/commands", "POST /v1/commands/{}/answer",
-    "POST /v1/webhooks/outgoing", "GET /v1/links/preview", "GET /v1/links/image", "GET /v1/files/usage",
+# These take ids of things that are public or the caller's own, or have tests of their own here or with their subject.
+EXEMPT = {
+    "GET /v1/users/{}", "PATCH /v1/users/me", "PUT /v1/users/me/settings", "PATCH /v1/users/me/settings",
+    "PATCH /v1/users/me/sidebar", "DELETE /v1/users/me/drafts/{}", "PUT /v1/notifications/read", "GET /v1/presence",
+    "POST /v1/channels", "POST /v1/dms", "GET /v1/search/messages", "GET /v1/search/files", "POST /v1/emoji",
+    "DELETE /v1/emoji/{}", "GET /v1/groups/{}", "GET /v1/groups/{}/members", "DELETE /auth/passkeys/{}",
+    "DELETE /auth/identities/{}", "POST /v1/apps", "POST /v1/commands/{}/answer", "POST /v1/webhooks/outgoing",
+    # test_oauth.py tries this with another person's grant.
+    "DELETE /v1/oauth/grants/{}",
 }
-# test_oauth.py tries these with OAuth turned on, and with another person's grant.
-UNNAMED |= {"GET /v1/oauth/grants", "POST /v1/oauth/grants", "DELETE /v1/oauth/grants/{}", "POST /v1/oauth/check"}
 # These need a running app. test_slack_interactions.py tries them with another person's view and ephemeral message.
-UNNAMED |= {
-    "GET /v1/apps", "POST /v1/bots/{}/home", "POST /v1/bots/{}/conversation", "POST /v1/bots/{}/shortcuts",
+EXEMPT |= {
+    "POST /v1/bots/{}/home", "POST /v1/bots/{}/conversation", "POST /v1/bots/{}/shortcuts",
     *(f"POST /v1/views/{{}}/{verb}" for verb in ("actions", "options", "submit", "close")),
     *(f"POST /v1/ephemeral/{{}}/{verb}" for verb in ("actions", "options")),
 }
@@ -166,20 +151,11 @@ def shape(path):
     return re.sub(r"\{[^}]*\}|(?<=/reactions/)\w+|(?<=/bookmarks/)\w+", "{}", path.split("?")[0])
 
 
-@pytest.fixture(scope="module")
-def contract(cluster):
-    paths = cleartext.get(cluster.nodes[0].http + "/openapi.json", timeout=20).json()["paths"]
-    return [(method.upper(), path) for path, methods in paths.items() for method in methods]
-
-
-def test_every_route_is_in_a_table(contract):
+def test_every_route_is_in_a_table():
     """No route that names something is left out."""
-    named = {f"{method} {shape(path)}" for method, path in contract}
-    covered = {f"{method} {shape(path)}" for method, path in [*HIDDEN, *UNCHECKED, *PERSONAL]} | UNNAMED
-    powers = {line for line in named if line.split()[1].startswith(("/v1/admin/", "/v1/cluster"))}
-    opened = {line for line in named if line.split()[1] in OPEN}
-    assert named - covered - powers - opened == set()
-    assert covered - named == set()
+    named = {f"{route.method} {shape(route.path)}" for route in ROUTES
+             if route.takes_id and route.access != "open" and not route.is_privileged}
+    assert named == {f"{method} {shape(path)}" for method, path in [*HIDDEN, *UNCHECKED, *PERSONAL]} | EXEMPT
 
 
 def hook_in(channel):
@@ -334,6 +310,10 @@ def test_no_list_shows_what_is_hidden(cluster, world, where, who):
         for path in ("/v1/notifications", "/v1/reminders", "/v1/saved"):
             assert SECRET not in there.get(path, params={"limit": 200}).text
         assert {item["id"] for item in there.get("/v1/reminders").json()["items"]} == own
+    for route in ROUTES:
+        if route.method == "GET" and route.access == "bearer" and not route.takes_id:
+            answer = person.get(route.path)
+            assert answer.status_code < 500 and SECRET not in answer.text, (route.path, answer.text)
 
 
 def test_a_search_without_a_channel_leaves_out_what_one_is_outside_of(cluster, world):
@@ -469,24 +449,23 @@ def test_a_socket_tells_no_more_than_a_route(cluster, world, where, who):
 
 
 @pytest.mark.serial
-def test_who_is_deactivated_is_a_stranger_to_every_route(cluster, world, contract):
+def test_who_is_deactivated_is_a_stranger_to_every_route(cluster, world):
     """Deactivated: every route that is not open answers 401, and the same to each."""
     eve = register(cluster.nodes[1], unique("eve"))
     place = world.places["private"]
     assert world.ada.put(f"/v1/channels/{place.channel}/members/{eve.id}").status_code == 200
     assert cluster.admin.post(f"/v1/admin/users/{eve.id}/deactivate").status_code == 204
-    names = place.names(eve) | {"id": place.channel, "channel_id": place.channel, "user_id": eve.id, "emoji": "sun",
-                                "name": "sun", "provider": "sun", "bookmark_id": "sun"}
     for node in cluster.nodes:
         there = eve.on(node)
         end = time.monotonic() + 1
         while there.get("/v1/users/me").status_code != 401:
             assert time.monotonic() < end, f"{node.name} still lets a deactivated person in"
         said = set()
-        for method, path in contract:
-            if shape(path) in OPEN:
+        for route in ROUTES:
+            if route.access == "open":
                 continue
-            answer = there.http.request(method, fill(path, names), **({} if method == "GET" else {"json": {}}))
+            method, path = route.method, route.example(place.channel, place.message, eve.id)
+            answer = there.http.request(method, path, **({} if method == "GET" else {"json": {}}))
             body = answer.json()
             body.pop("request_id")
             said.add(json.dumps(body))
@@ -496,21 +475,20 @@ def test_who_is_deactivated_is_a_stranger_to_every_route(cluster, world, contrac
     assert world.ada.delete(f"/v1/channels/{place.channel}/members/{eve.id}").status_code == 204, members
 
 
-def test_nobody_signed_in_is_a_401_and_nobody_without_the_power_passes(cluster, world, contract):
+def test_nobody_signed_in_is_a_401_and_nobody_without_the_power_passes(cluster, world):
     """No token is 401 on every route; administration is 403 for members and guests, whatever it names."""
     place = world.places["private"]
-    names = place.names(world.ben) | {"id": world.ben.id, "user_id": NOBODY, "channel_id": place.channel,
-                                      "emoji": "sun", "name": "sun", "provider": "sun", "bookmark_id": "sun"}
-    for method, path in contract:
+    for route in ROUTES:
+        method, path = route.method, route.example(place.channel, place.message, world.ben.id)
         load = {} if method == "GET" else {"json": {}}
-        if shape(path) not in OPEN:
-            answer = cleartext.request(method, cluster.nodes[1].http + fill(path, names), timeout=20, **load)
+        if route.access != "open":
+            answer = cleartext.request(method, cluster.nodes[1].http + path, timeout=20, **load)
             assert answer.status_code == 401 and answer.json()["code"] == "unauthenticated", (method, path)
-        if path.startswith(("/v1/admin/", "/v1/cluster")):
+        if route.is_privileged:
             for person in (world.ben, world.people["guest"]):
                 said = []
                 for id in (world.ben.id, place.message, NOBODY):
-                    answer = person.http.request(method, fill(path, names | {"id": id}), **load)
+                    answer = person.http.request(method, route.example(id=id), **load)
                     body = answer.json()
                     body.pop("request_id")
                     said.append((answer.status_code, body))

@@ -12,7 +12,7 @@ import pytest
 
 from roostkit import cleartext
 from roostkit.rest import PASSWORD, check_problem, raw, register, unique
-from roostkit.routes import fill
+from roostkit.routes import ROUTES
 from roostkit.slack_app import eventually
 
 pytestmark = pytest.mark.neighbours
@@ -22,39 +22,16 @@ SEALS = {
     "strict-transport-security": "max-age=31536000", "cross-origin-resource-policy": "same-origin",
     "content-security-policy": "default-src 'none'; frame-ancestors 'none'",
 }
-ANY = {"id": "chn_" + "0" * 26, "user_id": "usr_" + "0" * 26, "channel_id": "chn_" + "0" * 26, "emoji": "sun",
-       "name": "sun", "provider": "sun", "token": "0" * 52, "delivery": "evt_" + "0" * 26 + "_1",
-       "method": "users.info", "bookmark_id": "sun"}
 
 
-@pytest.fixture(scope="module")
-def contract(cluster):
-    return cleartext.get(cluster.nodes[0].http + "/openapi.json", timeout=20).json()
-
-
-def operations(contract):
-    return [(method.upper(), path, operation) for path, methods in contract["paths"].items()
-            for method, operation in methods.items()]
-
-
-def parameters(contract, operation):
-    """The names of what an operation takes beside its body."""
-    named = set()
-    for parameter in operation.get("parameters", []):
-        if "$ref" in parameter:
-            parameter = contract["components"]["parameters"][parameter["$ref"].rsplit("/", 1)[1]]
-        named.add(parameter["name"])
-    return named
-
-
-def test_what_is_no_text_is_no_text(cluster, contract, ada):
+def test_what_is_no_text_is_no_text(cluster, ada):
     """An object, a list, a number or a switch in the place of each field of each body: 422 or 404, and no change."""
     room = ada.channel()["id"]
-    names = ANY | {"id": room, "channel_id": room}
     before = ada.get(f"/v1/channels/{room}").json()
     tried = 0
-    for method, path, operation in operations(contract):
-        body = operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("schema")
+    for route in ROUTES:
+        method, path = route.method, route.example(room)
+        body = route.operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("schema")
         # Slack's calls answer 200 whatever comes, with the error in the body.
         if not body or path.startswith(("/v1/cluster", "/api/")) or path in ("/auth/logout",):
             continue
@@ -68,7 +45,7 @@ def test_what_is_no_text_is_no_text(cluster, contract, ada):
                 if kinds & {"dict"} and ('"object"' in said or "$ref" in said) or kinds & {"list"} and '"array"' in said \
                         or kinds & {"bool"} and '"boolean"' in said or "{}" == said:
                     continue
-                answer = ada.http.request(method, fill(path, names), json={field: wrong})
+                answer = ada.http.request(method, path, json={field: wrong})
                 # Passkeys and mail refuse every body in a cluster that is not set up for them.
                 if answer.status_code == 409 and answer.json()["code"] in ("public_url_missing", "mail_not_configured"):
                     continue
@@ -193,15 +170,16 @@ def check_seals(answer, what, allowed=()):
     assert "set-cookie" not in answer.headers
 
 
-def test_every_answer_is_sealed(cluster, contract, ada):
+def test_every_answer_is_sealed(cluster, ada):
     """Not to be kept, sniffed, framed or referred to: every route, signed in and not, and every refusal."""
-    for method, path, _ in operations(contract):
+    for route in ROUTES:
+        method, path = route.method, route.example()
         if path.startswith("/v1/cluster") or path in ("/auth/logout", "/auth/sessions"):
             continue
         allowed = ("cache-control",) if path in ("/openapi.json", "/.well-known/jwks.json") else ()
         load = {} if method == "GET" else {"json": {}}
-        for answer in (cleartext.request(method, cluster.nodes[0].http + fill(path, ANY), timeout=20, **load),
-                       ada.http.request(method, fill(path, ANY), **load)):
+        for answer in (cleartext.request(method, cluster.nodes[0].http + path, timeout=20, **load),
+                       ada.http.request(method, path, **load)):
             check_seals(answer, (method, path, answer.status_code), allowed)
     node = cluster.nodes[1]
     for request in (b"GARBAGE\r\n\r\n", b"GET /ws HTTP/1.1\r\nHost: a\r\n\r\n", b"GET /" + b"x" * 5000 + b" HTTP/1.1\r\nHost: a\r\n\r\n",
@@ -229,13 +207,12 @@ def oauth(cluster):
 
 
 @pytest.mark.usefixtures("oauth")
-def test_pages_have_a_size_and_cursors_one_reader(cluster, contract, ada, ben):
+def test_pages_have_a_size_and_cursors_one_reader(cluster, ada, ben):
     """Sizes that are none, forged cursors and those of other people, lists or nodes' secrets: 422."""
     stem = unique("page")
     for i in range(3):
         ada.channel(f"{stem}-{i}")
-    lists = [path for method, path, operation in operations(contract)
-             if method == "GET" and "cursor" in parameters(contract, operation)]
+    lists = [route for route in ROUTES if route.method == "GET" and "cursor" in route.parameters("query")]
     assert len(lists) > 5
     room = ada.channel()["id"]
     said = ada.say(room, "hello")
@@ -244,11 +221,9 @@ def test_pages_have_a_size_and_cursors_one_reader(cluster, contract, ada, ben):
     hook = ada.post("/v1/webhooks/outgoing", {"url": "https://ci.example/", "channel_ids": [ada.channel()["id"]]}).json()
     group = cluster.admin.post("/v1/groups", {"handle": unique("group")}).json()
     bot = ada.post("/v1/apps", {"username": unique("bot")}).json()["user"]
-    for path in lists:
-        place = path.replace("{id}", said["id"] if "/messages/" in path or "/threads/" in path else
-                             bot["id"] if "/bots/" in path else
-                             hook["id"] if "/webhooks/" in path else group["id"] if "/groups/" in path else room)
-        who = cluster.admin if path.startswith("/v1/admin/") else ada
+    for route in lists:
+        path, place = route.path, route.example(room, said["id"], bot["id"], hook["id"], group["id"])
+        who = cluster.admin if route.is_privileged else ada
         for wrong in ({"limit": 0}, {"limit": -1}, {"limit": 10**9}, {"limit": "many"}, {"limit": "1e2"},
                       {"cursor": "forged"}, {"cursor": "A" * 3000}, {"cursor": base64.b64encode(b'{"id":1}').decode()}):
             answer = who.get(place, params={"q": "hello", "query": stem} | wrong)

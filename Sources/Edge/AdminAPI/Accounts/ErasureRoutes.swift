@@ -15,7 +15,8 @@ struct ErasureRoutes: Sendable {
     var routes: [RestRoute] {
         [
             // A repeat changes nothing, and a stored request would be a fingerprint of the password.
-            RestRoute(.post, "/v1/admin/users/:id/erase", .admin(.account), keying: .ignored, doc: .eraseUser) { call in
+            RestRoute(.post, "/v1/admin/users/:id/erase", .admin(.account), keying: .idempotent, doc: .eraseUser) {
+                call in
                 let (user, actor, body): (UserID, Principal, JSONObject) = (
                     try call.pathID(), try call.actor, try await call.object()
                 )

@@ -24,10 +24,11 @@ struct BackupRoutes: Sendable {
             ) { _ in
                 try Self.answer(await self.backups?.backUpNow())
             },
-            RestRoute(.post, "/v1/admin/backup/accept", .admin(.account), keying: .ignored, doc: .acceptArchive) { _ in
+            RestRoute(.post, "/v1/admin/backup/accept", .admin(.account), keying: .idempotent, doc: .acceptArchive) {
+                _ in
                 try Self.answer(await self.backups?.orderBackup(.accept))
             },
-            RestRoute(.post, "/v1/admin/backup/scrub", .admin(.account), keying: .ignored, doc: .scrubArchive) { _ in
+            RestRoute(.post, "/v1/admin/backup/scrub", .admin(.account), keying: .idempotent, doc: .scrubArchive) { _ in
                 try Self.answer(await self.backups?.orderBackup(.scrub))
             },
         ]

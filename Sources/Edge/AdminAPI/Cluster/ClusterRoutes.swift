@@ -29,7 +29,7 @@ struct ClusterRoutes: Sendable {
                     DrainNode(id), on: id, "node.drain", until: [.draining, .removed], call)
             },
             RestRoute(
-                .post, "/v1/cluster/nodes/:id/undrain", .admin(.account), keying: .ignored,
+                .post, "/v1/cluster/nodes/:id/undrain", .admin(.account), keying: .idempotent,
                 traits: .openToClusterScripts, doc: .undrainNode
             ) {
                 try await self.undrainNode($0)
@@ -49,7 +49,7 @@ struct ClusterRoutes: Sendable {
                 try await self.finalizeUpgrade($0)
             },
             RestRoute(
-                .post, "/v1/cluster/scrub", .admin(.account), keying: .ignored, traits: .openToClusterScripts,
+                .post, "/v1/cluster/scrub", .admin(.account), keying: .idempotent, traits: .openToClusterScripts,
                 doc: .scrubCluster
             ) { _ in
                 try await self.requestScrub()

@@ -28,7 +28,7 @@ struct HoldRoutes: Sendable {
             },
             RestRoute(.patch, "/v1/admin/holds/:id", .admin(.account), doc: .changeHold) { try await self.change($0) },
             // A repetition changes nothing, so it needs no key.
-            RestRoute(.post, "/v1/admin/holds/:id/release", .admin(.account), keying: .ignored, doc: .releaseHold) {
+            RestRoute(.post, "/v1/admin/holds/:id/release", .admin(.account), keying: .idempotent, doc: .releaseHold) {
                 try await self.setReleased(true, $0)
             },
             RestRoute(.delete, "/v1/admin/holds/:id/release", .admin(.account), doc: .cancelHoldRelease) {

@@ -23,7 +23,7 @@ struct AppRoutes: Sendable {
             RestRoute(.post, "/v1/apps", .bearer(.account), keying: .ignored, doc: .createApp) {
                 try await self.createApp($0)
             },
-            RestRoute(.post, "/v1/apps/manifest", .bearer(.account), keying: .ignored, doc: .readAppManifest) {
+            RestRoute(.post, "/v1/apps/manifest", .bearer(.account), keying: .idempotent, doc: .readAppManifest) {
                 try await self.readManifest($0)
             },
             RestRoute(.post, path, .bearer(.account), keying: .ignored, doc: .createBotApp) {

@@ -36,7 +36,7 @@ struct InteractionRoutes: Sendable {
                 let request = try ControlRequest(try await call.object())
                 return .json(.ok, try await self.openView(call, request).submit(request.values).bytes)
             },
-            RestRoute(.post, "/v1/views/:id/close", .bearer(.write), keying: .ignored, doc: .closeView) { call in
+            RestRoute(.post, "/v1/views/:id/close", .bearer(.write), keying: .idempotent, doc: .closeView) { call in
                 let object = try await RestBody.optionalObject(call.request)
                 let request = try ControlRequest(object)
                 return .json(.ok, try await self.openView(call, request).close(all: request.closesAll).bytes)
@@ -72,7 +72,7 @@ struct InteractionRoutes: Sendable {
                         values: request.values)
                 return .json(.accepted, JSONObject().bytes)
             },
-            RestRoute(.post, path + "/options", .bearer(.write), keying: .ignored, doc: docs.options) { call in
+            RestRoute(.post, path + "/options", .bearer(.write), keying: .idempotent, doc: docs.options) { call in
                 let request = try ControlRequest(try await call.object(), namesControl: true)
                 let options = try await find(call, nil, try self.environment(call))
                     .suggest(

@@ -45,7 +45,11 @@ extension RouteDoc {
 
     static let callSlackMethod = Self.slack(
         "callSlackMethod", "Call any other method of Slack's Web API, with Slack's arguments and results.",
-        [.path("method", .text, "The method, such as `users.info`. An unknown one is the error `unknown_method`.")],
+        [
+            .path(
+                "method", .text, "The method, such as `users.info`. An unknown one is the error `unknown_method`.",
+                example: "users.info")
+        ],
         body: .init(schema: .object([token]), isRequired: false, isForm: true), [])
 
     static let testSlackToken = Self.slack(

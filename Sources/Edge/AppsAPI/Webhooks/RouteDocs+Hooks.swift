@@ -89,7 +89,8 @@ extension RouteDoc {
             Answer(status: status, summary: summary, schema: .text, contentType: "text/plain")
         }
         return RouteDoc(
-            name, .webhooks, summary, [.path("token", .text, "The webhook's token.")],
+            name, .webhooks, summary,
+            [.path("token", .text, "The webhook's token.", example: String(repeating: "0", count: 52))],
             body: .jsonOrForm([.optional("text", .text)]),
             answers: [
                 word(200, "`ok`"), word(400, "`invalid_payload`, `no_text` or `too_many_attachments`"),

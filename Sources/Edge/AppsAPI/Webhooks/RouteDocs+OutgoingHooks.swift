@@ -8,7 +8,8 @@ import RouteKit
 
 extension RouteDoc {
     private static let hook = Parameter.path("id", .id(HookID.self), "The webhook.")
-    private static let delivery = Parameter.path("delivery", .text, "The delivery.")
+    private static let delivery = Parameter.path(
+        "delivery", .text, "The delivery.", example: "evt_00000000000000000000000000_1")
     private static let events = Schema.array(.choice(EventKind.subscribable.map(\.typeName)))
     private static let channels = Schema.array(.id(ChannelID.self))
 

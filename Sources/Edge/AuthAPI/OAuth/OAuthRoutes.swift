@@ -20,7 +20,7 @@ struct OAuthRoutes: Sendable {
     var routes: [RestRoute] {
         let (grants, admin) = ("/v1/oauth/grants", "/v1/admin/oauth")
         return [
-            RestRoute(.post, "/v1/oauth/check", .bearer(.account), keying: .ignored, doc: .checkAuthorization) {
+            RestRoute(.post, "/v1/oauth/check", .bearer(.account), keying: .idempotent, doc: .checkAuthorization) {
                 try await self.check($0)
             },
             RestRoute(.post, grants, .bearer(.account), keying: .ignored, doc: .decideAuthorization) {

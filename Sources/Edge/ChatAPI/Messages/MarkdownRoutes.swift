@@ -12,7 +12,7 @@ struct MarkdownRoutes: Sendable {
 
     var routes: [RestRoute] {
         [
-            RestRoute(.post, "/v1/markdown", .bearer(.write), keying: .ignored, doc: .parseMarkdown) {
+            RestRoute(.post, "/v1/markdown", .bearer(.write), keying: .idempotent, doc: .parseMarkdown) {
                 try await self.parseMarkdown($0)
             }
         ]

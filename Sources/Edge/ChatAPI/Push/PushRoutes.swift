@@ -31,7 +31,7 @@ struct PushRoutes: Sendable {
                 return .json(.ok, JSONWriter.object { $0.field("vapid_public_key", Base64.encode(key, .url)) })
             },
             RestRoute(.get, "/v1/push/devices", .bearer(.account), doc: .listDevices) { try await self.list($0) },
-            RestRoute(.post, "/v1/push/devices", .bearer(.account), keying: .ignored, doc: .registerDevice) {
+            RestRoute(.post, "/v1/push/devices", .bearer(.account), keying: .idempotent, doc: .registerDevice) {
                 try await self.register($0)
             },
             RestRoute(.delete, "/v1/push/devices/:id", .bearer(.account), doc: .removeDevice) { call in

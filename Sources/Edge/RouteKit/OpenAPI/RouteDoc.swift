@@ -31,6 +31,8 @@ package struct RouteDoc: Sendable, Hashable {
         package let schema: Schema
         package let isRequired: Bool
         package let summary: String
+        /// A well-formed value for the tests that call every route. It is not in the document.
+        package var example: String?
     }
 
     package struct Body: Sendable, Hashable {
@@ -120,8 +122,9 @@ extension RouteDoc.Answer {
 }
 
 extension RouteDoc.Parameter {
-    package static func path(_ name: String, _ schema: Schema, _ summary: String) -> Self {
-        .init(name: name, place: .path, schema: schema, isRequired: true, summary: summary)
+    /// - Parameter example: needed only if the value has a format that `schema` does not give.
+    package static func path(_ name: String, _ schema: Schema, _ summary: String, example: String? = nil) -> Self {
+        .init(name: name, place: .path, schema: schema, isRequired: true, summary: summary, example: example)
     }
     package static func query(_ name: String, _ schema: Schema, _ summary: String) -> Self {
         .init(name: name, place: .query, schema: schema, isRequired: false, summary: summary)

@@ -32,7 +32,7 @@ extension RouteOperation {
     }
 
     /// Whether a node looks at `Idempotency-Key` here.
-    var takesKey: Bool { self.keying != .ignored }
+    var takesKey: Bool { self.keying == .byCommand || self.keying == .byGateway }
 
     /// Adds the route's detail to a problem that has none.
     package func explain(_ problem: Problem) -> Problem {

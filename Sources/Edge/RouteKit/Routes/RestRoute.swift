@@ -34,8 +34,11 @@ package struct RestRoute: Sendable {
 
     /// What recognizes a retry by its `Idempotency-Key`.
     package enum Keying: Sendable, Hashable {
-        /// The header is ignored. Use this for a response that holds a secret, which must not be stored.
+        /// The header is ignored, and a retry may act again. Use this for a request that is meant to act each time, and
+        /// for a response that holds a secret, which must not be stored.
         case ignored
+        /// The header is ignored, because a retry changes nothing.
+        case idempotent
         /// The command that the request becomes.
         case byCommand
         /// The gateway, which stores the first response.

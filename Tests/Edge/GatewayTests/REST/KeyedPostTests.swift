@@ -249,7 +249,7 @@ import Testing
         // Commands need a bot that is connected: Tests/System/integrations/test_slash_commands.py repeats them.
         // Clicks and shortcuts need an app: test_slack_interactions.py repeats those.
         let keyed = RestNode().routes.filter {
-            $0.method == .post && $0.keying != .ignored
+            $0.operation.takesKey
                 && !$0.path.hasPrefix("/v1/commands") && !$0.path.hasSuffix("/actions")
                 && !$0.path.hasSuffix("/shortcuts")
         }

@@ -54,34 +54,13 @@ import Testing
         }
     }
 
-    /// Each request makes another token or address, or posts once more: that is what they are for.
-    private static let repeatable: Set = [
-        "/v1/files/:id/upload", "/v1/bots/:id/token", "/v1/webhooks/outgoing/:id/ping",
-        "/v1/webhooks/outgoing/:id/redeliver",
-        "/v1/webhooks/outgoing/:id/deliveries/:delivery/redeliver", "/v1/users/me/email/verify", "/v1/admin/mail/test",
-        "/v1/push/devices/:id/test", "/v1/admin/backup/now", "/v1/admin/scim/token", "/v1/admin/export",
-        "/v1/apps", "/v1/bots/:id/app", "/v1/bots/:id/app/rotate", "/v1/bots/:id/home", "/v1/views/:id/submit",
-        "/v1/bots/:id/conversation", "/v1/oauth/grants", "/v1/admin/oauth/clients", "/v1/cluster/keys/rotate",
-        "/v1/admin/script-tokens",
-    ]
-    /// A repetition changes nothing.
-    private static let idempotent: Set = [
-        "/v1/markdown", "/v1/push/devices", "/v1/apps/manifest", "/v1/messages/:id/options", "/v1/views/:id/options",
-        "/v1/ephemeral/:id/options", "/v1/views/:id/close", "/v1/admin/backup/accept", "/v1/admin/backup/scrub",
-        "/v1/cluster/scrub", "/v1/cluster/nodes/:id/undrain", "/v1/admin/holds/:id/release",
-        "/v1/admin/users/:id/erase", "/v1/oauth/check",
-    ]
-
     @Test func `a header that counts is declared where it counts`() async throws {
         let node = RestNode()
         let document = try await Self.document(of: node)
         for route in node.routes {
             let parameters = try Self.operation(route, in: document)["parameters"]?.asArray ?? []
             let references = parameters.compactMap { $0.asObject?["$ref"]?.asString }
-            let isKeyed =
-                route.method == .post && route.access != .open && !route.path.hasPrefix("/auth/")
-                && !route.path.hasPrefix("/v1/admin/import/")
-                && !Self.repeatable.union(Self.idempotent).contains(route.path)
+            let isKeyed = [.byCommand, .byGateway].contains(route.keying)
             #expect(references == (isKeyed ? ["#/components/parameters/IdempotencyKey"] : []), "\(route.path)")
         }
     }

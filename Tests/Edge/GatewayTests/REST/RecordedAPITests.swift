@@ -9,6 +9,7 @@ import Testing
 @testable import RouteKit
 
 /// A change to a route's rights or to the OpenAPI document must show in a diff of `Tests/Edge/recorded`.
+/// The system tests that call every route read these files (`roostkit/routes.py`).
 @Suite struct RecordedAPITests {
     @Test func `each route has its recorded rights and error details`() throws {
         try Self.compare(RestNode().routes.map(Self.line), with: "routes.txt")
@@ -26,7 +27,10 @@ import Testing
         let access = "\(route.access)".prefix { $0 != "(" }
         var facts = ["\(route.path) \(route.method)", operation.doc.operation, "\(access)"]
         if route.access != .open { facts.append("scope=\(scopes.joined(separator: "+"))") }
-        if operation.takesKey { facts.append("key=\(route.keying)") }
+        if route.method == .post, route.access != .open { facts.append("key=\(route.keying)") }
+        for parameter in operation.doc.parameters {
+            if let example = parameter.example { facts.append(":\(parameter.name)=\(example)") }
+        }
         let traits: KeyValuePairs<String, RestRoute.Traits> = [
             "worksWithoutSecondFactor": .worksWithoutSecondFactor, "worksWithoutDirectory": .worksWithoutDirectory,
             "closedToGrants": .closedToGrants,

@@ -30,9 +30,10 @@ import Testing
         #expect(keying(RestRoute(.put, "/x", .bearer(.write), doc: .getHealth) { _ in .noContent }) == .ignored)
     }
 
-    @Test func `no response of a sign-in route is stored, and no bot has a moderator's rights`() {
+    @Test func `only a signed-in POST outside sign-in takes a key, and no bot has a moderator's rights`() {
         for route in RestNode().routes {
-            if route.path.hasPrefix("/auth/") { #expect(route.keying == .ignored, "\(route.path)") }
+            if route.path.hasPrefix("/auth/") { #expect(!route.operation.takesKey, "\(route.path)") }
+            if route.operation.takesKey { #expect(route.method == .post && route.access != .open, "\(route.path)") }
             if !route.access.allows(.member) { #expect(route.access.scopes == .account, "\(route.path)") }
         }
     }
