@@ -23,6 +23,7 @@ from roostkit.archives import (
 )
 from roostkit.files import upload
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.metrics import metric
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register
@@ -55,6 +56,11 @@ def ctl(admin, *command, status=0):
     token.touch(0o600)
     token.write_text(admin.token)
     return roost("ctl", "backup", *command, "--server", admin.node.http, "--token-file", token, status=status)
+
+
+@runs("roost ctl backup scrub")
+def start_scrub(admin):
+    assert "a new scrub begins" in ctl(admin, "scrub").stdout
 
 
 def doctor(node):
@@ -138,7 +144,7 @@ def test_the_writer_heals_a_damaged_object(tmp_path, kind, fault, when, store):
             if when == "stopped":
                 ada = restart(node)
             elif kind != "chunk":
-                assert "a new scrub begins" in ctl(ada, "scrub").stdout
+                start_scrub(ada)
 
             def is_healed():
                 found = status(ada)

@@ -5,6 +5,7 @@ import time
 import pytest
 from roostkit.archives import OPTIONS, archive_in, ctl_backup, metric, seconds, take_point
 from roostkit.load import Writers, until
+from roostkit.manual import runs
 from roostkit.nodes import Cluster
 from roostkit.rest import login, register
 from roostkit.workday import MARKER, Workday
@@ -40,6 +41,7 @@ def disaster(request, tmp_path_factory):
 
 
 @pytest.mark.parametrize(("when", "size"), [("last", 1), ("earlier", 1), ("last", 5), ("earlier", 5)])
+@runs("roost backup verify")
 def test_a_restore_has_all_before_the_point_and_nothing_after_it(disaster, when, size):
     archive, day, earlier = disaster
     at = ("--at", earlier) if when == "earlier" else ()

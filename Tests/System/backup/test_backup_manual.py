@@ -10,6 +10,7 @@ from types import SimpleNamespace
 import pytest
 from roostkit.archives import BucketArchive, download, take_point
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.nodes import READY_LINE, ROOT, binary, free_ports
 from roostkit.rest import login, register
 from roostkit.rights import ok
@@ -82,6 +83,8 @@ def texts(person, channel):
     return [message["text"] for message in person.history(channel)]
 
 
+@runs("roost ctl backup status")
+@runs("roost ctl backup now")
 def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
     shell = Shell(tmp_path)
     new_key, serve = COMMANDS["Turn on backups"]

@@ -13,6 +13,7 @@ from roostkit import cleartext, folders, mail
 from roostkit.archives import OPTIONS, Archive, download, roost, seconds, take_point
 from roostkit.factors import App, sign_in
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.nodes import Cluster, binary
 from roostkit.rest import PASSWORD, Person, login, register
 from roostkit.rights import add, create_bot, ok
@@ -238,6 +239,7 @@ def test_a_refused_restore_leaves_the_marker_that_keeps_a_node_out(old, tmp_path
 
 
 @pytest.mark.long
+@runs("roost backup restore")
 def test_old_data_that_was_put_back_next_to_the_marker_is_kept(old, tmp_path):
     data = tmp_path / "data"
     old.archive.run("restore", "--data", data)

@@ -12,6 +12,7 @@ from roostkit import folders
 from roostkit.browser import Browser
 from roostkit.files import chunks, upload
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.metrics import metric
 from roostkit.nodes import Cluster, binary
 from roostkit.rest import register
@@ -248,6 +249,7 @@ def test_points_resume_after_the_log_has_moved_on(archive):
 
 
 @pytest.mark.long
+@runs("roost ctl backup accept")
 def test_a_node_from_an_older_copy_of_its_disk_waits_for_the_operator(archive):
     with Cluster(1, archive.options()) as cluster:
         node, = cluster.start().nodes

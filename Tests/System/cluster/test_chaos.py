@@ -22,6 +22,7 @@ from chaoskit.link import Shape
 from chaoskit.people import COUNT, complaints
 from chaoskit.plan import Mix, make
 from chaoskit.verdict import gap_lines, spans
+from roostkit.manual import runs
 from roostkit.model import ChannelModel, Model
 
 HERE = Path(__file__).parents[1]
@@ -50,6 +51,7 @@ def loses_nothing(out, *arguments):
     return begun | {fault.split()[0] for fault in run["left_out"]}
 
 
+@runs("scripts/chaos --mix crash", spelled="scripts/chaos --faults")
 def test_a_sample_of_faults_loses_nothing(tmp_path):
     """SIGSTOP, a partition and kill -9, one after the other."""
     assert loses_nothing(tmp_path / "sample", "--faults", "F1,F4,F5", "--every", "3-3", "--seconds", "9",

@@ -10,6 +10,7 @@ import httpx
 import pytest
 
 from roostkit import cleartext
+from roostkit.manual import runs
 from roostkit.nodes import Cluster, binary
 from roostkit.rest import login, register, unique
 
@@ -133,6 +134,7 @@ def test_a_node_without_any_option_serves_on_the_documented_ports(tmp_path):
         process.wait()
 
 
+@runs("roost node init --data ./roost-data --confirm 0123456789abcdef")
 def test_an_operator_founds_by_hand_where_a_seed_is_gone_for_good():
     """The first seed waits for ever; `roost node init` with the right hash, and only with that, makes it found."""
     with Cluster(2) as cluster:

@@ -9,6 +9,7 @@ import pytest
 
 from roostkit import cleartext
 from roostkit.load import Writers, until
+from roostkit.manual import runs
 from roostkit.nodes import Cluster, binary
 from roostkit.operating import ctl
 from roostkit.rest import register
@@ -143,6 +144,7 @@ def test_nodes_that_die_come_back_wiped_old_or_twice_are_told_apart():
 
 
 @pytest.mark.long
+@runs("roost ctl remove n3")
 def test_after_two_of_three_are_gone_for_good_an_operator_goes_on_from_the_survivor():
     with Cluster(3, OPTIONS) as cluster:
         cluster.start()

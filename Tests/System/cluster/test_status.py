@@ -10,6 +10,7 @@ import pytest
 from roostkit import cleartext
 from roostkit.clock import ahead
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.nodes import Cluster, binary
 from roostkit.operating import ctl
 from roostkit.rest import register
@@ -84,6 +85,7 @@ def test_five_nodes_with_two_down_list_every_shard_and_refuse_to_strand_one():
         until(lambda: cluster.report(ada.token)["survives"] == "node", 90, "the nodes' return")
 
 
+@runs("roost ctl undrain n3")
 def test_a_drain_warns_and_is_taken_back_and_a_wrong_clock_is_named():
     with Cluster(3, OPTIONS) as cluster:
         cluster.start()

@@ -17,6 +17,7 @@ from roostkit import mail
 from roostkit.acme import Pebble
 from roostkit.archives import Archive, BucketArchive, roost, take_point
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.nodes import Cluster, binary, free_ports
 from roostkit.push import Providers
 from roostkit.rest import register
@@ -52,6 +53,7 @@ def unstarted(tmp_path):
     return ["--data", tmp_path / "data", "--listen", http, "--peer-listen", peer]
 
 
+@runs("roost doctor")
 def test_a_running_node_is_examined_and_left_unchanged(tmp_path):
     archive = Archive(tmp_path)
     with archive.cluster(1) as cluster:

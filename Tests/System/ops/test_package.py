@@ -15,6 +15,7 @@ import pytest
 from PIL import Image
 from roostkit import cleartext, mail, media, saml
 from roostkit.directories import Slapd, providers_option
+from roostkit.manual import runs
 from roostkit.nodes import ROOT, binary
 from roostkit.push import Providers
 from roostkit.rest import PASSWORD, login, register
@@ -38,6 +39,7 @@ on_each_release = pytest.mark.parametrize("debian", DEBIAN_ROOTS, indirect=True)
 
 
 @pytest.fixture(scope="module")
+@runs("scripts/package deb dist", spelled="scripts/package deb")
 def packages(tmp_path_factory):
     """The package, and a later build of it."""
     require_release_build()

@@ -1,7 +1,7 @@
 """Runs each command of RUNBOOK.md and of the administrator's pages, in the order in which an operator may need them.
 
 What a command stands for is put in: where the nodes are, what they are called, where the data is. A command that comes
-to the page without a check here fails the last test.
+to the page fails the last test, unless it is run here or another test declares it with `@runs`.
 """
 import functools
 import json
@@ -17,6 +17,7 @@ import pytest
 
 from roostkit import cleartext
 from roostkit.load import until
+from roostkit.manual import commands_run_by_tests
 from roostkit.nodes import ROOT, binary, free_ports
 from roostkit.rest import PASSWORD, register
 
@@ -28,29 +29,8 @@ PAGES = [ROOT / "RUNBOOK.md"] + [
     for name in ("install", "configuration", "monitoring", "cluster", "upgrade", "copies", "workspace")]
 FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.M | re.S)
 
-# Run by other files of what scripts/test runs, and the words that do it there.
-ELSEWHERE = {
-    "scripts/setup": ("scripts/test", "scripts/setup\n"),
-    "scripts/build release": ("scripts/simulate", "scripts/build release roost-simulate"),
-    "scripts/chaos --mix crash": ("Tests/System/cluster/test_chaos.py", '"--faults", "F1,F4,F5"'),
-    "roost ctl backup status": ("Tests/System/backup/test_backup_manual.py", "shell.run(status, admin=ada)"),
-    "roost ctl backup now": ("Tests/System/roostkit/archives.py", 'ctl_backup(admin, "now"'),
-    "roost ctl backup scrub": ("Tests/System/backup/test_backup_care.py", 'ctl(ada, "scrub")'),
-    "roost ctl backup accept": ("Tests/System/backup/test_backup_writer.py", 'ctl(ada, "backup", "accept")'),
-    "roost ctl keys rotate --now": ("Tests/System/security/test_key_rotation.py", '"keys", "rotate", "--now"'),
-    "roost ctl undrain n3": ("Tests/System/cluster/test_status.py", '"undrain", third.peer'),
-    "roost ctl remove n3": ("Tests/System/cluster/test_operations.py", 'ctl(cluster, ada, "remove", node.peer)'),
-    "roost backup restore": ("Tests/System/backup/test_backup_restore.py", 'archive.run("restore"'),
-    "roost backup verify": ("Tests/System/backup/test_backup_disaster.py", 'archive.run("verify"'),
-    "roost node init --new-workspace": ("Tests/System/security/test_lost_data.py", '"--new-workspace"'),
-    "scripts/package deb dist": ("Tests/System/ops/test_package.py", '"scripts/package", "deb"'),
-    "scripts/test --long": ("scripts/test", "--long)"),
-    "roost doctor": ("Tests/System/ops/test_doctor.py", 'roost("doctor", *options_of(node))'),
-    "roost login": ("Tests/System/web/test_page_sign_on.py", "def test_the_terminal_gets_a_session_from_the_browser"),
-    "scripts/upgrade-test OLD_BINARY": ("scripts/upgrade-test", "test_upgrade*.py"),
-    "roost node init --data ./roost-data --confirm 0123456789abcdef":
-        ("Tests/System/cluster/test_founding.py", '"node", "init", "--data"'),
-}
+# These build or run the tests, so no test can run them.
+TOOLS = {"scripts/setup", "scripts/build release", "scripts/test --long", "scripts/upgrade-test OLD_BINARY"}
 # `scripts/dev` installs, builds and does `scripts/cluster start`, as scripts/test and this file do. The rest are names.
 UNCHECKED = {"scripts/dev", "scripts/cluster", "scripts/test", "roost serve", "roost node reset-password"}
 
@@ -196,6 +176,9 @@ def test_look(desk):
     assert len(json.loads(found)["nodes"]) == 3
     assert 'roost_disk_state{state="full"} 0' in desk.run("curl -s n1/metrics | grep disk_state", n1=desk.nodes[0].http)
     assert "roost_descriptors_limit " in desk.run("curl -s n1/metrics | grep roost_descriptors", n1=desk.nodes[0].http)
+    desk.run("roost login", login=f"login --server {desk.reached.http} --user ada --password-file password "
+                                  "--session-file session")
+    assert (desk.folder / "session").exists()
     assert "--peer-listen" in desk.run("roost serve --help")
     assert "data = ./roost-data" in desk.run("roost config print").splitlines()
     assert say(desk)
@@ -389,8 +372,10 @@ def test_wipe_deletes_all_data(desk):
 def test_every_command_of_the_page_is_run(desk):
     page = commands()
     assert len(page) > 30
-    missing = page - desk.tried - set(ELSEWHERE) - UNCHECKED
+    elsewhere = commands_run_by_tests() | TOOLS | UNCHECKED
+    missing = page - desk.tried - elsewhere
     assert not missing, missing
-    assert not set(ELSEWHERE) - page and not UNCHECKED - page, "what is no longer on the page"
-    for file, words in ELSEWHERE.values():
-        assert words in (ROOT / file).read_text(), f"{words} is not in {file}"
+    assert not elsewhere - page, "what is no longer on the page"
+    for script, *arguments in map(str.split, TOOLS):
+        text = (ROOT / script).read_text()
+        assert all(argument in text for argument in arguments if argument.islower()), f"{script} has no {arguments}"

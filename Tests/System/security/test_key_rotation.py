@@ -15,6 +15,7 @@ from roostkit.acme import PEBBLE_WITH_HINTS, Pebble
 from roostkit.archives import Archive, roost, take_point
 from roostkit.factors import App, sign_in
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.nodes import Cluster
 from roostkit.oidc import Provider, Visitor, providers_option
 from roostkit.operating import ctl
@@ -57,6 +58,7 @@ def next_page(ada, held):
     return ada.get("/v1/admin/audit", params={"limit": 1, "cursor": held.cursor})
 
 
+@runs("roost ctl keys rotate --now")
 def test_a_rotation_ends_nothing_and_one_with_now_ends_everything():
     with Cluster(1, OPTIONS) as cluster:
         node = cluster.start().nodes[0]

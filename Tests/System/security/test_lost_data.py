@@ -11,6 +11,7 @@ from roostkit.bucket import Bucket
 from roostkit.directories import SLAPD, Slapd, providers_option
 from roostkit.files import upload
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.metrics import metric
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, Person, check_problem, login, register
@@ -48,6 +49,7 @@ def doctor(node):
     return roost("doctor", *node.command()[2:], status=None).stdout
 
 
+@runs("roost node init --new-workspace")
 def test_a_node_waits_while_its_archive_holds_a_workspace(tmp_path):
     archive = Archive(tmp_path)
     with archive.cluster(1) as cluster:
