@@ -17,9 +17,9 @@ enum AccountToolSamples {
             Sample("assignIdentity", assign), Sample("removeIdentity", remove), Sample("changeUsername", rename),
             Sample("startLimitedSession", start), Sample("setUsername", ShardEffect.setUsername(person, "a")),
             Sample("sessionLimitsChanged", ShardEffect.sessionLimitsChanged(.initial)),
-            Sample("defaultRole", WorkspaceOption.defaultRole(.member)),
-            Sample("sessionMaxAge", WorkspaceOption.sessionMaxAge(seconds: 300)),
-            Sample("providerSessionMaxAge", WorkspaceOption.providerSessionMaxAge(seconds: nil)),
+            Sample("defaultRole", WorkspaceOption.set(\.defaultRole, .member)),
+            Sample("sessionMaxAge", WorkspaceOption.set(\.sessionLimits.maxAgeSeconds, 300)),
+            Sample("providerSessionMaxAge", WorkspaceOption.set(\.sessionLimits.providerMaxAgeSeconds, nil)),
         ]
     }
 }

@@ -15,7 +15,9 @@ enum CallSamples {
         var call = CallRecord(id: id, kind: .peer, startedBy: person, startedAt: Timestamp(milliseconds: 7))
         call.seats = [CallSeat(number: 8, user: person)]
         let ring = CallRing(call, by: person, until: Timestamp(milliseconds: 9))
-        let options: [WorkspaceOption] = [.calls(false), .callRelayOnly(true), .meetingURL("a")]
+        let options: [WorkspaceOption] = [
+            .set(\.calls.isEnabled, false), .set(\.calls.isRelayOnly, true), .set(\.calls.meetingURL, "a"),
+        ]
         let commands: [Sample] = [
             Sample("startCall", StartCall(in: channel, text: "a", url: "b", by: actor)),
             Sample("joinCall", JoinCall(id, seat: 8, on: socket, by: actor)),

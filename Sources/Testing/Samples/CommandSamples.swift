@@ -13,8 +13,8 @@ extension ValueGenerator {
         case .initialise: return Initialise(self.secrets(), self.pick(Registration.allCases))
         case .configureWorkspace:
             let options: [WorkspaceOption] = [
-                .defaultChannels([self.id()]), .secondFactor(self.pick(SecondFactorPolicy.allCases)),
-                .pushText(self.pick(PushTextPolicy.allCases)),
+                .set(\.defaultChannels, [self.id()]), .set(\.secondFactor, self.pick(SecondFactorPolicy.allCases)),
+                .set(\.pushText, self.pick(PushTextPolicy.allCases)),
             ]
             return ConfigureWorkspace(self.workspacePatch(), options: options, by: self.actor())
         case .confirmName: return ConfirmName(self.name(), self.owner())

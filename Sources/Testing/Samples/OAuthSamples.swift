@@ -29,7 +29,7 @@ enum OAuthSamples {
             Sample("grantStarted", ShardEffect.grantStarted(grant)),
             Sample("grantEnded", ShardEffect.grantEnded(key)),
             Sample("endGrants", ShardEffect.endGrants([key])),
-            Sample("oauthClients", WorkspaceOption.oauthClients(.any)),
+            Sample("oauthClients", WorkspaceOption.set(\.oauthClients, .any)),
             Sample("via", MessageContent(text: "a", clientID: nil, thread: nil, via: "b")),
         ]
     }

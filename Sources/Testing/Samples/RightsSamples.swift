@@ -19,8 +19,10 @@ enum RightsSamples {
 
     static var all: [Sample] {
         let options: [WorkspaceOption] = [
-            .publicChannelRight(.moderators), .privateChannelRight(.admins), .inviteRight(.members),
-            .integrations(.approval), .retentionDaysMin(7), .retentionDaysMax(nil), .deleteWindowSeconds(9),
+            .set(\.channelPolicy.publicChannelRight, .moderators), .set(\.channelPolicy.privateChannelRight, .admins),
+            .set(\.inviteRight, .members),
+            .set(\.integrations, .approval), .set(\.channelPolicy.retentionDaysMin, 7),
+            .set(\.channelPolicy.retentionDaysMax, nil), .set(\.channelPolicy.deleteWindowSeconds, 9),
         ]
         let policy = WorkspaceSettings.initial.setting(options).channelPolicy
         return options.map { Sample($0.name, $0) } + [

@@ -34,7 +34,7 @@ enum SignOnSamples {
             Sample("identities", QueryAnswer.identities([linked])),
             Sample("providerSessions", QueryAnswer.providerSessions(sessions)),
             Sample("setProviderSessions", ShardEffect.setProviderSessions(person, sessions)),
-            Sample("any", state), Sample("passwordLogin", WorkspaceOption.passwordLogin(.admins)),
+            Sample("any", state), Sample("passwordLogin", WorkspaceOption.set(\.passwordLogin, .admins)),
         ]
     }
 }

@@ -20,7 +20,7 @@ enum TableSamples {
         [
             Sample("peopleTable", people), Sample("channelTable", channels), Sample("hookTable", hooks),
             Sample("reportFiled", ShardEffect.reportFiled(person)), Sample("report", NotificationKind.report),
-            Sample("icon", WorkspaceOption.icon(nil)),
+            Sample("icon", WorkspaceOption.set(\.icon, nil)),
         ]
     }
 }

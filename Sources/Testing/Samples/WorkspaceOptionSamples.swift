@@ -9,8 +9,10 @@ extension ValueGenerator {
         let channel = ChannelID(high: half(1), low: half(1))
         let person = UserID(high: half(2), low: half(2))
         let actor = Principal(user: person, role: .member, session: SessionID(high: half(3), low: half(3)))
-        let options: [WorkspaceOption] = [.defaultChannels([channel]), .secondFactor(.admins), .pushText(.never)]
-        var settings = WorkspaceSettings.initial.setting([.pushText(.always)])
+        let options: [WorkspaceOption] = [
+            .set(\.defaultChannels, [channel]), .set(\.secondFactor, .admins), .set(\.pushText, .never),
+        ]
+        var settings = WorkspaceSettings.initial.setting([.set(\.pushText, .always)])
         settings.registration = .open
         return [
             Sample("configureWorkspace", ConfigureWorkspace(options: options, by: actor)),

@@ -24,7 +24,7 @@ import Testing
     }
 
     private static func set(_ policy: IntegrationPolicy, in rig: inout Rig) {
-        rig.apply(ConfigureWorkspace(options: [.integrations(policy)], by: actor(ada)))
+        rig.apply(ConfigureWorkspace(options: [.set(\.integrations, policy)], by: actor(ada)))
     }
 
     private static func decide(_ state: IntegrationState, on id: IntegrationID, in rig: inout Rig) {

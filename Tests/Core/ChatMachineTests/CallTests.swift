@@ -252,11 +252,16 @@ private func socket(_ token: UInt64) -> SeatSocket { SeatSocket(node: node(1), t
     @Test func `a change of every setting at once is audited whole`() throws {
         var rig = Rig.directory()
         let options: [WorkspaceOption] = [
-            .secondFactor(.admins), .pushText(.never), .passwordLogin(.admins), .defaultRole(.guest),
-            .sessionMaxAge(seconds: 600), .providerSessionMaxAge(seconds: 600), .publicChannelRight(.admins),
-            .privateChannelRight(.admins), .inviteRight(.members), .integrations(.approval), .oauthClients(.any),
-            .retentionDaysMin(1), .retentionDaysMax(9), .deleteWindowSeconds(1), .calls(false), .callRelayOnly(true),
-            .meetingURL("https://a"),
+            .set(\.secondFactor, .admins), .set(\.pushText, .never), .set(\.passwordLogin, .admins),
+            .set(\.defaultRole, .guest),
+            .set(\.sessionLimits.maxAgeSeconds, 600), .set(\.sessionLimits.providerMaxAgeSeconds, 600),
+            .set(\.channelPolicy.publicChannelRight, .admins),
+            .set(\.channelPolicy.privateChannelRight, .admins), .set(\.inviteRight, .members),
+            .set(\.integrations, .approval), .set(\.oauthClients, .any),
+            .set(\.channelPolicy.retentionDaysMin, 1), .set(\.channelPolicy.retentionDaysMax, 9),
+            .set(\.channelPolicy.deleteWindowSeconds, 1), .set(\.calls.isEnabled, false),
+            .set(\.calls.isRelayOnly, true),
+            .set(\.calls.meetingURL, "https://a"),
         ]
         rig.apply(ConfigureWorkspace(options: options, by: actor(1)))
         var details = 0

@@ -37,10 +37,13 @@ extension CommandResult {
 
     @Test func `every shard is sent the policy when it changes, and only then`() throws {
         var rig = Rig.directory()
-        rig.apply(ConfigureWorkspace(options: [.publicChannelRight(.admins)], by: actor(1)))
+        rig.apply(ConfigureWorkspace(options: [.set(\.channelPolicy.publicChannelRight, .admins)], by: actor(1)))
         let copy = ShardEffect.channelPolicyChanged(rig.machine.workspace.channelPolicy)
         #expect(rig.sent().count >= 4 && rig.sent().allSatisfy { $0 == copy })
-        rig.apply(ConfigureWorkspace(options: [.publicChannelRight(.admins), .integrations(.approval)], by: actor(1)))
+        rig.apply(
+            ConfigureWorkspace(
+                options: [.set(\.channelPolicy.publicChannelRight, .admins), .set(\.integrations, .approval)],
+                by: actor(1)))
         #expect(rig.sent().isEmpty)
         rig.apply(RecreateShard(ShardID(2)))
         #expect(rig.sent().contains(copy))
@@ -50,7 +53,8 @@ extension CommandResult {
     @Test func `each type of channel has its own right, and a retry still succeeds`() throws {
         var rig = Rig.withRooms()
         #expect(rig.apply(Self.create(10, .public, as: .member)).isAccepted)
-        rig.receivePolicy(.publicChannelRight(.admins), .privateChannelRight(.moderators))
+        rig.receivePolicy(
+            .set(\.channelPolicy.publicChannelRight, .admins), .set(\.channelPolicy.privateChannelRight, .moderators))
         #expect(rig.apply(Self.create(10, .public, as: .member)).isAccepted)
         #expect(rig.apply(Self.create(11, .public, as: .moderator)) == .refused(.forbidden))
         #expect(rig.apply(Self.create(11, .public, as: .admin)).isAccepted)
@@ -61,7 +65,7 @@ extension CommandResult {
 
     @Test func `changing the type needs the right to create that type`() {
         var rig = Rig.withRooms()
-        rig.receivePolicy(.publicChannelRight(.admins))
+        rig.receivePolicy(.set(\.channelPolicy.publicChannelRight, .admins))
         let open = ChannelPatch(topic: "a", type: .public)
         #expect(rig.apply(UpdateChannel(secret, open, by: actor(ada), nil)) == .refused(.forbidden))
         #expect(rig.apply(UpdateChannel(general, open, by: actor(ada), nil)).isAccepted)
@@ -72,7 +76,7 @@ extension CommandResult {
     @Test func `the minimum holds against a period that was set earlier, until it is lifted`() throws {
         var rig = Rig.withRooms()
         rig.keepGeneral(for: .set(1))
-        rig.receivePolicy(.retentionDaysMin(30))
+        rig.receivePolicy(.set(\.channelPolicy.retentionDaysMin, 30))
         rig.idle(hours: 72)
         #expect(!rig.isGeneralEmpty)
         #expect(try rig.restored() == rig.machine)
@@ -85,7 +89,7 @@ extension CommandResult {
     func `the maximum holds against a longer or unlimited period`(days: Change<UInt32>) throws {
         var rig = Rig.withRooms()
         rig.keepGeneral(for: days)
-        rig.receivePolicy(.retentionDaysMax(2))
+        rig.receivePolicy(.set(\.channelPolicy.retentionDaysMax, 2))
         #expect(try rig.restored() == rig.machine)
         rig.idle(hours: 47)
         #expect(!rig.isGeneralEmpty)
@@ -100,7 +104,7 @@ extension CommandResult {
 
     @Test func `a channel's period must be within the bounds, and its change is audited`() {
         var rig = Rig.withRooms()
-        rig.receivePolicy(.retentionDaysMin(30), .retentionDaysMax(90))
+        rig.receivePolicy(.set(\.channelPolicy.retentionDaysMin, 30), .set(\.channelPolicy.retentionDaysMax, 90))
         for days: UInt32 in [29, 91] { #expect(rig.keepGeneral(for: .set(days)) == .refused(.invalid)) }
         #expect(rig.keepGeneral(for: .set(30)).isAccepted)
         let note = AuditNote(
@@ -122,19 +126,19 @@ extension CommandResult {
         func change(_ days: Change<UInt32>, _ options: WorkspaceOption...) -> CommandResult {
             rig.apply(ConfigureWorkspace(WorkspacePatch(retentionDays: days), options: options, by: actor(1)))
         }
-        #expect(change(.set(10), .retentionDaysMin(30)) == .refused(.invalid))
+        #expect(change(.set(10), .set(\.channelPolicy.retentionDaysMin, 30)) == .refused(.invalid))
         #expect(change(.set(10)).isAccepted)
         // A client may send back what it has read.
-        #expect(change(.set(10), .retentionDaysMin(30)).isAccepted)
-        #expect(change(.set(40), .retentionDaysMax(29)) == .refused(.invalid))
+        #expect(change(.set(10), .set(\.channelPolicy.retentionDaysMin, 30)).isAccepted)
+        #expect(change(.set(40), .set(\.channelPolicy.retentionDaysMax, 29)) == .refused(.invalid))
         #expect(rig.apply(UpdateWorkspace(WorkspacePatch(retentionDays: .set(11)), by: actor(1))) == .refused(.invalid))
         #expect(rig.machine.workspace.retentionDays == 10)
-        #expect(change(.clear, .retentionDaysMax(30)).isAccepted)
+        #expect(change(.clear, .set(\.channelPolicy.retentionDaysMax, 30)).isAccepted)
     }
 
     @Test func `after the window no author and no bot deletes, but other people who manage the channel do`() throws {
         var rig = Rig.withRooms()
-        rig.receivePolicy(.deleteWindowSeconds(60))
+        rig.receivePolicy(.set(\.channelPolicy.deleteWindowSeconds, 60))
         func post(by author: UInt64) throws -> MessageID {
             try #require(rig.apply(PostMessage(general, content("a"), by: actor(author), nil)).event).messageID
         }
@@ -158,7 +162,7 @@ extension CommandResult {
 
     @Test func `the window holds for an app's message in a direct conversation`() throws {
         var rig = Rig()
-        rig.receivePolicy(.deleteWindowSeconds(0))
+        rig.receivePolicy(.set(\.channelPolicy.deleteWindowSeconds, 0))
         let direct = ChannelID.direct(of: [user(ada), user(grace)])
         rig.apply(OpenDirect(direct, [user(ada), user(grace)], by: actor(ada)))
         rig.apply(PostForMember(PostMessage(direct, content("a"), by: actor(10)), for: user(ada)))
@@ -169,7 +173,7 @@ extension CommandResult {
 
     @Test func `the window holds for a message's file, and not for one that was never posted`() throws {
         var rig = Rig.withRooms()
-        rig.receivePolicy(.deleteWindowSeconds(0))
+        rig.receivePolicy(.set(\.channelPolicy.deleteWindowSeconds, 0))
         for number: UInt64 in [1, 2] { rig.upload(file(number), by: grace) }
         let event = try #require(rig.post([file(1)], "a", by: grace).event)
         let snapshot = MessageSnapshot(content: content("a"), editedAt: nil, version: 0)

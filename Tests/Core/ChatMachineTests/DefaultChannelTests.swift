@@ -7,7 +7,7 @@ import Testing
 @Suite struct DefaultChannelTests {
     private static func directory() -> Rig {
         var rig = Rig.directory(people: 2)
-        rig.apply(ConfigureWorkspace(options: [.defaultChannels([general])], by: actor(1)))
+        rig.apply(ConfigureWorkspace(options: [.set(\.defaultChannels, [general])], by: actor(1)))
         return rig
     }
 
@@ -21,7 +21,8 @@ import Testing
 
     @Test func `options survive a restart and a change of the older settings`() throws {
         var rig = Self.directory()
-        rig.apply(ConfigureWorkspace(WorkspacePatch(name: "Lab"), options: [.secondFactor(.admins)], by: actor(1)))
+        rig.apply(
+            ConfigureWorkspace(WorkspacePatch(name: "Lab"), options: [.set(\.secondFactor, .admins)], by: actor(1)))
         rig.apply(UpdateWorkspace(WorkspacePatch(name: "Labs"), by: actor(1)))
         let settings = rig.machine.workspace
         #expect(settings.name == "Labs" && settings.secondFactor == .admins && settings.defaultChannels == [general])
@@ -32,10 +33,11 @@ import Testing
     @Test func `only an administrator changes options, and only a change is audited`() {
         var rig = Self.directory()
         let entries = rig.machine.directory.auditHead.number
-        #expect(rig.apply(ConfigureWorkspace(options: [.pushText(.never)], by: actor(2))) == .refused(.forbidden))
-        rig.apply(ConfigureWorkspace(options: [.defaultChannels([general])], by: actor(1)))
+        #expect(
+            rig.apply(ConfigureWorkspace(options: [.set(\.pushText, .never)], by: actor(2))) == .refused(.forbidden))
+        rig.apply(ConfigureWorkspace(options: [.set(\.defaultChannels, [general])], by: actor(1)))
         #expect(rig.machine.directory.auditHead.number == entries && rig.machine.workspace.pushText == .encrypted)
-        let twice = ConfigureWorkspace(options: [.defaultChannels([general, general])], by: actor(1))
+        let twice = ConfigureWorkspace(options: [.set(\.defaultChannels, [general, general])], by: actor(1))
         #expect(rig.apply(twice) == .refused(.invalid))
     }
 

@@ -202,7 +202,7 @@ private struct Workspace {
 
     @Test func `a deleted channel is gone at once, and its history follows`() throws {
         var world = Workspace()
-        world.apply(ConfigureWorkspace(options: [.defaultChannels([general])], by: Workspace.admin))
+        world.apply(ConfigureWorkspace(options: [.set(\.defaultChannels, [general])], by: Workspace.admin))
         try world.post("old", by: grace)
         world.shard.idle(hours: 30)
         let recent = try world.post("recent", by: grace)

@@ -158,7 +158,7 @@ import Testing
 
     @Test func `settings that are refused do not end the keeping after a restore`() throws {
         var rig = HoldRig()
-        rig.apply(ConfigureWorkspace(options: [.retentionDaysMin(30)], by: self.admin))
+        rig.apply(ConfigureWorkspace(options: [.set(\.channelPolicy.retentionDaysMin, 30)], by: self.admin))
         var later = rig
         later.hold(self.ofGrace)
         rig.refound(later: later)

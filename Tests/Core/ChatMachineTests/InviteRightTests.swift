@@ -15,7 +15,7 @@ extension Rig {
     }
 
     fileprivate mutating func allowInvites(_ right: RoleRight) {
-        self.apply(ConfigureWorkspace(options: [.inviteRight(right)], by: actor(ada)))
+        self.apply(ConfigureWorkspace(options: [.set(\.inviteRight, right)], by: actor(ada)))
     }
 
     fileprivate mutating func assign(_ role: Role? = nil, isDeactivated: Bool? = nil, to person: UInt64) {

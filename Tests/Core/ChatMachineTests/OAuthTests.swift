@@ -15,7 +15,7 @@ import Testing
     /// Grace is signed in, and the list has one client.
     private static func cluster() -> HoldRig {
         var rig = HoldRig()
-        rig.apply(ConfigureWorkspace(options: [.oauthClients(.any)], by: Self.admin))
+        rig.apply(ConfigureWorkspace(options: [.set(\.oauthClients, .any)], by: Self.admin))
         rig.apply(AddOAuthClient(Self.client, by: Self.admin))
         rig.apply(StartSessionOn(device(grace, of: grace, at: rig.now), browser))
         return rig
@@ -94,7 +94,7 @@ import Testing
 
     @Test func `the maximum age counts from the sign-in that agreed`() throws {
         var rig = Self.cluster()
-        rig.apply(ConfigureWorkspace(options: [.sessionMaxAge(seconds: 3 * 3_600)], by: Self.admin))
+        rig.apply(ConfigureWorkspace(options: [.set(\.sessionLimits.maxAgeSeconds, 3 * 3_600)], by: Self.admin))
         rig.idle(hours: 2)
         rig.apply(Self.code(1, in: rig))
         #expect(try rig.grants() == [1])
@@ -120,9 +120,9 @@ import Testing
 
     @Test func `each loss ends the grants that it concerns`() throws {
         let losses: [(any Command, [UInt64])] = [
-            (ConfigureWorkspace(options: [.oauthClients(.approved)], by: Self.admin), [1]),
-            (ConfigureWorkspace(options: [.integrations(.approval)], by: Self.admin), [1]),
-            (ConfigureWorkspace(options: [.oauthClients(.off)], by: Self.admin), []),
+            (ConfigureWorkspace(options: [.set(\.oauthClients, .approved)], by: Self.admin), [1]),
+            (ConfigureWorkspace(options: [.set(\.integrations, .approval)], by: Self.admin), [1]),
+            (ConfigureWorkspace(options: [.set(\.oauthClients, .off)], by: Self.admin), []),
             (RemoveOAuthClient(Self.client.id, by: Self.admin), [2]),
             (RemoveOAuthClient(Self.client.id, by: actor(linus, .admin)), [1, 2]),
             (RevokeGrant(UserSession(user(grace), SessionID(grantAt: .zero, random: 1)), by: actor(grace)), [2]),
@@ -142,9 +142,9 @@ import Testing
 
     @Test func `a code that is redeemed after its client was refused starts nothing`() throws {
         var rig = Self.cluster()
-        rig.apply(ConfigureWorkspace(options: [.oauthClients(.approved)], by: Self.admin))
+        rig.apply(ConfigureWorkspace(options: [.set(\.oauthClients, .approved)], by: Self.admin))
         rig.apply(Self.code(1, key: "#other", in: rig))
-        rig.apply(ConfigureWorkspace(options: [.oauthClients(.any)], by: Self.admin))
+        rig.apply(ConfigureWorkspace(options: [.set(\.oauthClients, .any)], by: Self.admin))
         rig.apply(RemoveOAuthClient(Self.client.id, by: Self.admin))
         rig.apply(Self.code(2, in: rig))
         #expect(try rig.grants() == [])

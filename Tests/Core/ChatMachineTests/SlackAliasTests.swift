@@ -85,7 +85,7 @@ private let admin = actor(ada, .admin)
 
     @Test func `imported members are sent to the default channels once, and nobody else is`() {
         var rig = Rig.directory(people: 2)
-        rig.apply(ConfigureWorkspace(options: [.defaultChannels([general])], by: admin))
+        rig.apply(ConfigureWorkspace(options: [.set(\.defaultChannels, [general])], by: admin))
         var people = ["ann", "guest", "gone", "bot"].enumerated().map {
             ImportedAccount(id: user(10 + UInt64($0)), username: $1)
         }

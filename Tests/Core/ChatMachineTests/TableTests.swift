@@ -147,7 +147,7 @@ import Testing
     @Test func `the workspace's icon stays until it is replaced, also in a restored machine`() throws {
         var rig = Rig.directory()
         let icon = file(1, in: 0)
-        let set = ConfigureWorkspace(WorkspacePatch(name: "Harbor"), options: [.icon(icon)], by: self.boss)
+        let set = ConfigureWorkspace(WorkspacePatch(name: "Harbor"), options: [.set(\.icon, icon)], by: self.boss)
         #expect(rig.apply(set) == .refused(.unusableFile))
         #expect(rig.machine.workspace.name.isEmpty)
         rig.upload(icon, by: ada, home: .workspace)
@@ -155,7 +155,7 @@ import Testing
         #expect(try rig.restored() == rig.machine)
         rig.idle(hours: 48)
         #expect(rig.machine.workspace.icon == icon && rig.file(icon) != nil)
-        rig.apply(ConfigureWorkspace(options: [.icon(nil)], by: self.boss))
+        rig.apply(ConfigureWorkspace(options: [.set(\.icon, nil)], by: self.boss))
         #expect(rig.file(icon) == nil)
         #expect(try rig.restored() == rig.machine)
     }

@@ -45,30 +45,27 @@ extension JSONWriter {
         self.field("mention_right", settings.broadcastRight.name)
         self.number("edit_window_seconds", settings.editWindowSeconds)
         self.field("public_url", settings.publicURL)
-        self.key("default_channels")
-        self.beginArray()
-        for channel in settings.defaultChannels { self.value(channel) }
-        self.endArray()
-        self.field("second_factor", settings.secondFactor.name)
-        self.field("push_text", settings.pushText.name)
-        self.field("password_login", settings.passwordLogin.name)
-        self.field("default_role", settings.defaultRole.name)
-        self.number("session_max_age_seconds", settings.sessionLimits.maxAgeSeconds)
-        self.number("provider_session_max_age_seconds", settings.sessionLimits.providerMaxAgeSeconds)
-        self.field("icon_file_id", settings.icon?.description)
-        self.field("icon_url", settings.iconPath)
-        self.field("public_channel_right", settings.channelPolicy.publicChannelRight.name)
-        self.field("private_channel_right", settings.channelPolicy.privateChannelRight.name)
-        self.field("calls", settings.calls.isEnabled)
-        self.field("call_relay_only", settings.calls.isRelayOnly)
-        self.field("meeting_url", settings.calls.meetingURL)
-        self.field("invite_right", settings.inviteRight.name)
-        self.field("integrations", settings.integrations.name)
-        self.field("oauth_clients", settings.oauthClients.name)
-        self.number("retention_days_min", settings.channelPolicy.retentionDaysMin)
-        self.number("retention_days_max", settings.channelPolicy.retentionDaysMax)
-        self.number("delete_window_seconds", settings.channelPolicy.deleteWindowSeconds)
+        for setting in WorkspaceSetting.inResponseOrder {
+            self.key(setting.name)
+            self.optionValue(setting.read(settings))
+            if case .icon = setting.kind { self.field("icon_url", settings.iconPath) }
+        }
         self.endObject()
+    }
+
+    private mutating func optionValue(_ value: WorkspaceOption.Value) {
+        switch value {
+        case .number(nil), .file(nil), .text(nil): self.null()
+        case .flag(let isOn): self.value(isOn)
+        case .choice(let choice): self.value(choice.name)
+        case .number(let number?): self.value(number)
+        case .file(let file?): self.value(file)
+        case .text(let text?): self.value(text)
+        case .channels(let channels):
+            self.beginArray()
+            for channel in channels { self.value(channel) }
+            self.endArray()
+        }
     }
 
     /// What the settings mean for one user, who may not be able to read them.

@@ -100,38 +100,12 @@ package struct WorkspaceRequest: Sendable, Hashable {
         patch.editWindowSeconds = fields.change(
             "edit_window_seconds", in: 0...Int64(FormLimits.editWindowSecondsMax))
         patch.publicURL = fields.webAddress("public_url")
-        let options: [WorkspaceOption?] = [
-            fields.channelList("default_channels", max: WorkspaceOption.defaultChannelsMax).map {
-                .defaultChannels($0)
-            },
-            fields.choice("second_factor") { SecondFactorPolicy(name: $0) }.map { .secondFactor($0) },
-            fields.choice("push_text") { PushTextPolicy(name: $0) }.map { .pushText($0) },
-            fields.choice("password_login") { PasswordLoginPolicy(name: $0) }.map { .passwordLogin($0) },
-            fields.choice("default_role") { name in WorkspaceOption.defaultRoles.first { $0.name == name } }
-                .map { .defaultRole($0) },
-            fields.option("session_max_age_seconds", in: SessionLimits.seconds) { .sessionMaxAge(seconds: $0) },
-            fields.option("provider_session_max_age_seconds", in: SessionLimits.seconds) {
-                .providerSessionMaxAge(seconds: $0)
-            },
-            fields.icon("icon_file_id"),
-        ]
-        let days = 1...FormLimits.retentionDaysMax
-        let rights: [WorkspaceOption?] = [
-            fields.roleRight("public_channel_right") { .publicChannelRight($0) },
-            fields.roleRight("private_channel_right") { .privateChannelRight($0) },
-            fields.roleRight("invite_right") { .inviteRight($0) },
-            fields.choice("integrations") { IntegrationPolicy(name: $0) }.map { .integrations($0) },
-            fields.choice("oauth_clients") { OAuthPolicy(name: $0) }.map { .oauthClients($0) },
-            fields.option("retention_days_min", in: days) { .retentionDaysMin($0) },
-            fields.option("retention_days_max", in: days) { .retentionDaysMax($0) },
-            fields.option("delete_window_seconds", in: 0...FormLimits.editWindowSecondsMax) {
-                .deleteWindowSeconds($0)
-            },
-        ]
-        let calls = fields.callOptions()
+        let options = WorkspaceSetting.all.compactMap { setting in
+            fields.value(of: setting).map { WorkspaceOption(setting, $0) }
+        }
         if let problem = fields.problem { throw problem }
         self.patch = patch
-        self.options = (options + rights + calls).compactMap { $0 }
+        self.options = options
     }
 }
 
@@ -219,29 +193,38 @@ extension FieldReader {
         return value
     }
 
-    fileprivate mutating func roleRight(_ field: String, _ option: (RoleRight) -> WorkspaceOption) -> WorkspaceOption? {
-        self.choice(field) { RoleRight(name: $0) }.map(option)
-    }
-
-    /// An option that is a number or null.
-    fileprivate mutating func option(
-        _ field: String, in allowed: ClosedRange<UInt32>, _ option: (UInt32?) -> WorkspaceOption
-    ) -> WorkspaceOption? {
-        switch self.change(field, in: Int64(allowed.lowerBound)...Int64(allowed.upperBound)) {
-        case .keep: return nil
-        case .clear: return option(nil)
-        case .set(let number): return option(number)
+    /// nil if the field is absent or invalid.
+    fileprivate mutating func value(of setting: WorkspaceSetting) -> WorkspaceOption.Value? {
+        let field = setting.name
+        switch setting.kind {
+        case .flag: return self.optionalFlag(field).map { .flag($0) }
+        case .choice(_, let allowed):
+            return self.choice(field) { name in allowed.first { $0.name.utf8.elementsEqual(name.utf8) } }
+                .map { .choice($0) }
+        case .number(let range): return self.number(field, in: range)
+        case .sessionAge: return self.number(field, in: SessionLimits.seconds)
+        case .channels: return self.channelList(field, max: WorkspaceSetting.channelsMax).map { .channels($0) }
+        case .icon: return self.icon(field)
+        case .meetingURL: return self.meetingURL(field)
         }
     }
 
-    fileprivate mutating func icon(_ field: String) -> WorkspaceOption? {
-        if self.object[field] == .null { return .icon(nil) }
+    private mutating func number(_ field: String, in allowed: ClosedRange<UInt32>) -> WorkspaceOption.Value? {
+        switch self.change(field, in: Int64(allowed.lowerBound)...Int64(allowed.upperBound)) {
+        case .keep: return nil
+        case .clear: return .number(nil)
+        case .set(let number): return .number(number)
+        }
+    }
+
+    private mutating func icon(_ field: String) -> WorkspaceOption.Value? {
+        if self.object[field] == .null { return .file(nil) }
         guard let text = self.optionalString(field) else { return nil }
         guard let file = FileID(text) else {
             self.refuse(field, .notOwnFile)
             return nil
         }
-        return .icon(file)
+        return .file(file)
     }
 
     /// A number, null to clear it, or nothing to leave it.

@@ -71,17 +71,9 @@ package struct RingRequest: Sendable, Hashable {
 }
 
 extension FieldReader {
-    /// `calls`, `call_relay_only` and `meeting_url` of the workspace's settings.
-    mutating func callOptions() -> [WorkspaceOption?] {
-        [
-            self.optionalFlag("calls").map { .calls($0) },
-            self.optionalFlag("call_relay_only").map { .callRelayOnly($0) }, self.meetingURL("meeting_url"),
-        ]
-    }
-
-    private mutating func meetingURL(_ field: String) -> WorkspaceOption? {
+    mutating func meetingURL(_ field: String) -> WorkspaceOption.Value? {
         guard let value = self.object[field] else { return nil }
-        guard value != .null else { return .meetingURL(nil) }
+        guard value != .null else { return .text(nil) }
         guard let text = self.string(field) else { return nil }
         guard text.utf8.count <= CallPolicy.meetingURLBytesMax else {
             self.refuse(field, .tooLong(max: CallPolicy.meetingURLBytesMax, .bytes))
@@ -96,7 +88,7 @@ extension FieldReader {
             self.refuse(field, .invalidFormat("must be an https URL, such as https://meet.example/{room}"))
             return nil
         }
-        return .meetingURL(text)
+        return .text(text)
     }
 }
 

@@ -33,8 +33,8 @@ extension ChatActions {
         guard !options.isEmpty else {
             return try await self.performRepeatedly(UpdateWorkspace(request.patch, by: actor))
         }
-        for case .defaultChannels(let channels) in options { try await self.checkDefaults(channels, by: actor) }
-        for case .icon(let file?) in options {
+        for channels in options.values(of: \.defaultChannels) { try await self.checkDefaults(channels, by: actor) }
+        for case let file? in options.values(of: \.icon) {
             // Another administrator may have uploaded the present one.
             guard try await self.answer(GetWorkspace()).icon != file else { continue }
             try await self.checkPicture(file, field: "icon_file_id", by: actor)

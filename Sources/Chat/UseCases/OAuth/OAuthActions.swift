@@ -71,7 +71,7 @@ extension WorkspaceSettings {
 extension ChatActions {
     /// Refuses a change that would leave OAuth on without an issuer.
     func checkIssuer(after request: WorkspaceRequest) async throws {
-        guard request.patch.publicURL != .keep || request.options.contains(where: { $0.name == "oauth_clients" }) else {
+        guard request.patch.publicURL != .keep || !request.options.values(of: \.oauthClients).isEmpty else {
             return
         }
         let workspace = try await self.answer(GetWorkspace()).setting(request.options)

@@ -37,7 +37,7 @@ package struct ConfigureWorkspace: DirectoryCommand {
         -> WorkspaceSettings
     {
         if let refusal = machine.refusal(of: self.actor, below: .admin) { throw refusal }
-        for case .icon(let file?) in self.options where file != machine.workspace.icon {
+        for case let file? in self.options.values(of: \.icon) where file != machine.workspace.icon {
             try machine.checkPicture(file, of: .workspace, by: self.actor)
         }
         _ = try machine.updateWorkspace(self.patch, before: self.options, self.actor, &effects)

@@ -56,7 +56,7 @@ extension ShardMachine {
     mutating func channelDeleted(_ channel: ChannelID, by actor: Principal, _ effects: inout ApplyEffects) {
         self.deleteOpenFlags(&effects) { $0.message.channel == channel }
         let rest = self.workspace.defaultChannels.filter { $0 != channel }
-        self.setWorkspaceOptions([.defaultChannels(rest)], by: actor, &effects)
+        self.setWorkspaceOptions([.set(\.defaultChannels, rest)], by: actor, &effects)
     }
 
     // MARK: Steps

@@ -199,7 +199,7 @@ extension ShardMachine {
         case .channel: return false
         case .person(let person): return self.users[person]?.extras.profile.avatar == record.id
         case .workspace:
-            if self.directory.workspaceOptions.contains(.icon(record.id)) { return true }
+            if self.directory.workspaceOptions.values(of: \.icon).contains(record.id) { return true }
             let text = record.id.description
             return self.directory.emoji.contains { $0.alias.utf8.elementsEqual(text.utf8) }
         }

@@ -122,7 +122,8 @@ package struct WorkspaceSettings: Hashable, Sendable {
     package var editWindowSeconds: UInt32?
     package var publicURL: String?
 
-    // The `WorkspaceOption`s. They are not part of this type's binary form, which older nodes must be able to read.
+    // Each of these has a row in `WorkspaceSetting.all`. They are not part of this type's binary form, which older
+    // nodes must be able to read.
 
     /// The public channels that new members join.
     package var defaultChannels: [ChannelID] = []

@@ -19,36 +19,17 @@ extension Component {
         .init("created_at", .time),
     ])
 
-    static let workspaceSettingsSchema = Schema.object([
-        .init("name", .text),
-        .init("registration", .registration),
-        .init("allowed_origins", .array(.text, count: 0...FormLimits.originsMax)),
-        .init("retention_days", .nullable(.retentionDays)),
-        .init("content_policy", .contentPolicy),
-        .init("mention_right", .mentionRight),
-        .init("edit_window_seconds", .nullable(.editWindowSeconds)),
-        .init("public_url", .nullable(.text)),
-        .init("default_channels", .defaultChannels),
-        .init("second_factor", .secondFactorPolicy),
-        .init("push_text", .pushTextPolicy),
-        .init("password_login", .passwordLoginPolicy),
-        .init("default_role", .defaultRole),
-        .init("session_max_age_seconds", .nullable(.sessionAgeSeconds)),
-        .init("provider_session_max_age_seconds", .nullable(.sessionAgeSeconds)),
-        .init("icon_file_id", .nullable(.id(FileID.self))),
-        .init("icon_url", .nullable(.text(pattern: "^/media/"))),
-        .init("public_channel_right", .roleRight),
-        .init("private_channel_right", .roleRight),
-        .init("calls", .bool),
-        .init("call_relay_only", .bool),
-        .init("meeting_url", .nullable(.meetingURL)),
-        .init("invite_right", .roleRight),
-        .init("integrations", .integrationPolicy),
-        .init("oauth_clients", .oauthPolicy),
-        .init("retention_days_min", .nullable(.retentionDays)),
-        .init("retention_days_max", .nullable(.retentionDays)),
-        .init("delete_window_seconds", .nullable(.editWindowSeconds)),
-    ])
+    static let workspaceSettingsSchema = Schema.object(
+        [
+            .init("name", .text),
+            .init("registration", .registration),
+            .init("allowed_origins", .array(.text, count: 0...FormLimits.originsMax)),
+            .init("retention_days", .nullable(.retentionDays)),
+            .init("content_policy", .contentPolicy),
+            .init("mention_right", .mentionRight),
+            .init("edit_window_seconds", .nullable(.editWindowSeconds)),
+            .init("public_url", .nullable(.text)),
+        ] + WorkspaceSetting.inResponseOrder.flatMap(\.responseFields))
 
     static let auditEntrySchema = Schema.object([
         .init("id", .text(pattern: "^[0-9]+$")),

@@ -16,9 +16,3 @@ extension Component {
         .init("url", .nullable(.described(.text, "Of a running `link` call, for the people in its channel."))),
     ])
 }
-
-extension Schema {
-    package static let meetingURL = Schema.described(
-        .text(bytesMax: CallPolicy.meetingURLBytesMax),
-        "An `https` URL. Each `link` call replaces `{room}` in it with a random name.")
-}

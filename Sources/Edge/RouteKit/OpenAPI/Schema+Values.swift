@@ -24,20 +24,9 @@ extension Schema {
     package static let registration = Schema.choice { (registration: Registration) in registration.name }
     package static let contentPolicy = Schema.choice { (policy: ContentPolicy) in policy.name }
     package static let mentionRight = Schema.choice { (right: BroadcastRight) in right.name }
-    package static let secondFactorPolicy = Schema.choice { (policy: SecondFactorPolicy) in policy.name }
-    package static let pushTextPolicy = Schema.choice { (policy: PushTextPolicy) in policy.name }
     package static let passwordLoginPolicy = Schema.choice { (policy: PasswordLoginPolicy) in policy.name }
-    package static let defaultRole = Schema.choice(WorkspaceOption.defaultRoles.map(\.name))
-    package static let roleRight = Schema.choice { (right: RoleRight) in right.name }
-    package static let integrationPolicy = Schema.choice { (policy: IntegrationPolicy) in policy.name }
-    package static let oauthPolicy = Schema.choice { (policy: OAuthPolicy) in policy.name }
     package static let accountDays = Schema.described(
         .integer(1...Int64(AccountEnd.days.upperBound)), "For a guest: the account ends this long after the sign-up.")
-    package static let sessionAgeSeconds = Schema.integer(
-        Int64(SessionLimits.seconds.lowerBound)...Int64(SessionLimits.seconds.upperBound))
-    package static let defaultChannels = Schema.described(
-        .array(.id(ChannelID.self), count: 0...WorkspaceOption.defaultChannelsMax),
-        "The public channels that new members join, each listed once. Guests and bots do not join them.")
     package static let notifyLevel = Schema.choice { (level: NotifyLevel) in level.name }
     static let presenceStatus = Schema.choice { (status: PresenceStatus) in status.name }
     package static let notificationType = Schema.choice { (kind: NotificationKind) in kind.name }
