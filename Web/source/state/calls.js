@@ -5,7 +5,7 @@ import { phrases } from "../phrases.js"
 import { about } from "./about.js"
 import { changed } from "./changes.js"
 import { channels, unavailable } from "./channel.js"
-import { allows } from "./channel-rights.js"
+import { may } from "./channel-rights.js"
 import { me, people } from "./people.js"
 
 /** @import { Call } from "../../types/socket.js" */
@@ -77,9 +77,9 @@ export const joinLabel = (call) =>
 
 /** @param {any} channel */
 export function mayStartCall(channel) {
-  if (!about.hasCalls || !channels.has(channel.id) || channel.archived_at) return false
+  if (!about.hasCalls) return false
   const canAnswer = channel.others.map(people.get, people).some(isCallable)
-  return (canAnswer || !channel.isDirect) && allows(channel, "post")
+  return (canAnswer || !channel.isDirect) && may(channel, "post")
 }
 
 /** @param {{ is_bot?: boolean, deactivated_at?: string | null }} person */

@@ -1,5 +1,6 @@
 // @ts-check
-// What a channel's rights leave to the user, at once and for every redraw. The server still decides.
+// What the user may do in a channel, without waiting for a request, so that every redraw can ask. The server still
+// decides. Tests/Web/channel-rights.txt holds these rules to the server's.
 
 import { changed } from "./changes.js"
 import { channels } from "./channel.js"
@@ -16,13 +17,33 @@ const requests = new WeakMap()
 export const forgetRole = (channel) => requests.delete(channel)
 
 /**
- * If the result turns out to be wrong, `changed(channel)` follows.
+ * The same as the field `can_<action>` of the channel's `/permissions`.
+ * @param {any} channel
+ * @param {"post" | "reply" | "pin" | "set_topic" | "add_members"} action
+ */
+export function may(channel, action) {
+  const isPresent = channels.has(channel.id) || (action === "set_topic" && managesByRole(channel))
+  if (!isPresent || channel.archived_at) return false
+  if (action === "post" || action === "reply") return allows(channel, action)
+  if (me.role === "guest") return false
+  return action === "add_members" ? !channel.isDirect && allows(channel, "add") : allows(channel, "post")
+}
+
+/**
+ * Whether the user has an owner's rights through their role in the workspace.
+ * @param {{ id: string, type: string }} channel
+ */
+export const managesByRole = ({ id, type }) =>
+  type === "public" ? me.role === "admin" || me.role === "moderator" : me.role === "admin" && channels.has(id)
+
+/**
+ * Whether the channel's restrictions alone allow this. If the result turns out to be wrong, `changed(channel)` follows.
  * @param {any} channel
  * @param {"post" | "reply" | "add"} action
  */
 export function allows(channel, action) {
   if (channel[`${action}_right`] !== "owners" || (action !== "add" && channel.poster_ids.includes(me.id))) return true
-  if (me.role === "admin" || (me.role === "moderator" && channel.type === "public")) return true
+  if (managesByRole(channel)) return true
   if (me.role === "guest" || !channels.has(channel.id)) return false
   if (!requests.has(channel)) readRole(channel)
   return channel.isOwned ?? channel.created_by === me.id

@@ -1,5 +1,6 @@
 // What the user may do in a channel, so that menus offer only that. The server still decides.
 
+import { managesByRole } from "./channel-rights.js"
 import { channels } from "./channel.js"
 import { ifRouteIsUnknown } from "./older-nodes.js"
 import { me } from "./people.js"
@@ -9,9 +10,8 @@ export const isModerator = () => ["admin", "moderator"].includes(me.role)
 
 /** Resolves with whether the user owns the channel, or has an owner's rights there through their role. */
 export async function managesChannel({ id, type }) {
-  if (type === "public" && isModerator()) return true
+  if (managesByRole({ id, type })) return true
   if (!channels.has(id)) return false
-  if (me.role === "admin") return true
   const member = get(`/v1/channels/${id}/members/${me.id}`)
   return await member.then(({ role }) => role === "owner", ifRouteIsUnknown(() => listsWebhooks(id)))
 }

@@ -65,7 +65,7 @@ extension ChatActions {
             throw Problem([FieldError(field: "account_days", .requiresField("needs the role 'guest'"))])
         }
         let views = try await self.channels(terms.channels, viewer: actor, .linearizable)
-        guard views.count(where: { $0.takesInvites(of: actor) }) == terms.channels.count else {
+        guard views.count(where: { $0.access(of: actor).allows(.add) }) == terms.channels.count else {
             let violation = Violation.invalidReference("must contain only channels to which you can add people")
             throw Problem([FieldError(field: "channel_ids", violation)])
         }

@@ -31,9 +31,7 @@ extension ChatActions {
             let policy = try await self.refusingPolicy({ $0.allows(actor.role, toCreate: type) })
         else { return }
         let view = try await self.channel(channel, viewer: actor)
-        guard view.channel.type != type, !view.channel.type.isDirectOrGroup,
-            actor.role.manages(view.channel.type, as: view.member?.role)
-        else { return }
+        guard view.channel.type != type, view.access(of: actor).allows(.manage) else { return }
         let right = type == .public ? policy.publicChannelRight : policy.privateChannelRight
         throw Problem(right, "make a channel \(type.name) in this workspace")
     }

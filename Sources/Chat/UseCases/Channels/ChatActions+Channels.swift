@@ -115,7 +115,7 @@ extension ChatActions {
         for attempt in 1...Self.renamesMax {
             let view = try await self.channel(channel, viewer: actor)
             // Apply decides this; but who may not rename must not occupy a name.
-            guard view.mayBeRenamed(by: actor) else { throw Problem(.forbidden) }
+            guard view.access(of: actor).allows(.manage) else { throw Problem(.forbidden) }
             guard view.channel.archivedAt == nil || self.renamesArchived else { throw Problem(.channelArchived) }
             if folded != view.extra.folded {
                 let unique = UniqueName(kind: .channel, name: folded)
@@ -135,15 +135,6 @@ extension ChatActions {
             } catch let problem as Problem where problem.code == .conflict && attempt < Self.renamesMax {
                 try await Task.sleep(for: .milliseconds(20 * attempt))
             }
-        }
-    }
-}
-
-extension ChannelView {
-    fileprivate func mayBeRenamed(by actor: Principal) -> Bool {
-        switch self.channel.type {
-        case .direct, .group: false
-        case .public, .private: actor.role.manages(self.channel.type, as: self.member?.role)
         }
     }
 }

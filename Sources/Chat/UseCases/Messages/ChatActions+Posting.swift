@@ -38,10 +38,7 @@ extension ChatActions {
     func checkPostable(_ draft: MessageDraft, by actor: Principal) async throws {
         try self.posting.check(draft, by: actor.user)
         let view = try await self.channel(draft.channel, viewer: actor.browsing)
-        let isAllowed = view.allows(.init(posting: draft.content), by: actor)
-        guard view.member != nil else { throw Problem(isAllowed ? Refusal.forbidden : .postingRestricted) }
-        try view.channel.requireNotArchived()
-        guard isAllowed else { throw Problem(Refusal.postingRestricted) }
+        if let refusal = view.access(of: actor).refusal(to: .init(posting: draft.content)) { throw Problem(refusal) }
         if let thread = draft.content.thread, try await self.threadRoot(of: thread, for: actor) != thread {
             throw Problem(ofPost: .refused(.invalid))
         }

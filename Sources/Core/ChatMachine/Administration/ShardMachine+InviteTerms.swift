@@ -41,18 +41,10 @@ extension ShardMachine {
         _ channel: ChannelID, _ user: UserID, by inviter: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) {
         guard let index = self.visible(channel, to: inviter) else { throw .notFound }
-        guard self.view(of: index, for: inviter).takesInvites(of: inviter) else { throw .forbidden }
+        guard self.access(of: inviter, in: index).allows(.add) else { throw .forbidden }
         guard !self.channels.values[index].isFull else { throw .quota }
         guard self.channels.values[index].member(user) == nil else { return }
         self.admit(user, .member, to: channel, by: inviter.user, key: nil, &effects)
         self.keepChange(.memberAdded, in: index, by: inviter.user, user: user, &effects)
-    }
-}
-
-extension ChannelView {
-    /// Whether an invite of the viewer may name this channel.
-    package func takesInvites(of viewer: Principal) -> Bool {
-        self.channel.archivedAt == nil && !self.channel.type.isDirectOrGroup && self.member != nil
-            && viewer.role > .guest && self.allows(.add, by: viewer)
     }
 }

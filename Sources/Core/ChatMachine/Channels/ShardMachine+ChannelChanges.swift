@@ -84,9 +84,7 @@ extension ShardMachine {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
         let key = try self.recall(key, as: kind, in: channel)
         if key.earlier != nil { return self.view(of: index, for: actor) }
-        guard !self.channels.values[index].isDirectOrGroup, self.channels.values[index].isModerated(by: actor) else {
-            throw .forbidden
-        }
+        try self.access(of: actor, in: index).check(.manage)
         guard (self.channels.values[index].record.archivedAt != nil) != isArchived else {
             return self.view(of: index, for: actor)
         }
@@ -116,10 +114,11 @@ extension ShardMachine {
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
         let entry = self.channels.values[index]
-        guard !entry.isDirectOrGroup, entry.isModerated(by: actor) else { throw .forbidden }
+        let access = entry.access(of: actor)
+        try access.ignoringArchive.check(.assignRole)
         guard let member = entry.member(user) else { throw .notFound }
         guard member.role != role else { return (entry.record, seq: member.joinedSeq) }
-        guard entry.record.archivedAt == nil else { throw .channelArchived }
+        try access.check(.assignRole)
         guard !entry.isFull else { throw .quota }
         guard !entry.isLastOwner(member) else { throw .lastOwner }
         let event = self.give(role, to: member, in: index, by: self.actor(actor, changing: user), key: key, &effects)
@@ -172,15 +171,9 @@ extension ShardMachine {
 extension ChannelEntry {
     /// Channels of a few people have a topic and nothing else to change.
     func refusal(of patch: ChannelPatch, by actor: Principal) -> Refusal? {
-        let isMember = self.member(actor.user) != nil
-        let isOwned = self.isModerated(by: actor)
         let isTopicOnly = patch.type == nil && patch.broadcastRight == nil && patch.retentionDays == .keep
-        guard actor.role > .guest, isTopicOnly ? isMember || isOwned : isOwned && !self.isDirectOrGroup else {
-            return .forbidden
-        }
-        if let type = patch.type, type != .public, type != .private { return .invalid }
-        guard self.record.archivedAt == nil else { return .channelArchived }
-        guard self.allows(.post, by: actor) else { return .postingRestricted }
-        return self.isFull ? .quota : nil
+        let refusal = self.access(of: actor).refusal(to: isTopicOnly ? .setTopic : .configure)
+        if refusal != .forbidden, let type = patch.type, type != .public, type != .private { return .invalid }
+        return refusal ?? (self.isFull ? .quota : nil)
     }
 }

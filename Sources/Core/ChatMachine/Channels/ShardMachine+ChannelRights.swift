@@ -11,6 +11,10 @@ extension ShardMachine {
         self.channels.values[index].allows(action, by: actor)
     }
 
+    func access(of actor: Principal, in index: ChannelPlace) -> ChannelAccess {
+        self.channels.values[index].access(of: actor)
+    }
+
     mutating func createChannel(_ command: CreateChannelWithRights, _ effects: inout ApplyEffects) throws(Refusal)
         -> ChannelRecord
     {
@@ -83,9 +87,13 @@ extension ChannelEntry {
         self.extra.rights.allows(action, by: actor, in: self.record.type, as: self.member(actor.user)?.role)
     }
 
+    func access(of actor: Principal) -> ChannelAccess {
+        ChannelAccess(of: actor, as: self.member(actor.user)?.role, in: self.record, self.extra.rights)
+    }
+
     func refusal(ofRights patch: ChannelRightsPatch, by actor: Principal) -> Refusal? {
         guard !patch.isEmpty else { return nil }
-        guard actor.role > .guest, !self.isDirectOrGroup, self.isModerated(by: actor) else { return .forbidden }
+        if let refusal = self.access(of: actor).ignoringArchive.refusal(to: .configure) { return refusal }
         return (patch.posters ?? []).allSatisfy { self.member($0) != nil } ? nil : .invalid
     }
 }

@@ -37,9 +37,7 @@ extension ShardMachine {
     ) throws(Refusal) -> (channel: ChannelRecord, seq: UInt64) {
         if user == actor.user { return try self.join(channel, actor, key: key, &effects) }
         guard let index = self.visible(channel, to: actor.browsing) else { throw .notFound }
-        guard self.channels.values[index].member(actor.user) != nil, actor.role > .guest,
-            !self.channels.values[index].isDirectOrGroup, self.allows(.add, by: actor, in: index)
-        else { throw .forbidden }
+        try self.access(of: actor, in: index).ignoringArchive.check(.add)
         return try self.admit(user, at: index, by: actor, key: key, &effects)
     }
 
@@ -71,11 +69,7 @@ extension ShardMachine {
         let entry = self.channels.values[index]
         // Who is in it makes the channel what it is.
         guard !entry.isDirectOrGroup else { throw .forbidden }
-        if user != actor.user {
-            let isOwner = entry.member(actor.user)?.role == .owner
-            let isModerating = entry.record.type == .public && actor.role >= .moderator
-            guard isOwner || isModerating else { throw .forbidden }
-        }
+        if user != actor.user { try entry.access(of: actor).ignoringArchive.check(.remove) }
         guard let member = entry.member(user) else { return nil }
         guard entry.record.archivedAt == nil else { throw .channelArchived }
         guard !entry.isFull else { throw .quota }

@@ -29,16 +29,15 @@ extension ShardMachine {
             return self.view(found, snapshot.content, editedAt: snapshot.editedAt)
         }
         guard let found = self.find(message, for: actor), !found.mark.isDeleted else { throw .notFound }
-        guard self.channels.values[found.index].member(actor.user) != nil, actor.role > .guest else {
-            throw .forbidden
-        }
-        guard self.allows(.post, by: actor, in: found.index) else { throw .postingRestricted }
+        let access = self.access(of: actor, in: found.index)
+        try access.ignoringArchive.check(.pin)
         var state = self.state(of: message.seq, in: found.index)
         guard snapshot.version == state.edits.last ?? 0 else { throw .conflict }
         guard isPinned != (state.pinnedAt != nil) else {
             return self.view(found, snapshot.content, editedAt: snapshot.editedAt)
         }
-        if let refusal = self.refusal(ofWritingTo: found.index, by: actor) { throw refusal }
+        try access.check(.pin)
+        guard !self.channels.values[found.index].isFull else { throw .quota }
         if isPinned {
             // What is pinned can always be unpinned, so the last of its events is left for that.
             guard self.channels.values[found.index].content.pinCount < Self.pinsMax,

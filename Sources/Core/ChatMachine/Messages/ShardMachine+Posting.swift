@@ -138,13 +138,9 @@ extension ChannelEntry {
     ///
     /// - Parameter isLost: the root of its thread has gone, and the thread has not.
     fileprivate mutating func refusal(of content: MessageContent, _ isLost: Bool, by actor: Principal) -> Refusal? {
-        let isAllowed = self.allows(.init(posting: content), by: actor)
-        guard self.member(actor.user) != nil else {
-            // A bot joins after `.forbidden`, which would not help it in an announcement channel.
-            return !self.isVisible(to: actor.browsing) ? .notFound : isAllowed ? .forbidden : .postingRestricted
+        if let refusal = self.access(of: actor).refusal(to: .init(posting: content)) {
+            return self.member(actor.user) != nil || self.isVisible(to: actor.browsing) ? refusal : .notFound
         }
-        guard self.record.archivedAt == nil else { return .channelArchived }
-        guard isAllowed else { return .postingRestricted }
         // A tombstone may be answered, a reply may not: threads are not nested.
         if let root = content.thread, !isLost {
             guard let mark = self.index[root.seq], mark.author != nil, mark.root == nil else { return .invalid }

@@ -55,9 +55,7 @@ extension ShardMachine {
 
     private func channelWithHooks(_ channel: ChannelID, of actor: Principal) throws(Refusal) -> ChannelPlace {
         guard let index = self.visible(channel, to: actor) else { throw .notFound }
-        guard actor.role > .guest, !self.channels.values[index].isDirectOrGroup,
-            self.channels.values[index].isModerated(by: actor)
-        else { throw .forbidden }
+        try self.access(of: actor, in: index).ignoringArchive.check(.configure)
         return index
     }
 

@@ -13,11 +13,21 @@ package struct ChannelRights: Hashable, Sendable {
     }
 
     package enum Action: Sendable {
-        /// Also pins, bookmarks and the topic.
         case post
         case reply
         case replyInChannel
+        case pin
+        /// Also change the bookmarks.
+        case setTopic
+        /// Add someone else.
         case add
+        /// Remove someone else.
+        case remove
+        case assignRole
+        /// Change the type, the retention, the rights or the webhooks.
+        case configure
+        /// Rename, archive or unarchive.
+        case manage
 
         package init(isReply: Bool, isAlsoInChannel: Bool) {
             self = !isReply ? .post : isAlsoInChannel ? .replyInChannel : .reply
@@ -40,16 +50,19 @@ package struct ChannelRights: Hashable, Sendable {
 
     package var isDefault: Bool { self == ChannelRights() }
 
+    /// Whether these restrictions leave the action to the actor. `ChannelAccess` has the whole rule.
+    ///
     /// - Parameter member: the actor's role in the channel; nil if it is not a member.
     package func allows(
         _ action: Action, by actor: Principal, in type: ChannelType, as member: @autoclosure () -> ChannelRole?
     ) -> Bool {
         let isRestricted =
             switch action {
-            case .post: self.post == .owners
+            case .post, .pin, .setTopic: self.post == .owners
             case .reply: self.reply == .owners
             case .replyInChannel: self.post == .owners || self.reply == .owners
             case .add: self.add == .owners
+            case .remove, .assignRole, .configure, .manage: false
             }
         guard isRestricted else { return true }
         // An owner who has become a guest manages nothing.

@@ -56,20 +56,13 @@ struct ChannelRoutes: Sendable {
     private func channelPermissions(_ call: RestCall) async throws -> RestAnswer {
         let actor = try call.actor
         let view = try await self.actions.channel(try call.pathID(), viewer: actor, call.consistency)
-        let type = view.channel.type
-        let manages = !type.isDirectOrGroup && actor.role.manages(type, as: view.member?.role)
-        let isFullMember = actor.role > .guest && view.member != nil
-        let writes = view.member != nil && view.channel.archivedAt == nil
-        let mayPost = view.allows(.post, by: actor)
+        let access = view.access(of: actor)
         return .json { writer in
             writer.beginObject()
-            writer.field("can_manage", manages)
-            writer.field("can_set_topic", actor.role > .guest && (manages || view.member != nil) && mayPost)
-            writer.field("can_post", writes && mayPost)
-            writer.field("can_reply", writes && view.allows(.reply, by: actor))
-            writer.field("can_pin", writes && isFullMember && mayPost)
-            writer.field(
-                "can_add_members", writes && isFullMember && !type.isDirectOrGroup && view.allows(.add, by: actor))
+            for (name, action) in ChannelAccess.reported {
+                writer.key(name)
+                writer.value(access.allows(action))
+            }
             writer.endObject()
         }
     }

@@ -3,12 +3,11 @@
 
 import { watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"
-import { allows } from "../../state/channel-rights.js"
+import { may } from "../../state/channel-rights.js"
 import { notifySettings } from "../../state/notify-settings.js"
 import { overviewOf } from "../../state/overview.js"
 import { me, people } from "../../state/people.js"
 import { patch } from "../../state/rest.js"
-import { isModerator } from "../../state/rights.js"
 import { phrases } from "../../all-phrases.js"
 import { notifyItems } from "./notify-levels.js"
 import { personLink } from "../people/person-facts.js"
@@ -38,7 +37,7 @@ const section = (title, button, ...content) =>
  */
 export function aboutPart(channel, close) {
   const isMember = channels.has(channel.id)
-  const mayEdit = me.role !== "guest" && !channel.archived_at && (isMember || isModerator()) && allows(channel, "post")
+  const mayEdit = may(channel, "set_topic")
   const leave = async () => (await leaveChannel(channel)) && close()
   return element(
     "div.channel-about",

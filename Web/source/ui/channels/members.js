@@ -1,7 +1,7 @@
 // A channel's members with their presence. Finds and adds people, removes members, and changes their roles.
 
 import { watch } from "../../state/changes.js"
-import { allows } from "../../state/channel-rights.js"
+import { may } from "../../state/channel-rights.js"
 import { ifRouteIsUnknown } from "../../state/older-nodes.js"
 import { me, people } from "../../state/people.js"
 import { get, put, remove } from "../../state/rest.js"
@@ -95,7 +95,7 @@ class Matches {
 
 export function membersPart(channel) {
   let roster = new Roster(channel)
-  const mayAdd = !channel.isDirect && !channel.archived_at && me.role !== "guest" && allows(channel, "add")
+  const mayAdd = may(channel, "add_members")
   const list = element("ul.people")
   const extent = element("p.quiet.extent", { hidden: true })
   const more = element("button.secondary", { type: "button", hidden: true, onclick: showMore }, phrases.showMore)

@@ -1,7 +1,7 @@
 // Forwards a message as a quote, so its readers need no access to the original. The dialog shows what they will get.
 
 import { channels } from "../../state/channel.js"
-import { allows } from "../../state/channel-rights.js"
+import { may } from "../../state/channel-rights.js"
 import { newKey } from "../../state/http.js"
 import { fold } from "../../state/name-match.js"
 import { me, people } from "../../state/people.js"
@@ -126,8 +126,7 @@ function destinationPicker(onchosen) {
 function destinations(query) {
   const wanted = fold(query.replace(/^[#@]/, ""))
   const conversations = [...channels.values()]
-    .filter((channel) => !channel.archived_at && !channel.isDeserted && !(wanted && channel.type === "direct"))
-    .filter((channel) => allows(channel, "post"))
+    .filter((channel) => may(channel, "post") && !channel.isDeserted && !(wanted && channel.type === "direct"))
     .sort((one, other) => (other.last_message_at ?? "").localeCompare(one.last_message_at ?? ""))
     .map((channel) => ({
       channelId: channel.id,

@@ -2,8 +2,7 @@
 
 import { attention } from "../../state/attention.js"
 import { changed, drawDue, watch } from "../../state/changes.js"
-import { channels } from "../../state/channel.js"
-import { allows } from "../../state/channel-rights.js"
+import { may } from "../../state/channel-rights.js"
 import { changesBetween } from "../../state/channel-changes.js"
 import { commands } from "../../state/commands.js"
 import { drafts } from "../../state/drafts.js"
@@ -525,8 +524,8 @@ export class MessageList {
 }
 
 function beginning(channel) {
-  const { id, isDirect, sign, topic, created_at, archived_at } = channel
-  const mayAdd = channels.has(id) && !isDirect && !archived_at && me.role !== "guest" && allows(channel, "add")
+  const { isDirect, sign, topic, created_at } = channel
+  const mayAdd = may(channel, "add_members")
   return element(
     "header.beginning",
     {},

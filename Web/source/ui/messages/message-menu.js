@@ -2,7 +2,7 @@
 
 import { apps } from "../../state/apps.js"
 import { channels } from "../../state/channel.js"
-import { allows } from "../../state/channel-rights.js"
+import { may } from "../../state/channel-rights.js"
 import { me, people } from "../../state/people.js"
 import { isDeleteWindowOver, knowPermissions } from "../../state/permissions.js"
 import { markUnread } from "../../state/reading.js"
@@ -90,7 +90,7 @@ function itemsFor(message, channel, { isDeletable, areFilesDeletable, isFollowin
     (isFollowing
       ? item(phrases.unfollowThread, "silent", toggleFollowing)
       : item(phrases.followThread, "bell", toggleFollowing)),
-    mayWrite && me.role !== "guest" && allows(channel, "post") &&
+    may(channel, "pin") &&
     item(message.pinned_at ? phrases.unpin : phrases.pin, "pin", () => togglePin(message), "P"),
     "-",
     message.reactions.length > 0 && item(phrases.whoReacted, "smile", () => openReactors(message), "W"),

@@ -1,7 +1,7 @@
 // The commands that the user sent in a conversation, and the messages that only they see.
 
 import { channels } from "../../state/channel.js"
-import { allows } from "../../state/channel-rights.js"
+import { may } from "../../state/channel-rights.js"
 import { commands } from "../../state/commands.js"
 import { me, people } from "../../state/people.js"
 import { phrases } from "../../phrases.js"
@@ -34,8 +34,7 @@ export function noteRow(note, old) {
   const asText =
     () => (note.parsed ? appLayout(note) ?? richText(note) : element("div.text", { dir: "auto" }, note.text))
   const button = (text, onclick) => element("button.link", { type: "button", onclick }, text)
-  const mayAdd = note.absentBot && me.role !== "guest" && channels.get(note.channel_id)?.isDirect === false &&
-    allows(channels.get(note.channel_id), "add")
+  const mayAdd = note.absentBot && channels.has(note.channel_id) && may(channels.get(note.channel_id), "add_members")
   return element(
     "article.message.note",
     { "aria-label": labelOf(note) },

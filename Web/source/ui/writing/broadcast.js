@@ -22,6 +22,7 @@ export async function actualBroadcast(channel, text) {
 
 /** Only administrators can read the workspace's setting. */
 async function mayBroadcast(channel) {
+  if (me.role === "guest") return false
   const right = channel.mention_right ?? (me.role === "admin" ? (await get("/v1/admin/settings")).mention_right : null)
   return right === "owners" ? await managesChannel(channel) : right !== "nobody"
 }

@@ -1,10 +1,10 @@
 // Tells the sender about mentioned people who are not in the channel, and offers to add them.
 
 import { watch } from "../../state/changes.js"
-import { allows } from "../../state/channel-rights.js"
+import { may } from "../../state/channel-rights.js"
 import { newKey } from "../../state/http.js"
 import { outbox } from "../../state/outbox.js"
-import { me, people } from "../../state/people.js"
+import { people } from "../../state/people.js"
 import { get, post, put } from "../../state/rest.js"
 import { locale, phrases } from "../../phrases.js"
 import { attempt } from "../messages/actions.js"
@@ -34,8 +34,7 @@ export async function reportOutsiders(channel, mentioned) {
   if (!sentences.length) return
   const text = sentences.join(" · ")
   const active = ids.filter((id) => !people.get(id).deactivated_at)
-  const mayAdd = !channel.isDirect && me.role !== "guest" && allows(channel, "add") && active.length > 0 &&
-    ids.length <= addedMax
+  const mayAdd = may(channel, "add_members") && active.length > 0 && ids.length <= addedMax
   const answer = ids.every(isBot) ? texts.addOnly : texts.add
   if (mayAdd) offerIn(channel, text, answer, () => addAndNotify(channel, mentioned, ids))
   else say(text, { isLong: true })
