@@ -3,7 +3,7 @@ import ClusterModel
 // Users, their roles and sessions, as the user's shard keeps them.
 
 /// What a person may do in the workspace. The order is by power.
-package enum Role: UInt16, Sendable, Hashable, Comparable, CaseIterable {
+package enum Role: UInt16, Sendable, Hashable, Comparable, NamedCase {
     /// Sees only the channels it was put in; creates and browses nothing.
     case guest = 1
     case member = 2
@@ -18,10 +18,6 @@ package enum Role: UInt16, Sendable, Hashable, Comparable, CaseIterable {
         case .moderator: "moderator"
         case .admin: "admin"
         }
-    }
-    package init?(name: String) {
-        guard let role = Role.allCases.first(where: { $0.name == name }) else { return nil }
-        self = role
     }
 }
 

@@ -17,7 +17,7 @@ package struct WorkspaceOption: Hashable, Sendable {
         let tag: UInt16
         package let name: String
 
-        init(_ value: some NamedCase & ByteCoded) {
+        init(_ value: any NamedCase & ByteCoded) {
             self.tag = value.rawValue
             self.name = value.name
         }
@@ -33,7 +33,7 @@ package struct WorkspaceOption: Hashable, Sendable {
 
     /// The option that sets a field, which must have a row in `WorkspaceSetting.all`.
     package static func set<Field>(_ path: WritableKeyPath<WorkspaceSettings, Field>, _ value: Field) -> Self {
-        guard let setting = WorkspaceSetting.all.first(where: { $0.path == path }) else {
+        guard let setting = WorkspaceSetting.all.first(where: { $0.isStored(at: path) }) else {
             preconditionFailure("\(path) is not in the table of settings")
         }
         var settings = WorkspaceSettings.initial
@@ -75,7 +75,7 @@ package struct WorkspaceOption: Hashable, Sendable {
 extension [WorkspaceOption] {
     /// The values that these options give to a field. A well-formed command has at most one.
     package func values<Field>(of path: WritableKeyPath<WorkspaceSettings, Field>) -> [Field] {
-        self.filter { $0.setting.path == path }.map { WorkspaceSettings.initial.setting([$0])[keyPath: path] }
+        self.filter { $0.setting.isStored(at: path) }.map { WorkspaceSettings.initial.setting([$0])[keyPath: path] }
     }
 }
 

@@ -30,7 +30,7 @@ package final class WorkspaceSetting: Sendable {
     let introducedIn: FeatureVersion
     /// The choices that were added in a later data version than the setting.
     let laterValues: [WorkspaceOption.Value: FeatureVersion]
-    let path: any PartialKeyPath<WorkspaceSettings> & Sendable
+    private let path: any PartialKeyPath<WorkspaceSettings> & Sendable
     package let read: @Sendable (WorkspaceSettings) -> WorkspaceOption.Value
     let write: @Sendable (inout WorkspaceSettings, WorkspaceOption.Value) -> Void
 
@@ -49,6 +49,8 @@ package final class WorkspaceSetting: Sendable {
         self.read = { wrap($0[keyPath: path]) }
         self.write = { unwrap($1, &$0[keyPath: path]) }
     }
+
+    func isStored(at path: AnyKeyPath) -> Bool { self.path as AnyKeyPath == path }
 }
 
 extension WorkspaceSetting: Hashable {
