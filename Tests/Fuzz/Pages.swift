@@ -10,9 +10,9 @@ public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
     // The first line also serves as a `Location` header and a `Content-Type`.
     let line = String(decoding: bytes.prefix { $0 != UInt8(ascii: "\n") }.prefix(256), as: UTF8.self)
     _ = PageHead(reading: Array(bytes.suffix(16)), contentType: line)
-    let page = WebAddress("https://example.com/a/b?c")
+    let page = BrowserURL("https://example.com/a/b?c")
     for text in [line, head.base, head.redirect, head.picture] {
-        guard let text, let address = WebAddress(text, relativeTo: page) else { continue }
+        guard let text, let address = BrowserURL(text, relativeTo: page) else { continue }
         _ = address.fileName
         precondition(!"\(address)".utf8.contains { $0 == 10 || $0 == 13 }, "An address must not break a request line.")
     }

@@ -58,9 +58,9 @@ package final class LinkReader: LinkPreviewSource {
 
     private func read<Value: Sendable>(
         _ url: String, _ allowsPrivate: Bool, _ kind: String, _ memory: LinkMemory<Value>,
-        _ work: @escaping @Sendable (WebAddress, AddressRule) async throws -> Value?
+        _ work: @escaping @Sendable (BrowserURL, AddressRule) async throws -> Value?
     ) async -> Value? {
-        guard let address = WebAddress(url), let target = try? HookTarget("\(address)") else { return nil }
+        guard let address = BrowserURL(url), let target = try? HookTarget("\(address)") else { return nil }
         let isRestricted = !allowsPrivate && !self.rule.allowed.isEmpty
         // Separate cache entries: a public URL may redirect to a private address.
         return await memory.value(of: isRestricted ? "public \(address)" : "\(address)") {
@@ -78,7 +78,7 @@ package final class LinkReader: LinkPreviewSource {
         }
     }
 
-    private func page(at start: WebAddress, _ rule: AddressRule) async throws -> LinkPreview? {
+    private func page(at start: BrowserURL, _ rule: AddressRule) async throws -> LinkPreview? {
         var visit = Visit(address: start, rule: rule, deadline: .now() + self.timeout)
         while true {
             let answer = try await self.follow(&visit, Self.pageTypes, bytesMax: Self.pageBytesMax)
@@ -91,21 +91,21 @@ package final class LinkReader: LinkPreviewSource {
             }
             guard type.hasPrefix("text/html") || type.hasPrefix("application/xhtml+xml") else { return nil }
             let head = PageHead(reading: try answer.content(bytesMax: Self.pageBytesMax), contentType: type)
-            let base = head.base.flatMap { WebAddress($0, relativeTo: visit.address) } ?? visit.address
-            if let next = head.redirect.flatMap({ WebAddress($0, relativeTo: base) }), next != visit.address {
+            let base = head.base.flatMap { BrowserURL($0, relativeTo: visit.address) } ?? visit.address
+            if let next = head.redirect.flatMap({ BrowserURL($0, relativeTo: base) }), next != visit.address {
                 try visit.go(to: next)
                 continue
             }
             return head.title.map { title in
                 LinkPreview(
                     title: title, about: head.about, site: head.site ?? host,
-                    pictureURL: head.picture.flatMap { WebAddress($0, relativeTo: base) }?.description)
+                    pictureURL: head.picture.flatMap { BrowserURL($0, relativeTo: base) }?.description)
             }
         }
     }
 
     /// The bytes decide what it is: object stores often give pictures no type.
-    private func picture(at address: WebAddress, _ rule: AddressRule) async throws -> LinkPicture? {
+    private func picture(at address: BrowserURL, _ rule: AddressRule) async throws -> LinkPicture? {
         var visit = Visit(address: address, rule: rule, deadline: .now() + self.timeout)
         // One byte more tells a picture that is too large.
         let answer = try await self.follow(&visit, Self.pictureTypes, bytesMax: Self.pictureBytesMax + 1)
@@ -121,12 +121,12 @@ package final class LinkReader: LinkPreviewSource {
 
     /// The way from a link to what it leads to. One deadline and one rule hold for all its steps.
     private struct Visit {
-        var address: WebAddress
+        var address: BrowserURL
         let rule: AddressRule
         let deadline: NIODeadline
         var redirects = 0
 
-        mutating func go(to next: WebAddress) throws(HookFailure) {
+        mutating func go(to next: BrowserURL) throws(HookFailure) {
             guard self.redirects < LinkReader.redirectsMax else { throw HookFailure("Too many redirects.") }
             (self.address, self.redirects) = (next, self.redirects + 1)
         }
@@ -141,7 +141,7 @@ package final class LinkReader: LinkPreviewSource {
                 bytesMax: bytesMax)
             if 200..<300 ~= answer.status { return answer }
             guard 300..<400 ~= answer.status, let location = answer.location,
-                let next = WebAddress(location, relativeTo: visit.address)
+                let next = BrowserURL(location, relativeTo: visit.address)
             else { throw HookFailure("The response has status \(answer.status).") }
             try visit.go(to: next)
         }

@@ -1,6 +1,6 @@
 /// An HTTP URL as people paste it and pages write it, in the form that a browser requests: absolute and in ASCII.
 /// `HookTarget` then decides whether it is acceptable.
-struct WebAddress: Hashable, Sendable, CustomStringConvertible {
+struct BrowserURL: Hashable, Sendable, CustomStringConvertible {
     private let scheme: String
     private let authority: String
     private let path: String
@@ -13,7 +13,7 @@ struct WebAddress: Hashable, Sendable, CustomStringConvertible {
     var description: String { "\(self.scheme)://\(self.authority)\(self.path)\(self.query)" }
 
     /// nil for other schemes than HTTP's, and for a relative URL without a base.
-    init?(_ text: String, relativeTo base: WebAddress? = nil) {
+    init?(_ text: String, relativeTo base: BrowserURL? = nil) {
         guard text.utf8.count <= Self.bytesMax else { return nil }
         var whole = text.utf8.filter { ![0x09, 0x0A, 0x0D].contains($0) }.drop { $0 <= 0x20 }
         while let last = whole.last, last <= 0x20 { whole.removeLast() }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import LinkPreviews
 
-struct WebAddressTests {
+struct BrowserURLTests {
     @Test(
         arguments: [
             ("index.html", "https://a.example/b/index.html"), ("../../../x/./y/..", "https://a.example/x/"),
@@ -14,6 +14,6 @@ struct WebAddressTests {
             ("file:///a", nil), ("http://", nil),
         ] as [(String, String?)])
     func `references are resolved as browsers do`(reference: String, url: String?) {
-        #expect(WebAddress(reference, relativeTo: WebAddress("https://a.example/b/c?q"))?.description == url)
+        #expect(BrowserURL(reference, relativeTo: BrowserURL("https://a.example/b/c?q"))?.description == url)
     }
 }
