@@ -113,6 +113,7 @@ let package = Package(
             ["ClusterModel", "ChatModel", "Placement", "CPrefetch", "CSearchWords", deque, hashTrees, heap]),
 
         // Storage: the node's disk.
+        module("Storage", "BlockingIO", [deque]),
         .systemLibrary(
             name: "CLinuxURing", path: "Sources/Storage/CLinuxURing", pkgConfig: "liburing",
             providers: [.apt(["liburing-dev"])]),
@@ -128,21 +129,28 @@ let package = Package(
         module(
             "Storage", "Projections",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer", "CSearchWords",
+                "BlockingIO", "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer",
+                "CSearchWords",
                 "CPageChecksums", crypto, grdb, sqlite, log,
             ]),
 
-        module("Storage", "FileChunks", ["ClusterModel", "Failpoints", "CChecksum", crypto, log]),
+        module("Storage", "FileChunks", ["BlockingIO", "ClusterModel", "Failpoints", "CChecksum", crypto, log]),
 
         // Cluster: nodes speaking with each other, whatever about.
         module("Cluster", "Descriptors", ["Telemetry", nioCore, log]),
         module(
             "Cluster", "PeerTransport",
-            ["ClusterModel", "Failpoints", "SWIM", nioCore, nioPosix, nioTLS, nioSSL, crypto, x509, asn1, log, deque]),
+            [
+                "BlockingIO", "ClusterModel", "Failpoints", "SWIM", nioCore, nioPosix, nioTLS, nioSSL, crypto, x509,
+                asn1, log, deque,
+            ]),
         module("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", "Telemetry", nioCore, log, deque]),
         module(
             "Cluster", "Membership",
-            ["ClusterModel", "Placement", "SWIM", "Founding", "ClusterActors", "PeerTransport", nioCore, log]),
+            [
+                "BlockingIO", "ClusterModel", "Placement", "SWIM", "Founding", "ClusterActors", "PeerTransport",
+                nioCore, log,
+            ]),
 
         // Chat: the product between the disk and the sockets, from its replicated log on.
         module(
@@ -205,7 +213,8 @@ let package = Package(
         module(
             "Files", "BackupArchive",
             [
-                "CDeflate", "ClusterModel", "FileChunks", "ObjectProtocol", "PeerTransport", "Projections", "Raft",
+                "BlockingIO", "CDeflate", "ClusterModel", "FileChunks", "ObjectProtocol", "PeerTransport",
+                "Projections", "Raft",
                 "JSON", "Semaphores", crypto, nioPosix,
             ]),
         module(
@@ -217,7 +226,8 @@ let package = Package(
         module(
             "Files", "BackupRestore",
             [
-                "BackupArchive", "ChatMachine", "ChatModel", "ClusterModel", "FileChunks", "Identity", "Membership",
+                "BlockingIO", "BackupArchive", "ChatMachine", "ChatModel", "ClusterModel", "FileChunks", "Identity",
+                "Membership",
                 "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", "JSON", log,
             ]),
 
@@ -235,7 +245,10 @@ let package = Package(
             ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "SlackFormat", crypto]),
         module(
             "Integrations", "Import",
-            ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "Markdown", "SlackFormat", heap]),
+            [
+                "BlockingIO", "Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "Markdown",
+                "SlackFormat", heap,
+            ]),
         module(
             "Integrations", "OutboundHTTP",
             ["ClusterModel", "ChatService", "Semaphores", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log]),
@@ -275,8 +288,9 @@ let package = Package(
         module(
             "Integrations", "LDAP",
             [
-                "CLDAP", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement", "Replication",
-                "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log, deque,
+                "BlockingIO", "CLDAP", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement",
+                "Replication",
+                "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log,
             ]),
         .target(name: "CSAML", path: "Sources/Integrations/CSAML"),
         module(
@@ -291,7 +305,8 @@ let package = Package(
         module(
             "Integrations", "Mail",
             [
-                "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Deliveries",
+                "BlockingIO", "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol",
+                "Deliveries",
                 "Identity", "Placement", "Replication", "Routing", crypto, nioCore, log, deque,
             ]),
         module(
@@ -375,7 +390,8 @@ let package = Package(
         program(
             "roost-load",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ClientProtocol", "Placement", "PeerTransport",
+                "BlockingIO", "ClusterModel", "ChatModel", "ChatMachine", "ClientProtocol", "Placement",
+                "PeerTransport",
                 "ClusterActors",
                 "Replication", "Routing", "HistoryChecker", "ChaosReport", nioCore, nioPosix, nioHTTP1, nioWebSocket,
                 httpClient, arguments, log,
@@ -405,6 +421,7 @@ let package = Package(
             name: "RaftTests", dependencies: ["Raft", "ClusterModel"], path: "Tests/Core/RaftTests",
             exclude: ["Conversations"], swiftSettings: swiftSettings),
         tests("Core", "ChatMachine", ["ClusterModel", "ChatModel", "MemoryProjection", "Samples"]),
+        tests("Storage", "BlockingIO"),
         tests("Storage", "FileChunks", ["ClusterModel", log]),
         tests("Storage", "WriteAheadLog", ["ClusterModel", log]),
         tests(
@@ -472,7 +489,9 @@ let package = Package(
                 "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI", "FilesAPI", "SignOn", "JSON", nioTestUtils, hummingbird,
                 httpTypes, log,
             ]),
-        tests("Executables", "RoostNode", ["ClusterModel", "OutboundHTTP", arguments]),
+        tests(
+            "Executables", "RoostNode",
+            ["ChatModel", "ClientProtocol", "ClusterModel", "JSON", "OutboundHTTP", "UseCases", arguments]),
         tests("Executables", "RoostCLI"),
         tests("Testing", "HistoryChecker", ["ChaosReport"]),
         .testTarget(

@@ -1,3 +1,4 @@
+import BlockingIO
 import ClusterModel
 import Foundation
 
@@ -33,7 +34,7 @@ package struct RunHistoryFile: Sendable {
 
     package func remove() throws { try FileManager.default.removeItem(atPath: self.path) }
 
-    package func save(_ history: RunHistory) throws(DurableFile.Failure) {
+    package func save(_ history: RunHistory) throws(SystemError) {
         let body = history.encoded
         var check = ByteWriter()
         check.write(StableHash.of(body))

@@ -1,3 +1,4 @@
+import BlockingIO
 import ClusterModel
 import Dispatch
 import Logging
@@ -124,7 +125,7 @@ package final class RunRecorder: Sendable {
         for peer in peers { announce(history.current, peer) }
     }
 
-    private func writeFailed(_ error: DurableFile.Failure, advances: Bool) {
+    private func writeFailed(_ error: SystemError, advances: Bool) {
         let wasFailing = self.state.withLock { state in
             defer { state.isFailing = true }
             state.hasLogAdvanced = state.hasLogAdvanced || advances

@@ -1,5 +1,6 @@
 // The cluster key on disk: one line for each key, readable by its owner and at most its group.
 
+import BlockingIO
 import Glibc
 
 /// Why a key file can not be used or written. Each says what the operator can do.
@@ -14,6 +15,10 @@ package enum ClusterKeyError: Error, Equatable, Sendable {
     case exists(path: String)
     /// The system refused an operation.
     case io(path: String, operation: String, errno: Int32)
+
+    fileprivate init(_ error: SystemError, path: String) {
+        self = .io(path: path, operation: error.operation, errno: error.code)
+    }
 }
 
 extension ClusterKeyError: CustomStringConvertible {
@@ -57,16 +62,9 @@ extension ClusterKey {
             throw .exposed(path: path, mode: status.st_mode & 0o777)
         }
 
-        var bytes = [UInt8](repeating: 0, count: Self.fileBytesMax + 1)
-        var count = 0
-        while count < bytes.count {
-            let got = bytes.withUnsafeMutableBytes { read(file, $0.baseAddress! + count, $0.count - count) }
-            if got < 0 && errno == EINTR { continue }
-            guard got >= 0 else { throw .io(path: path, operation: "read", errno: errno) }
-            if got == 0 { break }
-            count += got
-        }
-        guard count <= Self.fileBytesMax, let text = String(validating: bytes[..<count], as: UTF8.self)
+        let bytes: [UInt8]
+        do { bytes = try FileIO.read(Self.fileBytesMax + 1, from: file) } catch { throw .init(error, path: path) }
+        guard bytes.count <= Self.fileBytesMax, let text = String(validating: bytes, as: UTF8.self)
         else { throw .malformed(path: path) }
         return text
     }
@@ -78,37 +76,23 @@ extension ClusterKey {
         let file = open(beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw .io(path: path, operation: "open", errno: errno) }
         defer { unlink(beside) }
-        do throws(ClusterKeyError) {
-            try Self.put(Array((self.text + "\n").utf8), to: file, path: path)
+        do throws(SystemError) {
+            try FileIO.write(Array((self.text + "\n").utf8), to: file)
+            guard fchmod(file, 0o600) == 0 else { throw SystemError("chmod") }
+            try FileIO.sync(file)
         } catch {
             close(file)
-            throw error
+            throw .init(error, path: path)
         }
         guard close(file) == 0 else { throw .io(path: path, operation: "close", errno: errno) }
         // A hard link and not a rename: it fails when the name is taken, and a key is never replaced.
         guard link(beside, path) == 0 else {
             throw errno == EEXIST ? .exists(path: path) : .io(path: path, operation: "link", errno: errno)
         }
-        try Self.syncFolder(of: path)
-    }
-
-    private static func put(_ bytes: [UInt8], to file: Int32, path: String) throws(ClusterKeyError) {
-        var count = 0
-        while count < bytes.count {
-            let taken = bytes.withUnsafeBytes { Glibc.write(file, $0.baseAddress! + count, $0.count - count) }
-            if taken < 0 && errno == EINTR { continue }
-            guard taken > 0 else { throw .io(path: path, operation: "write", errno: errno) }
-            count += taken
+        do {
+            try FileIO.syncDirectory(FileIO.parent(of: path))
+        } catch {
+            throw .io(path: path, operation: "\(error.operation) folder", errno: error.code)
         }
-        guard fchmod(file, 0o600) == 0 else { throw .io(path: path, operation: "chmod", errno: errno) }
-        guard fsync(file) == 0 else { throw .io(path: path, operation: "fsync", errno: errno) }
-    }
-
-    private static func syncFolder(of path: String) throws(ClusterKeyError) {
-        let folder = path.lastIndex(of: "/").map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
-        let handle = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard handle >= 0 else { throw .io(path: path, operation: "open folder", errno: errno) }
-        defer { close(handle) }
-        guard fsync(handle) == 0 else { throw .io(path: path, operation: "fsync folder", errno: errno) }
     }
 }

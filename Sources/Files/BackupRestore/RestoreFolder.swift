@@ -1,3 +1,4 @@
+import BlockingIO
 import ClusterModel
 import Foundation
 import Membership
@@ -136,10 +137,12 @@ package struct RestoreFolder: Sendable {
     }
 
     private static func sync(_ path: String) throws {
-        let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        try Self.check(descriptor, "open", path)
-        defer { close(descriptor) }
-        try Self.check(fsync(descriptor), "sync", path)
+        do {
+            try FileIO.syncDirectory(path)
+        } catch {
+            throw RestoreFailure.folder(
+                "cannot \(error.operation == "open" ? "open" : "sync") \(path): \(error.reason)")
+        }
     }
 
     private static func check(_ result: Int32, _ action: String, _ path: String) throws {

@@ -38,9 +38,9 @@ package final class LDAPProvider: PasswordProvider {
     private let mapping: LDAPMapping
     private let groups: GroupLookup
     private let environment: ProviderEnvironment
-    private let signInThreads = LDAPThreads(maxThreads: 8, maxWaiting: 256)
+    private let signInThreads = LDAPThreads(threadsMax: 8, waitingMax: 256)
     /// Separate, so that a flood of sign-ins cannot delay a deactivation.
-    private let backgroundThreads = LDAPThreads(maxThreads: 2, maxWaiting: 8)
+    private let backgroundThreads = LDAPThreads(threadsMax: 2, waitingMax: 8)
     private let syncProblem = Mutex<String?>(nil)
 
     /// - Throws: if libldap or the certificate authorities cannot be loaded.

@@ -1,3 +1,4 @@
+import BlockingIO
 import Glibc
 
 /// Why the disk did not do what was asked for a chunk.
@@ -11,6 +12,8 @@ package enum ChunkError: Error, Hashable, Sendable, CustomStringConvertible {
     init(_ operation: String, _ code: Int32 = errno) {
         self = code == ENOSPC || code == EDQUOT ? .diskFull : .failed(operation: operation, code: code)
     }
+
+    init(_ error: SystemError) { self.init(error.operation, error.code) }
 
     package var description: String {
         switch self {

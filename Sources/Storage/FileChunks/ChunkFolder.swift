@@ -1,3 +1,4 @@
+import BlockingIO
 import ClusterModel
 import Failpoints
 import Glibc
@@ -53,18 +54,11 @@ struct ChunkFolder: Sendable {
         let descriptor = Glibc.open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw ChunkError("open") }
         let draft = ChunkDraft(path: path, descriptor: descriptor)
-        var written = 0
-        while written < bytes.count {
-            let count = bytes.withUnsafeBytes {
-                Glibc.write(descriptor, $0.baseAddress! + written, bytes.count - written)
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else {
-                let error = ChunkError("write", count < 0 ? errno : ENOSPC)
-                self.discard(draft)
-                throw error
-            }
-            written += count
+        do {
+            try FileIO.write(bytes, to: descriptor)
+        } catch {
+            self.discard(draft)
+            throw ChunkError(error)
         }
         // Linux begins to write dirty pages that are said not to be needed. Only a hint, so it may fail.
         _ = posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
@@ -81,7 +75,7 @@ struct ChunkFolder: Sendable {
 
     /// The bytes are on the disk when this returns.
     func sync(_ draft: ChunkDraft) throws(ChunkError) {
-        guard fsync(draft.descriptor) == 0 else { throw ChunkError("fsync") }
+        do { try FileIO.sync(draft.descriptor) } catch { throw ChunkError(error) }
     }
 
     func discard(_ draft: ChunkDraft) {
@@ -117,20 +111,15 @@ struct ChunkFolder: Sendable {
             return .missing
         }
         defer { close(descriptor) }
-        var failed: Int32?
-        // One byte more than there may be, so that a file that has grown does not match.
-        let bytes = [UInt8](unsafeUninitializedCapacity: self.chunkBytesMax + 1) { buffer, filled in
-            while filled < buffer.count {
-                let count = Glibc.read(descriptor, buffer.baseAddress! + filled, buffer.count - filled)
-                if count < 0, errno == EINTR { continue }
-                if count < 0 { failed = errno }
-                guard count > 0 else { break }
-                filled += count
-            }
+        do {
+            // One byte more than the limit, so that a file that has grown does not match.
+            let bytes = try FileIO.read(self.chunkBytesMax + 1, from: descriptor)
+            return self.sums.matches(bytes, digest) ? .sound(bytes) : .rotten
+        } catch {
+            // An unreadable sector is as bad as a corrupt one.
+            guard error.code == EIO else { throw ChunkError(error) }
+            return .rotten
         }
-        // A sector that the disk can not read any more is as bad as one that it reads wrongly.
-        if let failed, failed != EIO { throw ChunkError("read", failed) }
-        return failed == nil && self.sums.matches(bytes, digest) ? .sound(bytes) : .rotten
     }
 
     func size(of digest: Digest, of shard: ShardID) -> Int? { Self.facts(self.path(digest, of: shard))?.size }
@@ -227,10 +216,7 @@ extension Digest {
 
 extension ChunkFolder {
     static func syncFolder(_ path: String) throws(ChunkError) {
-        let descriptor = Glibc.open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw ChunkError("open") }
-        defer { close(descriptor) }
-        guard fsync(descriptor) == 0 else { throw ChunkError("fsync") }
+        do { try FileIO.syncDirectory(path) } catch { throw ChunkError(error) }
     }
 
     /// - Returns: false when it was there.
@@ -253,18 +239,11 @@ extension ChunkFolder {
 
     /// None for a folder that is not there.
     private static func names(in path: String) throws(ChunkError) -> [String] {
-        guard let folder = opendir(path) else {
-            guard errno == ENOENT else { throw ChunkError("opendir") }
+        do {
+            return try FileIO.names(in: path)
+        } catch {
+            guard error.code == ENOENT else { throw ChunkError(error) }
             return []
         }
-        defer { closedir(folder) }
-        var names: [String] = []
-        while let entry = readdir(folder) {
-            let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
-                pointer.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names
     }
 }

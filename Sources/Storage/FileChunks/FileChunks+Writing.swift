@@ -1,5 +1,6 @@
 // What runs on the thread that writes and removes.
 
+import BlockingIO
 import ClusterModel
 import Failpoints
 import Logging

@@ -1,3 +1,4 @@
+import BlockingIO
 import ClusterModel
 import Logging
 import Synchronization
@@ -23,8 +24,8 @@ package final class FileChunks: Sendable {
     }
 
     let folder: ChunkFolder
-    let writer = DiskThreads(count: 1, name: "files-write")
-    let readers = DiskThreads(count: 3, name: "files-read")
+    let writer = ThreadPool(name: "files-write", threadsMax: 1)
+    let readers = ThreadPool(name: "files-read", threadsMax: 3)
     let state = Mutex(State())
     let logger: Logger
 
@@ -192,7 +193,7 @@ package final class FileChunks: Sendable {
 
 extension FileChunks {
     private func run<Value: Sendable>(
-        _ threads: DiskThreads, _ complete: @escaping @Sendable (Result<Value, ChunkError>) -> Void,
+        _ threads: ThreadPool<Void>, _ complete: @escaping @Sendable (Result<Value, ChunkError>) -> Void,
         _ work: @escaping @Sendable () throws(ChunkError) -> Value
     ) {
         let isTaken = threads.submit { complete(Result { () throws(ChunkError) in try work() }) }
@@ -200,7 +201,7 @@ extension FileChunks {
     }
 
     private func finish<Value: Sendable>(
-        _ threads: DiskThreads, _ work: @escaping @Sendable () throws(ChunkError) -> Value
+        _ threads: ThreadPool<Void>, _ work: @escaping @Sendable () throws(ChunkError) -> Value
     ) async -> Result<Value, ChunkError> {
         await withCheckedContinuation { continuation in
             self.run(threads, { continuation.resume(returning: $0) }, work)

@@ -1,3 +1,4 @@
+import BlockingIO
 import ClusterModel
 import Crypto
 import Glibc
@@ -19,33 +20,14 @@ enum FileWork {
         _ path: String, _ descriptor: Int32, at offset: UInt64, count: Int
     ) throws(ProjectionError) -> [UInt8] {
         guard let start = Int(exactly: offset) else { throw .storage(path: path, detail: "offset \(offset)") }
-        var failed: Int32?
-        let bytes = [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
-            while filled < count {
-                let got = pread(descriptor, buffer.baseAddress! + filled, count - filled, start + filled)
-                if got < 0, errno == EINTR { continue }
-                if got < 0 { failed = errno }
-                guard got > 0 else { break }
-                filled += got
-            }
-        }
-        if let failed { throw Self.failure(path, "read", failed) }
-        return bytes
+        do { return try FileIO.read(count, from: descriptor, at: start) } catch { throw Self.failure(path, error) }
     }
 
     static func write(
         _ bytes: [UInt8], _ path: String, _ descriptor: Int32, at offset: UInt64
     ) throws(ProjectionError) {
         guard let start = Int(exactly: offset) else { throw .storage(path: path, detail: "offset \(offset)") }
-        var written = 0
-        while written < bytes.count {
-            let count = bytes.withUnsafeBytes {
-                pwrite(descriptor, $0.baseAddress! + written, bytes.count - written, start + written)
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw Self.failure(path, "write", count < 0 ? errno : ENOSPC) }
-            written += count
-        }
+        do { try FileIO.write(bytes, to: descriptor, at: start) } catch { throw Self.failure(path, error) }
     }
 
     static func length(_ path: String) throws(ProjectionError) -> UInt64 {
@@ -58,15 +40,13 @@ enum FileWork {
 
     static func sync(_ path: String) throws(ProjectionError) {
         try Self.withFile(path, O_RDONLY) { descriptor throws(ProjectionError) in
-            guard fsync(descriptor) == 0 else { throw Self.failure(path, "fsync") }
+            do throws(SystemError) { try FileIO.sync(descriptor) } catch { throw Self.failure(path, error) }
         }
     }
 
     static func syncFolder(of path: String) throws(ProjectionError) {
-        let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
-        try Self.withFile(folder, O_RDONLY | O_DIRECTORY) { descriptor throws(ProjectionError) in
-            guard fsync(descriptor) == 0 else { throw Self.failure(folder, "fsync") }
-        }
+        let folder = FileIO.parent(of: path)
+        do { try FileIO.syncDirectory(folder) } catch { throw Self.failure(folder, error) }
     }
 
     /// The new name is durable when this returns.
@@ -96,14 +76,7 @@ enum FileWork {
     }
 
     static func names(in folder: String) throws(ProjectionError) -> [String] {
-        guard let stream = opendir(folder) else { throw Self.failure(folder, "list") }
-        defer { closedir(stream) }
-        var names: [String] = []
-        while let entry = readdir(stream) {
-            names.append(
-                withUnsafeBytes(of: entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) })
-        }
-        return names.filter { $0 != "." && $0 != ".." }.sorted()
+        do { return try FileIO.names(in: folder).sorted() } catch { throw Self.failure(folder, "list", error.code) }
     }
 
     /// SHA-256 over the whole file.
@@ -133,6 +106,10 @@ enum FileWork {
         } catch {
             return error != .diskFull(path: probe)
         }
+    }
+
+    private static func failure(_ path: String, _ error: SystemError) -> ProjectionError {
+        Self.failure(path, error.operation, error.code)
     }
 
     static func failure(_ path: String, _ what: String, _ number: Int32 = errno) -> ProjectionError {

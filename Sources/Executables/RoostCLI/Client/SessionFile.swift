@@ -111,7 +111,7 @@ struct SessionFile: Sendable {
         do {
             try DurableFile.replace(URL(fileURLWithPath: self.path).path, with: bytes)
         } catch {
-            throw ClientFailure.file(path: self.path, reason: error.description)
+            throw ClientFailure.file(path: self.path, reason: "\(error)")
         }
     }
 

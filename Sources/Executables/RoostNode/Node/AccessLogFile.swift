@@ -3,6 +3,7 @@ import Gateway
 import Logging
 import RouteKit
 import Synchronization
+import SystemPackage
 
 /// The destination of `--access-log`. It follows its path: when log rotation moves or deletes the file, it makes a new one.
 final class AccessLogFile: Sendable {
@@ -11,11 +12,6 @@ final class AccessLogFile: Sendable {
         var isFailing = false
         /// The last write ended in the middle of a line.
         var isTorn = false
-    }
-
-    private struct Failure: Error, CustomStringConvertible {
-        let code = errno
-        var description: String { String(cString: strerror(self.code)) }
     }
 
     /// nil for standard output.
@@ -43,7 +39,7 @@ final class AccessLogFile: Sendable {
     private static func descriptor(of path: String) throws -> Int32 {
         // Without O_NONBLOCK, opening a named pipe waits for a reader. Writes may block.
         let descriptor = Glibc.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0o600)
-        guard descriptor >= 0 else { throw Failure() }
+        guard descriptor >= 0 else { throw Errno(rawValue: errno) }
         _ = fcntl(descriptor, F_SETFL, O_APPEND)
         return descriptor
     }
@@ -83,15 +79,13 @@ final class AccessLogFile: Sendable {
             let descriptor = try Self.descriptor(of: path)
             close(state.descriptor)
             state.descriptor = descriptor
-        } catch let failure as Failure where failure.code == EMFILE || failure.code == ENFILE {
+        } catch Errno.tooManyOpenFiles, Errno.tooManyOpenFilesInSystem {
             // Out of descriptors: the open file will do.
             return
         }
     }
 
     private static func write(_ bytes: ArraySlice<UInt8>, to descriptor: Int32) throws -> Int {
-        let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-        guard count >= 0 || errno == EINTR else { throw Failure() }
-        return max(count, 0)
+        try bytes.withUnsafeBytes { try FileDescriptor(rawValue: descriptor).write($0) }
     }
 }

@@ -1,3 +1,4 @@
+import BlockingIO
 import HistoryChecker
 
 #if canImport(Glibc)
@@ -35,17 +36,10 @@ final class HistoryFile {
 
     func flush() {
         guard !self.buffer.isEmpty, self.failure == nil else { return }
-        self.buffer.withUnsafeBytes { bytes in
-            var written = 0
-            while written < bytes.count {
-                let count = write(self.descriptor, bytes.baseAddress?.advanced(by: written), bytes.count - written)
-                if count < 0 {
-                    if errno == EINTR { continue }
-                    self.failure = Failure(description: "\(self.path): \(String(cString: strerror(errno)))")
-                    return
-                }
-                written += count
-            }
+        do {
+            try FileIO.write(self.buffer, to: self.descriptor)
+        } catch {
+            self.failure = Failure(description: "\(self.path): \(error.reason)")
         }
         self.buffer.removeAll(keepingCapacity: true)
     }

@@ -1,3 +1,4 @@
+import BlockingIO
 import Glibc
 
 /// An open file, closed with its last reference. All methods block.
@@ -32,39 +33,35 @@ final class ArchiveFile: Sendable {
         guard size <= bytesMax else { return nil }
         // The next scrub must read the disk, and a large archive must not push the shards out of the cache.
         defer { posix_fadvise(self.descriptor, 0, 0, POSIX_FADV_DONTNEED) }
-        return try [UInt8](unsafeUninitializedCapacity: size) { buffer, count in
-            while count < size {
-                let got = pread(self.descriptor, buffer.baseAddress! + count, size - count, count)
-                if got < 0, errno == EINTR { continue }
-                guard got >= 0 else { throw Self.failure("read", self.path) }
-                if got == 0 { return }
-                count += got
-            }
+        do {
+            return try FileIO.read(size, from: self.descriptor, at: 0)
+        } catch {
+            throw Self.failure("read", self.path, code: error.code)
         }
     }
 
     func append(_ bytes: [UInt8]) throws {
-        var count = 0
-        while count < bytes.count {
-            let taken = bytes.withUnsafeBytes { write(self.descriptor, $0.baseAddress! + count, $0.count - count) }
-            if taken < 0, errno == EINTR { continue }
-            guard taken > 0 else { throw Self.failure("write", self.path) }
-            count += taken
+        do {
+            try FileIO.write(bytes, to: self.descriptor)
+        } catch {
+            throw Self.failure("write", self.path, code: error.code)
         }
     }
 
     /// Appends the last bytes and syncs the file.
     func finish(with bytes: [UInt8] = []) throws {
         try self.append(bytes)
-        guard fsync(self.descriptor) == 0 else { throw Self.failure("sync", self.path) }
+        do { try FileIO.sync(self.descriptor) } catch { throw Self.failure("sync", self.path, code: error.code) }
     }
 
     static func syncFolder(_ path: String) throws {
-        let folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard folder >= 0 else { throw Self.failure("open", path) }
-        defer { close(folder) }
-        // Some network file systems cannot sync a folder, and say so with EINVAL.
-        guard fsync(folder) == 0 || errno == EINVAL else { throw Self.failure("sync", path) }
+        do {
+            try FileIO.syncDirectory(path)
+        } catch {
+            // Some network file systems cannot sync a folder, and say so with EINVAL.
+            guard error != SystemError("fsync", code: EINVAL) else { return }
+            throw Self.failure(error.operation == "open" ? "open" : "sync", path, code: error.code)
+        }
     }
 
     static func failure(_ action: String, _ path: String, code: Int32 = errno) -> ArchiveError {

@@ -1,3 +1,4 @@
+import BlockingIO
 import ClusterModel
 import Glibc
 
@@ -98,30 +99,15 @@ package struct FolderStore: ArchiveStore {
         try await ArchiveThreads.run {
             let folder = prefix.lastIndex(of: "/").map { String(prefix[...$0]) } ?? ""
             let path = "\(self.root)/\(folder)"
-            guard let directory = opendir(path) else {
-                guard errno == ENOENT else { throw ArchiveFile.failure("list", path) }
+            do throws(SystemError) {
+                let names = try FileIO.names(in: path).filter { !$0.hasPrefix(".") }.map { folder + $0 }
+                return (names.filter { $0.hasPrefix(prefix) && $0 > after ?? "" }.sorted(), false)
+            } catch {
+                guard error.code == ENOENT else { throw ArchiveFile.failure("list", path, code: error.code) }
                 try self.requireRoot()
                 return ([], false)
             }
-            defer { closedir(directory) }
-            var names: [String] = []
-            while let file = try Self.nextName(in: directory, path) {
-                let name = folder + file
-                if !file.hasPrefix("."), name.hasPrefix(prefix), name > after ?? "" { names.append(name) }
-            }
-            return (names.sorted(), false)
         }
-    }
-
-    private static func nextName(in directory: OpaquePointer, _ path: String) throws -> String? {
-        errno = 0
-        guard let entry = readdir(directory) else {
-            guard errno == 0 else { throw ArchiveFile.failure("list", path) }
-            return nil
-        }
-        // An entry can be shorter than its type, so the name is read in place.
-        let name = UnsafeRawPointer(entry) + MemoryLayout<dirent>.offset(of: \.d_name)!
-        return String(cString: name.assumingMemoryBound(to: CChar.self))
     }
 
     private func requireRoot() throws {

@@ -1,3 +1,4 @@
+import BlockingIO
 import Foundation
 
 /// A temporary file without a name, so that nothing of an export stays on the disk after the process ends.
@@ -9,7 +10,7 @@ package final class ScratchFile: Sendable {
         let folder = ProcessInfo.processInfo.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
         var template = Array((folder + "/roost-import-XXXXXX").utf8CString)
         let descriptor = mkstemp(&template)
-        guard descriptor >= 0 else { throw Self.failure(in: folder) }
+        guard descriptor >= 0 else { throw Self.failure(errno, in: folder) }
         unlink(template)
         self.descriptor = descriptor
         self.folder = folder
@@ -18,32 +19,21 @@ package final class ScratchFile: Sendable {
     deinit { close(self.descriptor) }
 
     package func append(_ bytes: UnsafeRawBufferPointer) throws(ImportFailure) {
-        guard let start = bytes.baseAddress else { return }
-        var done = 0
-        while done < bytes.count {
-            let count = write(self.descriptor, start + done, bytes.count - done)
-            guard count >= 0 || errno == EINTR else { throw Self.failure(in: self.folder) }
-            done += max(count, 0)
-        }
+        do { try FileIO.write(bytes, to: self.descriptor) } catch { throw Self.failure(error.code, in: self.folder) }
     }
 
     package func read(_ range: Range<Int>) throws(ImportFailure) -> [UInt8] {
-        var bytes = [UInt8](repeating: 0, count: range.count)
-        var done = 0
-        while done < range.count {
-            let count = bytes.withUnsafeMutableBytes { buffer in
-                pread(
-                    self.descriptor, buffer.baseAddress?.advanced(by: done), range.count - done, range.lowerBound + done
-                )
-            }
-            guard count > 0 || count < 0 && errno == EINTR else { throw Self.failure(in: self.folder) }
-            done += max(count, 0)
+        do throws(SystemError) {
+            let bytes = try FileIO.read(range.count, from: self.descriptor, at: range.lowerBound)
+            guard bytes.count == range.count else { throw SystemError("read", code: EIO) }
+            return bytes
+        } catch {
+            throw Self.failure(error.code, in: self.folder)
         }
-        return bytes
     }
 
-    private static func failure(in folder: String) -> ImportFailure {
-        let cause = String(cString: strerror(errno))
+    private static func failure(_ code: Int32, in folder: String) -> ImportFailure {
+        let cause = String(cString: strerror(code))
         return ImportFailure("cannot use a temporary file in \(folder): \(cause); set TMPDIR to another folder")
     }
 }
