@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 
 /// Where mails go: `--mail-url`.
@@ -33,38 +34,25 @@ package enum MailServer: Sendable, Hashable, CustomStringConvertible {
         guard let scheme = ["smtp://", "smtps://"].first(where: url.hasPrefix) else { throw invalid }
         var rest = url.dropFirst(scheme.count)
         if rest.hasSuffix("/") { rest.removeLast() }
-        var user: String?
-        // Many providers use an address as the user name, and people do not escape its `@`.
-        if let at = rest.lastIndex(of: "@") {
-            guard !rest[..<at].contains(":") else {
-                throw Invalid(reason: "the URL must not contain a password; set ROOST_MAIL_PASSWORD")
-            }
-            guard let name = rest[..<at].removingPercentEncoding, !name.isEmpty else { throw invalid }
-            user = name
-            rest = rest[rest.index(after: at)...]
+        // Not `URLParts`: many providers use an address as the user name, and people do not escape its characters.
+        let authority = URLAuthority(String(rest))
+        guard authority.user?.contains(":") != true else {
+            throw Invalid(reason: "the URL must not contain a password; set ROOST_MAIL_PASSWORD")
         }
+        let user = authority.user.map { $0.removingPercentEncoding ?? "" }
         let hasImplicitTLS = scheme == "smtps://"
-        var port: UInt16 = hasImplicitTLS ? 465 : 587
-        if !rest.hasSuffix("]"), let colon = rest.lastIndex(of: ":") {
-            guard let number = UInt16(rest[rest.index(after: colon)...]), number > 0 else { throw invalid }
-            port = number
-            rest = rest[..<colon]
-        }
-        guard Self.isHost(rest) else { throw invalid }
-        self = .smtp(SMTP(host: rest.lowercased(), port: port, user: user, hasImplicitTLS: hasImplicitTLS))
+        let host = authority.host
+        let isName = !host.isEmpty && host.allSatisfy { $0.isLetter || $0.isNumber || "-._".contains($0) }
+        guard let port = UInt16(authority.port ?? (hasImplicitTLS ? "465" : "587")), port > 0, user != "",
+            isName || authority.hasIPv6Host
+        else { throw invalid }
+        self = .smtp(SMTP(host: host.lowercased(), port: port, user: user, hasImplicitTLS: hasImplicitTLS))
     }
 
     static func isLoopback(_ host: String) -> Bool {
         let parts = host.split(separator: ".", omittingEmptySubsequences: false)
         return ["localhost", "[::1]"].contains(host)
             || (parts.count == 4 && parts[0] == "127" && parts.allSatisfy { UInt8($0) != nil })
-    }
-
-    private static func isHost(_ text: Substring) -> Bool {
-        if text.count > 2, text.first == "[", text.last == "]" {
-            return text.dropFirst().dropLast().allSatisfy { $0.isHexDigit || $0 == ":" || $0 == "." }
-        }
-        return !text.isEmpty && text.allSatisfy { $0.isLetter || $0.isNumber || "-._".contains($0) }
     }
 
     package var description: String {

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// A webhook's URL in its parts. It is read strictly: what two programs might read differently is refused.
 package struct HookTarget: Sendable {
     enum Host: Hashable, Sendable {
@@ -29,37 +31,20 @@ package struct HookTarget: Sendable {
         guard url.utf8.allSatisfy({ 0x21...0x7E ~= $0 && $0 != UInt8(ascii: "\\") }) else {
             throw HookFailure("The URL contains a space or another character that must be percent-encoded.")
         }
-        let (isEncrypted, rest) = try Self.scheme(of: url)
-        let end = rest.firstIndex { "/?#".contains($0) } ?? rest.endIndex
-        let (authority, tail) = (rest[..<end], rest[end...].prefix { $0 != "#" })
-        guard !authority.contains("@") else {
-            throw HookFailure("The URL must not contain a username or password.")
+        guard let parts = URLParts(url), ["http", "https"].contains(parts.scheme.lowercased()) else {
+            throw HookFailure("The URL must begin with https://.")
         }
-        let (host, port) = try Self.split(authority)
-        self.origin = Origin(isEncrypted: isEncrypted, host: host, port: port ?? (isEncrypted ? 443 : 80))
-        self.authority = self.origin.authority
-        self.path = tail.hasPrefix("/") ? String(tail) : "/" + tail
-    }
-
-    private static func scheme(of url: String) throws(HookFailure) -> (isEncrypted: Bool, rest: Substring) {
-        for (scheme, isEncrypted) in [("https://", true), ("http://", false)]
-        where url.prefix(scheme.count).lowercased() == scheme {
-            return (isEncrypted, url.dropFirst(scheme.count))
-        }
-        throw HookFailure("The URL must begin with https://.")
-    }
-
-    private static func split(_ authority: Substring) throws(HookFailure) -> (Host, UInt16?) {
-        // The colons of an IPv6 address are within brackets.
-        let afterHost = authority.lastIndex(of: "]") ?? authority.startIndex
-        let colon = authority[afterHost...].firstIndex(of: ":")
-        let host = try Self.host(authority[..<(colon ?? authority.endIndex)])
-        guard let colon else { return (host, nil) }
-        let digits = authority[authority.index(after: colon)...]
-        guard digits.utf8.allSatisfy({ 0x30...0x39 ~= $0 }), let port = UInt16(digits), port > 0 else {
+        guard parts.authority.user == nil else { throw HookFailure("The URL must not contain a username or password.") }
+        let host = try Self.host(parts.authority.host[...])
+        if let digits = parts.authority.port, parts.authority.portNumber ?? 0 == 0 {
             throw HookFailure("The port '\(digits)' is not a number from 1 to 65535.")
         }
-        return (host, port)
+        let isEncrypted = parts.scheme.lowercased() == "https"
+        let port = parts.authority.portNumber ?? (isEncrypted ? 443 : 80)
+        self.origin = Origin(isEncrypted: isEncrypted, host: host, port: port)
+        self.authority = self.origin.authority
+        let tail = parts.rest.prefix { $0 != "#" }
+        self.path = tail.hasPrefix("/") ? String(tail) : "/" + tail
     }
 
     static func host(_ text: Substring) throws(HookFailure) -> Host {

@@ -299,39 +299,3 @@ extension FieldReader {
         }
     }
 }
-
-/// Addresses that are shown to people as links: http and https only, without anything that could hide where they lead.
-package enum WebAddress {
-    package static func isOrigin(_ text: String) -> Bool {
-        guard text.utf8.count <= FormLimits.originBytesMax, let rest = Self.afterScheme(text) else { return false }
-        return !rest.isEmpty && rest.allSatisfy { Self.isAuthority($0) }
-    }
-
-    /// An origin, and perhaps a path.
-    static func isBase(_ text: String) -> Bool {
-        guard text.utf8.count <= FormLimits.urlBytesMax, let rest = Self.afterScheme(text) else { return false }
-        let slash = UInt8(ascii: "/")
-        let authority = rest.prefix { $0 != slash }
-        return !authority.isEmpty && authority.allSatisfy { Self.isAuthority($0) }
-            && rest.dropFirst(authority.count).allSatisfy { Self.isAuthority($0) || $0 == slash || $0 == 0x5F }
-    }
-
-    private static func afterScheme(_ text: String) -> ArraySlice<UInt8>? {
-        let bytes = Array(text.utf8)
-        for scheme in ["https://", "http://"] where bytes.starts(with: scheme.utf8) {
-            return bytes.dropFirst(scheme.utf8.count)
-        }
-        return nil
-    }
-
-    /// Letters, digits, `.`, `-`, `:` and the brackets of IPv6.
-    private static func isAuthority(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-            UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "."), UInt8(ascii: "-"), UInt8(ascii: ":"),
-            UInt8(ascii: "["), UInt8(ascii: "]"):
-            true
-        default: false
-        }
-    }
-}

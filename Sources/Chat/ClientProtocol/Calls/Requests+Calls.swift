@@ -88,10 +88,9 @@ extension FieldReader {
             return nil
         }
         let url = CallPolicy.url(from: text, room: "room")
-        let rest = url.utf8.dropFirst("https://".utf8.count)
-        let host = String(decoding: rest.prefix { !"/?#".utf8.contains($0) }, as: UTF8.self)
-        guard url.utf8.starts(with: "https://".utf8), WebAddress.isOrigin("https://" + host),
-            rest.allSatisfy({ (0x21...0x7E).contains($0) && !#"{}<>"\"#.utf8.contains($0) })
+        guard let parts = URLParts(url), parts.scheme == "https",
+            WebAddress.isOrigin("https://" + parts.authority.text),
+            url.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !#"{}<>"\"#.utf8.contains($0) })
         else {
             self.refuse(field, .invalidFormat("must be an https URL, such as https://meet.example/{room}"))
             return nil

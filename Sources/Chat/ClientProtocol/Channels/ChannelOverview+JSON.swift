@@ -55,24 +55,15 @@ extension Bookmark {
     /// Clients make it a link, so no other scheme may get in.
     private static func violation(ofURL url: String) -> Violation? {
         guard url.utf8.count <= FormLimits.urlBytesMax else { return .invalidURL(bytesMax: FormLimits.urlBytesMax) }
-        guard let scheme = ["https://", "http://"].first(where: { url.utf8.starts(with: $0.utf8) }) else {
-            return .invalidURLScheme
-        }
-        let rest = url.utf8.dropFirst(scheme.utf8.count)
-        let hasHost = Self.isAuthority(Array(rest.prefix { !"/?#".utf8.contains($0) }))
-        return hasHost && rest.allSatisfy { $0 > 0x20 && $0 != 0x7F } ? nil : .invalidURL
+        guard let parts = URLParts(url), parts.isHTTP else { return .invalidURLScheme }
+        return Self.isServer(parts.authority) && url.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7F } ? nil : .invalidURL
     }
 
     /// A host name or an IP address, with or without a port. A user name before it would disguise where the link leads.
-    private static func isAuthority(_ bytes: [UInt8]) -> Bool {
-        var host = bytes[...]
-        if let colon = host.lastIndex(of: UInt8(ascii: ":")), host.last != UInt8(ascii: "]") {
-            guard UInt16(String(decoding: host[(colon + 1)...], as: UTF8.self)) != nil else { return false }
-            host = host[..<colon]
-        }
-        if host.count > 2, host.first == UInt8(ascii: "["), host.last == UInt8(ascii: "]") {
-            return host.dropFirst().dropLast().allSatisfy { "0123456789abcdefABCDEF:.".utf8.contains($0) }
-        }
+    private static func isServer(_ authority: URLAuthority) -> Bool {
+        guard authority.user == nil, UInt16(authority.port ?? "0") != nil else { return false }
+        if authority.hasIPv6Host { return true }
+        var host = Array(authority.host.utf8)
         if host.last == UInt8(ascii: ".") { host.removeLast() }
         return host.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).allSatisfy { label in
             !label.isEmpty && label.allSatisfy(Self.isInHostName)

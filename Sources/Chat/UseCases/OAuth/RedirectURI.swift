@@ -1,4 +1,5 @@
 import ChatModel
+import ClusterModel
 
 /// Where a browser may take an authorization code: an `https` URL, `http` on the person's own computer, or an app's scheme.
 package struct RedirectURI: Sendable {
@@ -36,25 +37,17 @@ package struct RedirectURI: Sendable {
             (self.host, self.rest) = (nil, tail)
             return
         }
-        let authority = tail.dropFirst(2).prefix { $0 != "/" && $0 != "?" }
-        guard tail.hasPrefix("//"), let host = Self.host(of: authority) else { return nil }
-        (self.host, self.rest) = (host, tail[authority.endIndex...])
+        guard tail.hasPrefix("//"), let url = URLParts(text), Self.isUnambiguous(url.authority) else { return nil }
+        (self.host, self.rest) = (url.authority.host.lowercased(), url.rest[...])
         guard scheme == "https" || self.isLoopback else { return nil }
     }
 
-    /// - Returns: nil unless a browser would read the same host.
-    private static func host(of authority: Substring) -> String? {
-        let isBracketed = authority.first == "["
-        let name =
-            isBracketed
-            ? authority.dropFirst().prefix { $0.isHexDigit || $0 == ":" }
-            : authority.prefix { $0.isLetter || $0.isNumber || ".-_".contains($0) }
-        var port = authority[name.endIndex...]
-        guard !name.isEmpty, !isBracketed || port.popFirst() == "]" else { return nil }
-        guard port.isEmpty || port.popFirst() == ":" && port.allSatisfy(\.isNumber) && UInt16(port) != nil else {
-            return nil
-        }
-        return isBracketed ? "[\(name.lowercased())]" : name.lowercased()
+    /// Whether a browser would read the same host.
+    private static func isUnambiguous(_ authority: URLAuthority) -> Bool {
+        let host = authority.host
+        let isName = !host.isEmpty && host.allSatisfy { $0.isLetter || $0.isNumber || ".-_".contains($0) }
+        return (isName || authority.hasIPv6Host && !host.contains(".")) && authority.user == nil
+            && (authority.port == nil || authority.portNumber != nil)
     }
 
     package var isWeb: Bool { self.host != nil }
