@@ -130,8 +130,7 @@ let package = Package(
             "Storage", "Projections",
             [
                 "BlockingIO", "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer",
-                "CSearchWords",
-                "CPageChecksums", crypto, grdb, sqlite, log,
+                "CSearchWords", "CPageChecksums", crypto, grdb, sqlite, log,
             ]),
 
         module("Storage", "FileChunks", ["BlockingIO", "ClusterModel", "Failpoints", "CChecksum", crypto, log]),
@@ -214,8 +213,7 @@ let package = Package(
             "Files", "BackupArchive",
             [
                 "BlockingIO", "CDeflate", "ClusterModel", "FileChunks", "ObjectProtocol", "PeerTransport",
-                "Projections", "Raft",
-                "JSON", "Semaphores", crypto, nioPosix,
+                "Projections", "Raft", "JSON", "Semaphores", crypto, nioPosix,
             ]),
         module(
             "Files", "BackupWriter",
@@ -227,8 +225,7 @@ let package = Package(
             "Files", "BackupRestore",
             [
                 "BlockingIO", "BackupArchive", "ChatMachine", "ChatModel", "ClusterModel", "FileChunks", "Identity",
-                "Membership",
-                "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", "JSON", log,
+                "Membership", "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", "JSON", log,
             ]),
 
         // Integrations: what Roost exchanges with other programs.
@@ -289,8 +286,7 @@ let package = Package(
             "Integrations", "LDAP",
             [
                 "BlockingIO", "CLDAP", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement",
-                "Replication",
-                "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log,
+                "Replication", "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log,
             ]),
         .target(name: "CSAML", path: "Sources/Integrations/CSAML"),
         module(
@@ -306,8 +302,7 @@ let package = Package(
             "Integrations", "Mail",
             [
                 "BlockingIO", "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol",
-                "Deliveries",
-                "Identity", "Placement", "Replication", "Routing", crypto, nioCore, log, deque,
+                "Deliveries", "Identity", "Placement", "Replication", "Routing", crypto, nioCore, log, deque,
             ]),
         module(
             "Integrations", "SCIM",
@@ -391,10 +386,8 @@ let package = Package(
             "roost-load",
             [
                 "BlockingIO", "ClusterModel", "ChatModel", "ChatMachine", "ClientProtocol", "Placement",
-                "PeerTransport",
-                "ClusterActors",
-                "Replication", "Routing", "HistoryChecker", "ChaosReport", nioCore, nioPosix, nioHTTP1, nioWebSocket,
-                httpClient, arguments, log,
+                "PeerTransport", "ClusterActors", "Replication", "Routing", "HistoryChecker", "ChaosReport", nioCore,
+                nioPosix, nioHTTP1, nioWebSocket, httpClient, arguments, log,
             ]),
 
         // Testing.
