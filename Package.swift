@@ -113,7 +113,8 @@ let package = Package(
             ["ClusterModel", "ChatModel", "Placement", "CPrefetch", "CSearchWords", deque, hashTrees, heap]),
 
         // Storage: the node's disk.
-        module("Storage", "BlockingIO", [deque]),
+        module("Storage", "BlockingIO"),
+        module("Storage", "ThreadPools", [deque]),
         .systemLibrary(
             name: "CLinuxURing", path: "Sources/Storage/CLinuxURing", pkgConfig: "liburing",
             providers: [.apt(["liburing-dev"])]),
@@ -133,7 +134,9 @@ let package = Package(
                 "CSearchWords", "CPageChecksums", crypto, grdb, sqlite, log,
             ]),
 
-        module("Storage", "FileChunks", ["BlockingIO", "ClusterModel", "Failpoints", "CChecksum", crypto, log]),
+        module(
+            "Storage", "FileChunks",
+            ["BlockingIO", "ClusterModel", "Failpoints", "CChecksum", "ThreadPools", crypto, log]),
 
         // Cluster: nodes speaking with each other, whatever about.
         module("Cluster", "Descriptors", ["Telemetry", nioCore, log]),
@@ -285,7 +288,7 @@ let package = Package(
         module(
             "Integrations", "LDAP",
             [
-                "BlockingIO", "CLDAP", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement",
+                "ThreadPools", "CLDAP", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement",
                 "Replication", "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log,
             ]),
         .target(name: "CSAML", path: "Sources/Integrations/CSAML"),
@@ -301,7 +304,7 @@ let package = Package(
         module(
             "Integrations", "Mail",
             [
-                "BlockingIO", "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol",
+                "ThreadPools", "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol",
                 "Deliveries", "Identity", "Placement", "Replication", "Routing", crypto, nioCore, log, deque,
             ]),
         module(
@@ -415,6 +418,7 @@ let package = Package(
             exclude: ["Conversations"], swiftSettings: swiftSettings),
         tests("Core", "ChatMachine", ["ClusterModel", "ChatModel", "MemoryProjection", "Samples"]),
         tests("Storage", "BlockingIO"),
+        tests("Storage", "ThreadPools"),
         tests("Storage", "FileChunks", ["ClusterModel", log]),
         tests("Storage", "WriteAheadLog", ["ClusterModel", log]),
         tests(

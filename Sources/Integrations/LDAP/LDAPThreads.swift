@@ -1,5 +1,5 @@
-import BlockingIO
 import Glibc
+import ThreadPools
 
 /// A bounded pool for libldap's blocking calls. Threads start on demand and end when no work is left.
 struct LDAPThreads: Sendable {

@@ -1,4 +1,4 @@
-import BlockingIO
+import ThreadPools
 
 /// Runs blocking sends, each at once on a thread of its own. Callers limit how many they start.
 ///

@@ -1,10 +1,10 @@
 // What runs on the thread that writes and removes.
 
-import BlockingIO
 import ClusterModel
 import Failpoints
 import Logging
 import Synchronization
+import ThreadPools
 
 extension FileChunks {
     /// Chunks that are written together: their syncs cost little more than one.

@@ -1,7 +1,7 @@
-import BlockingIO
 import ClusterModel
 import Logging
 import Synchronization
+import ThreadPools
 
 /// The chunks of files on this node's disk, by shard and SHA-256 (`ChunkFolder` has the layout).
 ///

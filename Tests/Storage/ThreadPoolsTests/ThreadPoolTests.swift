@@ -1,6 +1,6 @@
-import BlockingIO
 import Dispatch
 import Testing
+import ThreadPools
 
 @Suite(.timeLimit(.minutes(1))) struct ThreadPoolTests {
     /// A thread's context, which reports when the thread ends.

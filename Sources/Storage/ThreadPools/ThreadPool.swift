@@ -6,7 +6,7 @@ import Foundation
 /// Unlike `NIOThreadPool`, it can start threads on demand, bound its queue, and give each thread a `Context` of its own.
 ///
 /// `@unchecked Sendable`: `condition` guards the mutable state.
-package final class ThreadPool<Context: SendableMetatype>: @unchecked Sendable {
+package final class ThreadPool<Context>: @unchecked Sendable {
     package typealias Job = @Sendable (Context) -> Void
 
     private let name: String
