@@ -114,6 +114,8 @@ let package = Package(
             ["ClusterModel", "ChatModel", "Placement", "CPrefetch", "CSearchWords", deque, hashTrees, heap]),
 
         // Storage: the node's disk.
+        module("Storage", "BlockingIO"),
+        module("Storage", "ThreadPools", [deque]),
         .systemLibrary(
             name: "CLinuxURing", path: "Sources/Storage/CLinuxURing", pkgConfig: "liburing",
             providers: [.apt(["liburing-dev"])]),
@@ -129,21 +131,29 @@ let package = Package(
         module(
             "Storage", "Projections",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer", "CSearchWords",
-                "CPageChecksums", crypto, grdb, sqlite, log,
+                "BlockingIO", "ClusterModel", "ChatModel", "ChatMachine", "Failpoints", "CSearchTokenizer",
+                "CSearchWords", "CPageChecksums", crypto, grdb, sqlite, log,
             ]),
 
-        module("Storage", "FileChunks", ["ClusterModel", "Failpoints", "CChecksum", crypto, log]),
+        module(
+            "Storage", "FileChunks",
+            ["BlockingIO", "ClusterModel", "Failpoints", "CChecksum", "ThreadPools", crypto, log]),
 
         // Cluster: nodes speaking with each other, whatever about.
         module("Cluster", "Descriptors", ["Telemetry", nioCore, log]),
         module(
             "Cluster", "PeerTransport",
-            ["ClusterModel", "Failpoints", "SWIM", nioCore, nioPosix, nioTLS, nioSSL, crypto, x509, asn1, log, deque]),
+            [
+                "BlockingIO", "ClusterModel", "Failpoints", "SWIM", nioCore, nioPosix, nioTLS, nioSSL, crypto, x509,
+                asn1, log, deque,
+            ]),
         module("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", "Telemetry", nioCore, log, deque]),
         module(
             "Cluster", "Membership",
-            ["ClusterModel", "Placement", "SWIM", "Founding", "ClusterActors", "PeerTransport", nioCore, log]),
+            [
+                "BlockingIO", "ClusterModel", "Placement", "SWIM", "Founding", "ClusterActors", "PeerTransport",
+                nioCore, log,
+            ]),
 
         // Chat: the product between the disk and the sockets, from its replicated log on.
         module(
@@ -206,8 +216,8 @@ let package = Package(
         module(
             "Files", "BackupArchive",
             [
-                "CDeflate", "ClusterModel", "FileChunks", "ObjectProtocol", "PeerTransport", "Projections", "Raft",
-                "JSON", "Semaphores", crypto, nioPosix,
+                "BlockingIO", "CDeflate", "ClusterModel", "FileChunks", "ObjectProtocol", "PeerTransport",
+                "Projections", "Raft", "JSON", "Semaphores", crypto, nioPosix,
             ]),
         module(
             "Files", "BackupWriter",
@@ -218,8 +228,8 @@ let package = Package(
         module(
             "Files", "BackupRestore",
             [
-                "BackupArchive", "ChatMachine", "ChatModel", "ClusterModel", "FileChunks", "Identity", "Membership",
-                "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", "JSON", log,
+                "BlockingIO", "BackupArchive", "ChatMachine", "ChatModel", "ClusterModel", "FileChunks", "Identity",
+                "Membership", "Placement", "Projections", "Raft", "Replication", "WriteAheadLog", "JSON", log,
             ]),
 
         // Integrations: what Roost exchanges with other programs.
@@ -236,7 +246,10 @@ let package = Package(
             ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "SlackFormat", crypto]),
         module(
             "Integrations", "Import",
-            ["Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "Markdown", "SlackFormat", heap]),
+            [
+                "BlockingIO", "Archives", "ClusterModel", "ChatModel", "ClientProtocol", "JSON", "Markdown",
+                "SlackFormat", heap,
+            ]),
         module(
             "Integrations", "OutboundHTTP",
             ["ClusterModel", "ChatService", "Semaphores", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log]),
@@ -276,8 +289,8 @@ let package = Package(
         module(
             "Integrations", "LDAP",
             [
-                "CLDAP", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement", "Replication",
-                "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log, deque,
+                "ThreadPools", "CLDAP", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement",
+                "Replication", "Routing", "SignOn", "UseCases", "ClientProtocol", nioCore, log,
             ]),
         .target(name: "CSAML", path: "Sources/Integrations/CSAML"),
         module(
@@ -292,8 +305,8 @@ let package = Package(
         module(
             "Integrations", "Mail",
             [
-                "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Deliveries",
-                "Identity", "Placement", "Replication", "Routing", crypto, nioCore, log, deque,
+                "ThreadPools", "CMail", "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol",
+                "Deliveries", "Identity", "Placement", "Replication", "Routing", crypto, nioCore, log, deque,
             ]),
         module(
             "Integrations", "SCIM",
@@ -376,10 +389,9 @@ let package = Package(
         program(
             "roost-load",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ClientProtocol", "Placement", "PeerTransport",
-                "ClusterActors",
-                "Replication", "Routing", "HistoryChecker", "ChaosReport", nioCore, nioPosix, nioHTTP1, nioWebSocket,
-                httpClient, arguments, log,
+                "BlockingIO", "ClusterModel", "ChatModel", "ChatMachine", "ClientProtocol", "Placement",
+                "PeerTransport", "ClusterActors", "Replication", "Routing", "HistoryChecker", "ChaosReport", nioCore,
+                nioPosix, nioHTTP1, nioWebSocket, httpClient, arguments, log,
             ]),
 
         // Time and allocations of the parts that every message passes.
@@ -416,6 +428,8 @@ let package = Package(
             name: "RaftTests", dependencies: ["Raft", "ClusterModel"], path: "Tests/Core/RaftTests",
             exclude: ["Conversations"], swiftSettings: swiftSettings),
         tests("Core", "ChatMachine", ["ClusterModel", "ChatModel", "MemoryProjection", "Samples"]),
+        tests("Storage", "BlockingIO"),
+        tests("Storage", "ThreadPools"),
         tests("Storage", "FileChunks", ["ClusterModel", log]),
         tests("Storage", "WriteAheadLog", ["ClusterModel", log]),
         tests(
@@ -483,7 +497,9 @@ let package = Package(
                 "AdminAPI", "AppsAPI", "AuthAPI", "ChatAPI", "FilesAPI", "SignOn", "JSON", nioTestUtils, hummingbird,
                 httpTypes, log,
             ]),
-        tests("Executables", "RoostNode", ["ClusterModel", "OutboundHTTP", arguments]),
+        tests(
+            "Executables", "RoostNode",
+            ["ChatModel", "ClientProtocol", "ClusterModel", "JSON", "OutboundHTTP", "UseCases", arguments]),
         tests("Executables", "RoostCLI"),
         tests("Testing", "HistoryChecker", ["ChaosReport"]),
         .testTarget(

@@ -4,6 +4,7 @@ import ClusterModel
 import Failpoints
 import Logging
 import Synchronization
+import ThreadPools
 
 extension FileChunks {
     /// Chunks that are written together: their syncs cost little more than one.
