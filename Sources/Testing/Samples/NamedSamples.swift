@@ -5,7 +5,7 @@ import ClusterModel
 // The samples from data version 6 on. Each has a random stream that is seeded by its name, so adding one changes no other.
 
 extension ValueGenerator {
-    /// New commands and queries are listed here by themselves. Add any other new value or tagged field to `values`.
+    /// New commands, queries and workspace settings need no line here. Add any other new value or field to `values`.
     func namedSamples() -> [Sample] {
         let values: [Sample] = []
         let commands: [Sample] = CommandKind.allCases.filter(\.isNamed).map { kind in
@@ -14,7 +14,10 @@ extension ValueGenerator {
         let queries: [Sample] = QueryKind.allCases.filter(\.isNamed).map { kind in
             Sample("\(kind)", self.value(named: "Query.\(kind)") { $0.query(kind) })
         }
-        return values + commands + queries
+        let settings: [Sample] = WorkspaceSettings.initial.options.filter { $0.introducedIn >= .sixth }.map {
+            Sample($0.name, $0)
+        }
+        return values + commands + queries + settings
     }
 
     /// Depends only on the name and on this generator's seed.
