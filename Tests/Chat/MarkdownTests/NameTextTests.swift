@@ -39,10 +39,9 @@ import Testing
 
     @Test func `what is too long for a name is left as it is, at once`() {
         let long = String(repeating: "e\u{323}\u{301}", count: 200_000)
-        let start = ContinuousClock.now
+        // Normalizing it, which is the costly part, would change its bytes.
         #expect(NameText.composed(long).utf8.elementsEqual(long.utf8))
         #expect(TextRule.channelName.complaint(about: NameText.composed(long)) != nil)
-        #expect(ContinuousClock.now - start < .seconds(2))
     }
 
     @Test(arguments: [

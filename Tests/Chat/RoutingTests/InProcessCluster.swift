@@ -41,9 +41,11 @@ final class InProcessCluster: @unchecked Sendable {
     }
 
     private let settings: ReplicationSettings
+    private let routerSettings: RouterSettings
 
-    init(_ settings: ReplicationSettings = ReplicationSettings()) throws {
+    init(_ settings: ReplicationSettings = ReplicationSettings(), router: RouterSettings = RouterSettings()) throws {
         self.settings = settings
+        self.routerSettings = router
         self.directory = NSTemporaryDirectory() + "roost-routing-\(UInt64.random(in: .min ... .max))"
         try FileManager.default.createDirectory(atPath: self.directory, withIntermediateDirectories: true)
     }
@@ -88,7 +90,7 @@ final class InProcessCluster: @unchecked Sendable {
                 let isExpected = self?.failures.withLock { $0?.append("\(failure)") != nil }
                 precondition(isExpected == true, "node \(number): \(failure)")
             })
-        var routerSettings = RouterSettings()
+        var routerSettings = self.routerSettings
         routerSettings.now = {
             Timestamp.wallClock.advanced(byMilliseconds: self.leapMilliseconds.load(ordering: .relaxed))
         }

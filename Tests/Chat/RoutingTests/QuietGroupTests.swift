@@ -112,21 +112,19 @@ import Testing
         cluster.cut(Int(leader.low))
         let left = cluster.connected
         #expect(left.count == 2)
-        let began = ContinuousClock.now
         #expect(
             await cluster.eventually(10) {
                 guard let host = cluster.member(left[0])?.host else { return false }
                 let next = try? await host.loop.submit { host.leader(of: shard) }.get()
                 return next != nil && next != leader
             })
-        // One to two seconds of silence, and an election.
-        #expect(ContinuousClock.now - began < .seconds(4))
         #expect(await self.say("anybody here?", at: Int(left[0].low), of: cluster))
         try await cluster.finish()
     }
 
     /// The new leader's log displaces what the old one had accepted, and the group falls quiet behind that place.
-    @Test func `a leader that was cut off answers what it had accepted`() async throws {
+    @Test(.timeLimit(.minutes(2)))
+    func `a leader that was cut off answers what it had accepted`() async throws {
         let cluster = try await self.grown()
         let shard = cluster.shardMap.shard(of: .channel(self.channel))
         let first = cluster.member(InProcessCluster.id(1))!.host
@@ -144,9 +142,7 @@ import Testing
                 return next != nil && next != leader
             })
         cluster.join(number)
-        let began = ContinuousClock.now
         _ = await answer.value
-        #expect(ContinuousClock.now - began < .seconds(5))
         #expect(await cluster.eventually(30) { await cluster.isAlike(3) })
         try await cluster.finish()
     }

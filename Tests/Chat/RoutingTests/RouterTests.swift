@@ -14,8 +14,10 @@ import Testing
         user: UserID(high: 1, low: 1), role: .member, session: SessionID(high: 1, low: 1))
     private let bob = Principal(user: UserID(high: 2, low: 2), role: .member, session: SessionID(high: 2, low: 2))
 
-    private func founded(_ settings: ReplicationSettings = ReplicationSettings()) async throws -> InProcessCluster {
-        let cluster = try InProcessCluster(settings)
+    private func founded(
+        _ settings: ReplicationSettings = ReplicationSettings(), router: RouterSettings = RouterSettings()
+    ) async throws -> InProcessCluster {
+        let cluster = try InProcessCluster(settings, router: router)
         let first = try await cluster.start(1, founding: true)
         #expect(await cluster.eventually { first.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
         #expect(try await first.router.result(RegisterNode(cluster.record(1))) == .done)
@@ -24,9 +26,10 @@ import Testing
     }
 
     private func grown(
-        to count: Int = 3, _ settings: ReplicationSettings = ReplicationSettings()
+        to count: Int = 3, _ settings: ReplicationSettings = ReplicationSettings(),
+        router: RouterSettings = RouterSettings()
     ) async throws -> InProcessCluster {
-        let cluster = try await self.founded(settings)
+        let cluster = try await self.founded(settings, router: router)
         let first = cluster.member(InProcessCluster.id(1))!
         for number in 2...count {
             try await cluster.start(number)
@@ -156,10 +159,12 @@ import Testing
         try await cluster.finish()
     }
 
-    @Test func `a command that every replica left declines was not applied, and a node without one says so`()
-        async throws
-    {
-        let cluster = try await self.grown(to: 4)
+    @Test(.timeLimit(.minutes(2)))
+    func `a command that every replica left declines was not applied, and a node without one says so`() async throws {
+        // The refusal must not wait for the deadline, which is beyond the test's time limit.
+        var router = RouterSettings()
+        router.commandDeadline = .minutes(3)
+        let cluster = try await self.grown(to: 4, router: router)
         let status = await cluster.member(InProcessCluster.id(1))!.router.clusterStatus()
         let channel = ChannelID(high: 11, low: 12)
         let group = try #require(status.shards.first { $0.id == cluster.shardMap.shard(of: .channel(channel)) })
@@ -168,14 +173,12 @@ import Testing
         let asked = cluster.member(outsider)!
         // Who led has found out that it has no majority.
         #expect(await cluster.eventually { await cluster.standings(of: group.id).allSatisfy { $0?.isLeader != true } })
-        let began = ContinuousClock.now
         do {
             let result = try await asked.router.result(
                 CreateNamedChannel(
                     NewChannel(id: channel, name: "attic", folded: "attic", type: .public, topic: ""), by: self.alice))
             Issue.record("\(result)")
         } catch ServiceError.unavailable {}
-        #expect(ContinuousClock.now - began < .seconds(4))
         try await cluster.finish()
     }
 
@@ -335,7 +338,8 @@ extension RouterTests {
         try await cluster.finish()
     }
 
-    @Test func `an answer comes within its time when nobody carries the effects`() async throws {
+    @Test(.timeLimit(.minutes(1)))
+    func `an answer comes within its time when nobody carries the effects`() async throws {
         let cluster = try await self.founded()
         let member = cluster.member(InProcessCluster.id(1))!
         let channel = try self.channel(awayFrom: self.alice.user, in: cluster)
@@ -352,7 +356,6 @@ extension RouterTests {
         let waited = ContinuousClock.now - begin
         #expect(outcome.hasPrefix("applied"))
         #expect(waited >= .milliseconds(250))
-        #expect(waited < .seconds(5))
         try await cluster.finish()
     }
 

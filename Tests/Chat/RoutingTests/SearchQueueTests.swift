@@ -99,9 +99,8 @@ import Testing
         setting.watch.hold()
         async let first = self.search("needle", at: router)
         #expect(await setting.cluster.eventually { setting.watch.submitted == parts })
-        let began = ContinuousClock.now
+        // The first search is still held, and one that waited for it would end as unavailable.
         await #expect(throws: ServiceError.overloaded) { try await self.search("needle", at: router) }
-        #expect(ContinuousClock.now - began < .seconds(1))
         #expect(setting.watch.submitted == parts)
         setting.watch.release(on: setting.platform.base.searchPool)
         #expect(Set(try await first.map(\.message.id)) == Set(setting.sent))

@@ -97,13 +97,18 @@ import Testing
 
     @Test func `a silent connection is closed when TLS takes too long`() async throws {
         let grace = try await Node.start(2) { $0.tlsTimeout = .milliseconds(50) }
-        let start = ContinuousClock.now
+        let ada = try await Node.start(1) { $0.tlsTimeout = .seconds(600) }
+        let earlier = try await ClientBootstrap(group: Node.group).connect(
+            host: "127.0.0.1", port: Int(ada.address.port)
+        ).get()
         let channel = try await ClientBootstrap(group: Node.group).connect(
             host: "127.0.0.1", port: Int(grace.address.port)
         ).get()
         try await channel.closeFuture.get()
-        // The default timeout is 5 seconds, so only the setting can close it sooner.
-        #expect(ContinuousClock.now - start < .milliseconds(4900))
+        // If the setting were ignored, the earlier connection would have been closed first.
+        #expect(earlier.isActive)
+        try await earlier.close()
+        await ada.transport.shutdown()
         await grace.transport.shutdown()
     }
 

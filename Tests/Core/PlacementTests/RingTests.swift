@@ -127,12 +127,12 @@ import Testing
         let ring = Ring(nodes: Self.nodes(7), shardCount: 128)
         let map = ShardMap()
         let key = Array("c_01JARVIS0000000000000000".utf8)
-        var found = 0
-        let elapsed = ContinuousClock().measure {
-            for _ in 0..<10_000 { found += ring.replicas(of: map.shard(ofKey: key)).count }
+        let (first, second) = (ring.replicas(of: map.shard(ofKey: key)), ring.replicas(of: map.shard(ofKey: key)))
+        #expect(first.count == 3)
+        // Results that were computed for each call would not share their storage.
+        let sharesStorage = first.withUnsafeBufferPointer { one in
+            second.withUnsafeBufferPointer { $0.baseAddress == one.baseAddress }
         }
-        #expect(found == 30_000)
-        // 100 ns in an optimised build; this debug bound only catches a ring that is rebuilt per call.
-        #expect(elapsed < .seconds(2))
+        #expect(sharesStorage)
     }
 }

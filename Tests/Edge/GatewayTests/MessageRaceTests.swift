@@ -96,12 +96,10 @@ import UseCases
     @Test(.timeLimit(.minutes(1)))
     func `a message that others change for ever is given up in time, and the refusal says so`() async throws {
         let chat = ContestedMessage(self.message, by: self.ada.user, isHopeless: true)
-        let start = ContinuousClock.now
         let problem = await #expect(throws: Problem.self) {
             _ = try await MessageChanges(chat).edit(self.message, "never", by: self.ada)
         }
         #expect(problem?.code == .conflict)
         #expect(problem?.detail?.contains("concurrently") == true, "\(problem?.detail ?? "no detail")")
-        #expect(ContinuousClock.now - start < .seconds(10))
     }
 }

@@ -79,13 +79,13 @@ struct PreviewTests {
         #expect(try await self.run("/bin/cat", ["/dev/zero"]) == .wroteTooMuch)
     }
 
-    @Test func `whoever takes too long is ended`() async throws {
-        let start = ContinuousClock.now
-        #expect(try await self.run("/bin/sleep", ["30"], time: .milliseconds(100)) == .tookTooLong)
+    /// The children sleep for longer than the test may take.
+    @Test(.timeLimit(.minutes(1)))
+    func `whoever takes too long is ended`() async throws {
+        #expect(try await self.run("/bin/sleep", ["120"], time: .milliseconds(100)) == .tookTooLong)
         // With its output closed.
-        let hanging = ["-c", "exec <&- >&-; exec sleep 30"]
+        let hanging = ["-c", "exec <&- >&-; exec sleep 120"]
         #expect(try await self.run("/bin/sh", hanging, time: .milliseconds(300)) == .tookTooLong)
-        #expect(start.duration(to: .now) < .seconds(10))
     }
 
     @Test func `it has three descriptors and no signal is blocked`() async throws {

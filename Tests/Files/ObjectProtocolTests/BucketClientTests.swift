@@ -109,12 +109,11 @@ final class Script: ObjectTransport {
         #expect(script.count == 3)
 
         let never = Script(.success(slow))
-        let start = ContinuousClock.now
         await #expect(throws: BucketFailure.busy("503 SlowDown: Reduce your rate")) {
             try await self.client(never).put([1], sha256: SignatureTests.empty, at: "key")
         }
-        #expect(never.count > 2)
-        #expect(.now - start < .seconds(20))
+        // The pauses double from at least 5 ms, so at most eight fit into the two seconds.
+        #expect((3...9).contains(never.count))
     }
 
     @Test func `what will not pass is told at once`() async throws {
