@@ -1,6 +1,7 @@
 """Outgoing webhooks under load: nodes die, and receivers are gone, silent, broken, slow or hang up."""
+import contextlib
 import itertools
-import json
+import statistics
 import threading
 import time
 
@@ -12,7 +13,10 @@ from roostkit.nodes import Cluster
 from roostkit.receiver import Receiver
 from roostkit.rest import register
 
-CHANNELS, LIVE, DEAD, MESSAGES = 20, 70, 30, 5_000
+CHANNELS, LIVE, DEAD = 20, 70, 30
+DEAD_KINDS = ("silent", "slow", "closed", "failing")
+# The requests that a node has open for one webhook: HookScheduler.openMax.
+OPEN_MAX = 16
 KILL_SECONDS = 10
 WRITING_SECONDS = 600
 
@@ -67,26 +71,25 @@ class Restless:
             self.error = error
 
 
-def run(cluster, receiver, dead):
-    """Returns the 99th percentile of the time from an event to its arrival, in seconds."""
-    restless = Restless(cluster.nodes)
-    writers = Writers(cluster.admin, restless.up, CHANNELS, pause=0.3)
+def run(cluster, receiver, dead, messages, restless=None):
+    """Checks that the live webhooks get every message in order. Returns the p50 and p99 of their delays, in seconds."""
+    writers = Writers(cluster.admin, restless.up if restless else lambda: cluster.nodes, CHANNELS, pause=0.3)
     hooks = {}
     for number in range(LIVE):
         channel = writers.channels[number % CHANNELS]
         path, hook = make(cluster.admin, receiver, "live", channel)
         hooks[path] = channel, hook
-    gone = [make(cluster.admin, receiver, ("silent", "slow", "closed", "failing")[number % 4],
-                 writers.channels[number % CHANNELS]) for number in range(dead)]
+    gone = [make(cluster.admin, receiver, DEAD_KINDS[number % 4], writers.channels[number % CHANNELS])
+            for number in range(dead)]
     arrivals = Arrivals(receiver, hooks)
-    with restless, writers:
+    with restless or contextlib.nullcontext(), writers:
         end = time.monotonic() + WRITING_SECONDS
-        while writers.count < MESSAGES:
-            assert time.monotonic() < end, f"{writers.count} of {MESSAGES} messages were taken"
+        while writers.count < messages:
+            assert time.monotonic() < end, f"{writers.count} of {messages} messages were taken"
             time.sleep(0.5)
             arrivals.collect()
     told = {channel: [message["text"] for message in cluster.admin.history(channel)] for channel in writers.channels}
-    assert sum(map(len, told.values())) >= MESSAGES and restless.kills > 0
+    assert sum(map(len, told.values())) >= messages
     until(lambda: arrivals.has(told), 60, "the last delivery")
     for path, (channel, _) in hooks.items():
         assert arrivals.texts[path] == told[channel]
@@ -95,17 +98,57 @@ def run(cluster, receiver, dead):
         assert cluster.admin.delete(f"/v1/webhooks/outgoing/{hook['id']}").status_code == 204
     delays = sorted(arrivals.delays)
     middle, high = delays[len(delays) // 2], delays[len(delays) * 99 // 100]
-    print(f"{dead} dead: {len(delays)} deliveries, {arrivals.repeats} repeated, {restless.kills} kills, "
+    print(f"{dead} dead: {len(delays)} deliveries, {arrivals.repeats} repeated, "
           f"p50 {middle * 1000:.0f} ms, p99 {high * 1000:.0f} ms")
-    return high
+    return middle, high
 
 
 @pytest.mark.long
-@pytest.mark.serial
 @pytest.mark.release
-def test_dead_receivers_do_not_delay_the_others(hooked, receiver):
-    usual = run(hooked, receiver, 0)
-    assert run(hooked, receiver, DEAD) <= 2 * usual
+def test_every_message_arrives_in_order_while_nodes_die(hooked, receiver):
+    restless = Restless(hooked.nodes)
+    run(hooked, receiver, DEAD, 5_000, restless)
+    assert restless.kills > 0
+
+
+@pytest.mark.long
+@pytest.mark.release
+def test_deliveries_beside_dead_receivers_are_as_fast_as_without(hooked, receiver):
+    """No node is killed here, or the p99 would measure restarts. The runs alternate, so noise affects both kinds."""
+    runs = {0: [], DEAD: []}
+    for dead in [0, DEAD] * 3:
+        runs[dead].append(run(hooked, receiver, dead, 1_200))
+    (usual_p50, usual_p99), (p50, p99) = (map(statistics.median, zip(*runs[dead])) for dead in (0, DEAD))
+    # The margins cover the scheduler's noise. A wait for a dead receiver would take seconds.
+    assert p50 <= 2 * usual_p50 + 0.005
+    assert p99 <= 2 * usual_p99 + 0.1
+
+
+def test_dead_receivers_do_not_delay_the_others(receiver):
+    """A live webhook gets its events while the silent ones hold every request that the node may open for them."""
+    with Cluster(1, ["--registration", "open", "--rate-limits", "off", "--webhook-allow", receiver.allowed]) as cluster:
+        ada = register(cluster.start().nodes[0], "ada")
+        # More channels than slots: a webhook has one request open for each channel.
+        channels = [ada.channel()["id"] for _ in range(OPEN_MAX + 1)]
+        kinds = [DEAD_KINDS[number % 4] for number in range(DEAD)]
+        for kind in kinds:
+            make(ada, receiver, kind, *channels)
+        live, _ = make(ada, receiver, "live", *channels)
+        held, posts = kinds.count("silent") * OPEN_MAX, []
+
+        def posts_with(text, prefix):
+            posts.extend(receiver.take())
+            return [post for post in posts if post.path.startswith(prefix) and text in post.body]
+
+        for channel in channels:
+            ada.say(channel, "Fills the slots")
+        until(lambda: len(posts_with(b"Fills the slots", "silent")) >= held, 60, "every silent request")
+        for channel in channels:
+            ada.say(channel, "Passes them")
+        until(lambda: len(posts_with(b"Passes them", live)) == len(channels), 60, "the last delivery")
+        assert [post.held for post in posts_with(b"Passes them", live)] == [held] * len(channels)
+        # No silent request has ended and been replaced by another.
+        assert len(posts_with(b"Fills the slots", "silent")) == held
 
 
 def test_silent_addresses_do_not_delay_another_on_their_host(hooked, receiver):

@@ -8,9 +8,9 @@ from standardwebhooks.webhooks import Webhook
 from roostkit.rest import unique
 
 
-def make(person, receiver, kind, channel):
+def make(person, receiver, kind, *channels):
     path = unique(kind)
-    answer = person.post("/v1/webhooks/outgoing", {"url": receiver.url(kind, path), "channel_ids": [channel]})
+    answer = person.post("/v1/webhooks/outgoing", {"url": receiver.url(kind, path), "channel_ids": channels})
     assert answer.status_code == 201, answer.text
     return path, answer.json()
 

@@ -6,8 +6,8 @@ import socket
 import time
 from collections import namedtuple
 
-# `at` is in seconds since 1970; `headers` has lower-case names.
-Post = namedtuple("Post", "at path headers body")
+# `at` is in seconds since 1970; `headers` has lower-case names; `held` counts the silent requests that were open then.
+Post = namedtuple("Post", "at path headers body held")
 
 
 class Receiver:
@@ -56,10 +56,11 @@ class Receiver:
         return [_post(*arrival) for arrival in self._pipe.recv()]
 
 
-def _post(at, head, body):
+def _post(at, head, body, held):
     request, *lines = head.decode().split("\r\n")
     path = request.split(" ")[1].split("/", 2)[2]
-    return Post(at, path, {name.lower(): value for name, value in (line.split(": ", 1) for line in lines)}, body)
+    headers = {name.lower(): value for name, value in (line.split(": ", 1) for line in lines)}
+    return Post(at, path, headers, body, held)
 
 
 class _Connection(asyncio.BufferedProtocol):
@@ -67,12 +68,15 @@ class _Connection(asyncio.BufferedProtocol):
     INPUT = memoryview(bytearray(1 << 16))
     LENGTH = re.compile(rb"\r\ncontent-length: (\d+)", re.I)
 
-    def __init__(self, posts):
-        self.posts = posts
+    def __init__(self, posts, held):
+        self.posts, self.held = posts, held
         self.buffer = b""
 
     def connection_made(self, transport):
         self.transport = transport
+
+    def connection_lost(self, _):
+        self.held.discard(self)
 
     def get_buffer(self, _):
         return self.INPUT
@@ -83,7 +87,7 @@ class _Connection(asyncio.BufferedProtocol):
             length = end + 4 + int(self.LENGTH.search(self.buffer, 0, end)[1])
             if len(self.buffer) < length:
                 return
-            self.posts.append((time.time(), self.buffer[:end], self.buffer[end + 4:length]))
+            self.posts.append((time.time(), self.buffer[:end], self.buffer[end + 4:length], len(self.held)))
             kind = self.buffer.split(b"/", 2)[1].decode()
             self.buffer = self.buffer[length:]
             self.answer(kind)
@@ -93,7 +97,9 @@ class _Connection(asyncio.BufferedProtocol):
             self.transport.write(b"HTTP/1.1 500 Internal Server Error\r\ncontent-length: 0\r\n\r\n")
         elif kind == "slow":
             asyncio.get_running_loop().call_later(Receiver.SLOW_SECONDS, self.accept)
-        elif kind != "silent":
+        elif kind == "silent":
+            self.held.add(self)
+        else:
             self.accept()
             if kind == "closing":
                 self.transport.close()
@@ -107,7 +113,7 @@ def _serve(pipe):
 
 
 async def _run(pipe):
-    loop, posts, ended = asyncio.get_running_loop(), [], asyncio.Event()
+    loop, posts, held, ended = asyncio.get_running_loop(), [], set(), asyncio.Event()
 
     def asked():
         try:
@@ -118,7 +124,7 @@ async def _run(pipe):
         pipe.send(posts)
         posts.clear()
 
-    server = await loop.create_server(lambda: _Connection(posts), "127.0.0.1", 0, backlog=1024)
+    server = await loop.create_server(lambda: _Connection(posts, held), "127.0.0.1", 0, backlog=1024)
     pipe.send(server.sockets[0].getsockname()[1])
     loop.add_reader(pipe.fileno(), asked)
     await ended.wait()
