@@ -1,7 +1,7 @@
 """What administrators and moderators decide: written on one node, asked of the others at once.
 
-Where a node may lag behind the directory for a moment (what a token may still do), the bound is a second, and the check
-measures it.
+Where a node may lag behind the directory for a moment (what a token may still do), the bound is a second, and the timed
+tests measure it.
 """
 import concurrent.futures
 import os
@@ -15,6 +15,7 @@ import websockets.sync.client as sync_ws
 from roostkit import cleartext
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, login, register, unique
+from roostkit.speed import also_timed
 from roostkit.sync_sockets import close_code, open_socket
 from roostkit.timing import assert_within
 
@@ -66,13 +67,14 @@ def test_a_role_counts_on_every_node_at_once(cluster, admin, ben):
         assert ben.on(node).get("/v1/admin/flags").status_code == 403
 
 
-@pytest.mark.serial
-def test_a_guest_creates_nothing_on_any_node_and_sees_only_people_of_its_channels(cluster, admin, ada, ben):
+@also_timed
+def test_a_guest_creates_nothing_on_any_node_and_sees_only_people_of_its_channels(cluster, admin, ada, ben, speed):
     give_role(admin, ben, "guest")
     for node in cluster.nodes:
         guest = ben.on(node)
-        assert_within(1, lambda: guest.post("/v1/channels", {"name": unique("r"), "type": "public"}).status_code == 403,
-               "a guest creates a channel")
+        assert_within(speed.deadline(1),
+                      lambda: guest.post("/v1/channels", {"name": unique("r"), "type": "public"}).status_code == 403,
+                      "a guest creates a channel")
         found = guest.get("/v1/users", params={"query": ada.name}).json()["items"]
         assert found == [], found
     room = ada.channel()
@@ -104,7 +106,6 @@ def test_the_last_administrator_stays(cluster, admin):
 
 # Deactivation
 
-@pytest.mark.serial
 def test_what_was_said_with_somebody_who_left_opens_as_before(cluster, admin):
     ada, ben, eve = (register(node, unique("p")) for node in cluster.nodes)
     groups = [[eve.id], [ben.id, eve.id]]
@@ -122,7 +123,8 @@ def test_what_was_said_with_somebody_who_left_opens_as_before(cluster, admin):
         assert (answer.status_code, answer.json()["code"]) == (403, "user_deactivated"), answer.text
 
 
-def test_who_is_deactivated_is_gone_from_every_node_and_comes_back_with_everything(cluster, admin):
+@also_timed
+def test_who_is_deactivated_is_gone_from_every_node_and_comes_back_with_everything(cluster, admin, speed):
     eve = register(cluster.nodes[0], unique("eve"))
     room = eve.channel()
     said = eve.say(room["id"], "still here")
@@ -130,10 +132,11 @@ def test_who_is_deactivated_is_gone_from_every_node_and_comes_back_with_everythi
     began = time.monotonic()
     assert admin.on(cluster.nodes[0]).post(f"/v1/admin/users/{eve.id}/deactivate").status_code == 204
     for socket in sockets:
-        assert close_code(socket, 2) == 4403
-    assert time.monotonic() - began < 1.5
+        assert close_code(socket, speed.deadline(2)) == 4403
+    speed.assert_under(time.monotonic() - began, 1.5)
     for node in cluster.nodes:
-        assert_within(1, lambda: eve.on(node).get("/v1/users/me").status_code == 401, f"401 at {node.name}")
+        assert_within(speed.deadline(1), lambda: eve.on(node).get("/v1/users/me").status_code == 401,
+                      f"401 at {node.name}")
         answer = cleartext.post(node.http + "/auth/login", timeout=20,
                                 json={"username": eve.name, "password": PASSWORD})
         assert (answer.status_code, answer.json()["code"]) == (403, "user_deactivated"), answer.text
@@ -201,7 +204,6 @@ def walled():
         yield running
 
 
-@pytest.mark.serial
 def test_an_invite_lets_as_many_in_as_it_says_from_whatever_nodes(walled):
     n1, n2, n3 = walled.nodes
     assert sign_up(n2, unique("p")).json()["code"] == "invite_required"
@@ -222,7 +224,6 @@ def test_an_invite_lets_as_many_in_as_it_says_from_whatever_nodes(walled):
     assert sign_up(n3, unique("p"), one["invite"]).status_code == 201
 
 
-@pytest.mark.serial
 def test_a_revoked_or_expired_invite_lets_nobody_in(walled):
     n1, n2, n3 = walled.nodes
     kept, revoked = invite(walled.admin.on(n1), max_uses=9), invite(walled.admin.on(n1))
@@ -244,7 +245,6 @@ def test_a_revoked_or_expired_invite_lets_nobody_in(walled):
         assert walled.admin.post("/v1/admin/invites", bad).status_code == 422, bad
 
 
-@pytest.mark.serial
 def test_who_may_sign_up_is_what_was_set_last_on_every_node(walled):
     n1, n2, n3 = walled.nodes
     spare = invite(walled.admin.on(n1), max_uses=9)["invite"]
@@ -259,8 +259,8 @@ def test_who_may_sign_up_is_what_was_set_last_on_every_node(walled):
                 assert got.json().get("code") == expected, (mode, key, got.text)
 
 
-@pytest.mark.serial
-def test_settings_change_field_by_field_and_say_what_is_wrong(walled):
+@also_timed
+def test_settings_change_field_by_field_and_say_what_is_wrong(walled, speed):
     n1, n2, n3 = walled.nodes
     before = walled.admin.on(n2).get("/v1/admin/settings").json()
     change = {"name": "Lab", "retention_days": 30, "mention_right": "owners", "edit_window_seconds": 0,
@@ -270,8 +270,9 @@ def test_settings_change_field_by_field_and_say_what_is_wrong(walled):
     for node in (n2, n3):
         now = walled.admin.on(node).get("/v1/admin/settings").json()
         assert now == before | {k: v for k, v in change.items() if k != "unknown"}
-        assert_within(1, lambda: invite(walled.admin.on(node))["url"].startswith("https://chat.example/app/#/join/inv_"),
-               "the public address in invites")
+        assert_within(speed.deadline(1),
+                      lambda: invite(walled.admin.on(node))["url"].startswith("https://chat.example/app/#/join/inv_"),
+                      "the public address in invites")
     back = {"retention_days": None, "edit_window_seconds": None, "public_url": None, "allowed_origins": [],
             "mention_right": "everyone", "content_policy": "keep"}
     assert walled.admin.on(n2).put("/v1/admin/settings", back).json() == before | back | {"name": "Lab"}
@@ -282,8 +283,8 @@ def test_settings_change_field_by_field_and_say_what_is_wrong(walled):
         assert (answer.status_code, answer.json()["errors"][0]["field"]) == (422, next(iter(bad))), bad
 
 
-@pytest.mark.serial
-def test_an_allowed_origin_opens_sockets_on_every_node(walled):
+@also_timed
+def test_an_allowed_origin_opens_sockets_on_every_node(walled, speed):
     page = "https://pages.example"
 
     def enters(node):
@@ -296,8 +297,9 @@ def test_an_allowed_origin_opens_sockets_on_every_node(walled):
     assert not any(enters(node) for node in walled.nodes)
     assert walled.admin.put("/v1/admin/settings", {"allowed_origins": [page]}).status_code == 200
     for node in walled.nodes:
-        assert_within(1, lambda: enters(node), f"the origin at {node.name}")
+        assert_within(speed.deadline(1), lambda: enters(node), f"the origin at {node.name}")
     assert walled.admin.put("/v1/admin/settings", {"allowed_origins": []}).status_code == 200
+    assert_within(30, lambda: not any(enters(node) for node in walled.nodes), "the origin is refused again")
 
 
 # The audit log

@@ -10,6 +10,7 @@ from websockets.exceptions import ConnectionClosed
 
 from roostkit.inbox import notifications
 from roostkit.rest import check_problem, login, unique
+from roostkit.speed import also_timed
 from roostkit.sync_sockets import frame, socket_of
 from roostkit.timing import ahead, within
 
@@ -151,8 +152,8 @@ def test_wrong_settings_are_refused_and_change_nothing(ada, body):
 
 # Sessions
 
-@pytest.mark.serial
-def test_a_session_ended_on_one_node_is_over_on_all(cluster, ada):
+@also_timed
+def test_a_session_ended_on_one_node_is_over_on_all(cluster, ada, speed):
     other = login(cluster.nodes[1], ada.name)
     items = ada.get("/auth/sessions").json()["items"]
     assert len(items) == 2 and [s["current"] for s in items] == [False, True]
@@ -164,11 +165,12 @@ def test_a_session_ended_on_one_node_is_over_on_all(cluster, ada):
         # A node hears of it a moment after the one that was asked: within a second.
         for node in cluster.nodes:
             while (answer := other.on(node).get("/v1/users/me")).status_code != 401:
-                assert answer.status_code == 200 and time.monotonic() - begun < 1, answer.text
+                assert answer.status_code == 200 and time.monotonic() < begun + speed.deadline(1), answer.text
         with pytest.raises(ConnectionClosed) as closed:
             while True:
-                socket.recv(timeout=2)
-        assert closed.value.rcvd.code == 4403 and time.monotonic() - begun < 1
+                socket.recv(timeout=speed.deadline(2))
+        assert closed.value.rcvd.code == 4403
+        speed.assert_under(time.monotonic() - begun, 1)
     for node in cluster.nodes:
         assert [s["current"] for s in ada.on(node).get("/auth/sessions").json()["items"]] == [True]
     check_problem(ada.delete(f"/auth/sessions/{items[0]['id']}"), 404, "not_found")
@@ -180,7 +182,8 @@ def test_nobody_sees_or_ends_the_sessions_of_another(cluster, ada, ben):
     assert ben.on(cluster.nodes[2]).get("/v1/users/me").status_code == 200
 
 
-def test_all_other_sessions_end_at_once(cluster, ada):
+@also_timed
+def test_all_other_sessions_end_at_once(cluster, ada, speed):
     others = [login(node, ada.name) for node in cluster.nodes]
     pages, cursor = [], None
     while True:
@@ -193,7 +196,7 @@ def test_all_other_sessions_end_at_once(cluster, ada):
     assert ada.delete("/auth/sessions").status_code == 204
     for other in others:
         for node in cluster.nodes:
-            assert within(1, lambda: other.on(node).get("/v1/users/me").status_code == 401), node.name
+            assert within(speed.deadline(1), lambda: other.on(node).get("/v1/users/me").status_code == 401), node.name
     assert ada.get("/v1/users/me").status_code == 200
 
 

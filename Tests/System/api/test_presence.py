@@ -9,7 +9,8 @@ import websockets
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 from roostkit.sockets import ask, connect, frame, run, signed_in
-from roostkit.timing import ahead_rounded
+from roostkit.speed import also_timed
+from roostkit.timing import ahead_rounded, assert_within
 
 
 def presence(person, node, *people):
@@ -54,9 +55,8 @@ def test_do_not_disturb_has_an_end_and_nothing_else_has(cluster, ada, ben):
     assert ada.put("/v1/presence", {"status": "dnd", "until": ahead_rounded(-60)}).status_code == 422
     for body in ({}, {"status": "busy"}, {"status": 1}, {"status": "dnd", "until": "tomorrow"}):
         assert ada.put("/v1/presence", body).status_code == 422, body
-    time.sleep(2.2)
-    for node in cluster.nodes:
-        assert presence(ben, node, ada)[ada.id]["status"] != "dnd"
+    assert_within(30, lambda: all(presence(ben, node, ada)[ada.id]["status"] != "dnd" for node in cluster.nodes),
+                  "the end of do not disturb")
 
 
 def test_whom_one_asks_for(cluster, ada, ben):
@@ -68,8 +68,8 @@ def test_whom_one_asks_for(cluster, ada, ben):
     assert ada.get("/v1/presence", params={"user_ids": ",".join("x" * 201)}).status_code == 422
 
 
-@pytest.mark.serial
-def test_a_watcher_hears_of_devices_on_another_node(cluster, ada, ben):
+@also_timed
+def test_a_watcher_hears_of_devices_on_another_node(cluster, ada, ben, speed):
     async def check():
         async with connect(cluster.nodes[0]) as watcher:
             ready = await signed_in(watcher, ada.token)
@@ -80,7 +80,7 @@ def test_a_watcher_hears_of_devices_on_another_node(cluster, ada, ben):
 
             async def becomes(status):
                 while True:
-                    changed = await frame(watcher, "presence.changed", 4)
+                    changed = await frame(watcher, "presence.changed", speed.deadline(4))
                     assert changed["user_id"] == ben.id
                     if changed["status"] == status:
                         return changed
@@ -102,8 +102,8 @@ def test_a_watcher_hears_of_devices_on_another_node(cluster, ada, ben):
     run(check())
 
 
-@pytest.mark.serial
-def test_typing_is_heard_on_another_node_but_not_by_the_typist_or_who_has_left(cluster, ada, ben, person):
+@also_timed
+def test_typing_is_heard_on_another_node_but_not_by_the_typist_or_who_has_left(cluster, ada, ben, person, speed):
     gone = person("member", cluster.nodes[2])
     channel = ada.channel()
     for member in (ben, gone):
@@ -116,14 +116,15 @@ def test_typing_is_heard_on_another_node_but_not_by_the_typist_or_who_has_left(c
                 await signed_in(socket, who.token)
             assert gone.post(f"/v1/channels/{channel['id']}/leave").status_code == 204
             await frame(leaver, "channel.left")
-            assert (await ask(typist, type="typing.start", channel_id=channel["id"]))["type"] == "ok"
-            note = await frame(reader, "typing", 1)
+            # Only one start in two seconds is passed on, so both are sent before anything is awaited.
+            for ref in (1, 2):
+                await typist.send(json.dumps({"type": "typing.start", "channel_id": channel["id"], "ref": ref}))
+            assert {(await frame(typist, "ok"))["ref"] for _ in range(2)} == {1, 2}
+            note = await frame(reader, "typing", speed.deadline(1))
             assert note == {"type": "typing", "channel_id": channel["id"], "user_id": ada.id}
-            # Once in two seconds.
-            assert (await ask(typist, type="typing.start", channel_id=channel["id"]))["type"] == "ok"
             await silent(reader, "typing")
             assert (await ask(typist, type="typing.stop", channel_id=channel["id"]))["type"] == "ok"
-            assert (await frame(reader, "typing", 1))["stopped"] is True
+            assert (await frame(reader, "typing", speed.deadline(1)))["stopped"] is True
             await silent(second, "typing")
             await silent(leaver, "typing")
             refused = await ask(leaver, type="typing.start", channel_id=channel["id"])
@@ -131,8 +132,8 @@ def test_typing_is_heard_on_another_node_but_not_by_the_typist_or_who_has_left(c
     run(check())
 
 
-@pytest.mark.serial
-def test_reading_on_one_device_is_told_to_the_others_on_other_nodes(cluster, ada, ben):
+@also_timed
+def test_reading_on_one_device_is_told_to_the_others_on_other_nodes(cluster, ada, ben, speed):
     channel = ada.channel()
     assert ben.post(f"/v1/channels/{channel['id']}/join").status_code == 204
     seqs = [ada.say(channel["id"], f"m{i}")["seq"] for i in range(3)]
@@ -147,7 +148,7 @@ def test_reading_on_one_device_is_told_to_the_others_on_other_nodes(cluster, ada
             assert answer["type"] == "ok"
             expected = {"channel_id": channel["id"], "read_seq": seqs[1], "unread": 1, "mentions": 0}
             assert {k: answer[k] for k in expected} == expected
-            assert await frame(other, "read.updated", 2) == {"type": "read.updated", **expected}
+            assert await frame(other, "read.updated", speed.deadline(2)) == {"type": "read.updated", **expected}
             # Never back.
             again = await ask(one, type="read", channel_id=channel["id"], seq=1)
             assert again["read_seq"] == seqs[1]
@@ -194,8 +195,8 @@ def test_edit_delete_react_and_unreact_do_as_over_rest(cluster, ada, ben):
     run(check())
 
 
-@pytest.mark.serial
-def test_people_of_a_dead_node_are_offline_soon():
+@also_timed
+def test_people_of_a_dead_node_are_offline_soon(speed):
     with Cluster(3) as own:
         own.start()
         admin = register(own.nodes[0], "admin")
@@ -208,12 +209,12 @@ def test_people_of_a_dead_node_are_offline_soon():
                 assert (await ask(watcher, type="presence.watch", user_ids=[ben.id]))["type"] == "ok"
                 device = await websockets.connect(own.nodes[2].ws, proxy=None)
                 await signed_in(device, ben.token)
-                while (await frame(watcher, "presence.changed", 3))["status"] != "online":
+                while (await frame(watcher, "presence.changed", speed.deadline(3)))["status"] != "online":
                     pass
                 own.nodes[2].kill()
                 began = time.monotonic()
-                while (await frame(watcher, "presence.changed", 20))["status"] != "offline":
+                while (await frame(watcher, "presence.changed", speed.deadline(20)))["status"] != "offline":
                     pass
-                assert time.monotonic() - began < 15
+                speed.assert_under(time.monotonic() - began, 15)
                 assert presence(admin, own.nodes[1], ben)[ben.id]["status"] == "offline"
         run(check())

@@ -170,6 +170,8 @@ def test_a_file_that_is_not_there_is_not_found(ada):
     assert ada.get("/v1/search/files", params={"q": "x"}).json() == {"items": [], "next_cursor": None, "complete": True}
 
 
+@pytest.mark.long
+@pytest.mark.release
 def test_a_search_of_everything_is_quick(cluster, ada, channel, word):
     for i in range(20):
         ada.say(channel["id"], f"{word} {i}")

@@ -8,6 +8,7 @@ import websockets
 from roostkit.listener import Listener
 from roostkit.rest import unique
 from roostkit.sockets import closed_code, connect, frame, run, signed_in
+from roostkit.speed import also_timed
 
 pytestmark = pytest.mark.neighbours
 
@@ -58,13 +59,15 @@ def test_a_bad_first_frame_is_closed(cluster, first, code):
     run(check())
 
 
-def test_silence_before_auth_is_closed_after_ten_seconds(cluster):
+@also_timed
+def test_silence_before_auth_is_closed_after_ten_seconds(cluster, speed):
     async def check():
         loop = asyncio.get_running_loop()
+        began = loop.time()
         async with connect(cluster.nodes[0]) as socket:
-            began = loop.time()
-            assert await closed_code(socket, 15) == 4401
-            assert 8 < loop.time() - began < 13
+            assert await closed_code(socket, speed.deadline(15)) == 4401
+            assert loop.time() - began > 8
+            speed.assert_under(loop.time() - began, 13)
     run(check())
 
 

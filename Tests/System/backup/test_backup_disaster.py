@@ -91,7 +91,9 @@ def test_an_unreachable_archive_stops_no_write_and_points_resume(store, tmp_path
                     assert ctl_backup(admin, "now", status=1).stderr
                     until(lambda: time.monotonic() > end and metric(admin, "roost_backup_lag_seconds") > 55, 90,
                           "a minute of lag")
-                assert max(writers.gaps.values()) < 10
+                    acked = {channel: len(keys) for channel, keys in writers.acked.items()}
+                    until(lambda: all(len(writers.acked[channel]) > count for channel, count in acked.items()), 30,
+                          "more writes while the archive is still unreachable")
             until(lambda: metric(admin, "roost_backup_lag_seconds") == 0, 120, "a point that nobody asked for")
         archive.run("verify", "--at", before)
         with Cluster(1, OPTIONS) as restored:

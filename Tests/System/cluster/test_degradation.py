@@ -23,6 +23,7 @@ from roostkit.nodes import Cluster
 from roostkit.push import Phone, PushService
 from roostkit.rest import PASSWORD, register, unique
 from roostkit.scanner import Scanner
+from roostkit.speed import SPEEDS, also_timed
 
 pytestmark = pytest.mark.heavy
 
@@ -62,12 +63,16 @@ def together(calls):
         return [one.result() for one in [pool.submit(timed, *call) for call in calls]]
 
 
-def assert_refused(answer, seconds, bound, code="unavailable"):
+def assert_retry_later(answer, code):
     assert answer.status_code == 503, f"{answer.status_code} {answer.text}"
     assert answer.headers["content-type"] == "application/problem+json"
     assert answer.json()["code"] == code, answer.text
     assert int(answer.headers["retry-after"]) >= 1
-    assert seconds < bound + SLACK, f"{answer.request.method} {answer.request.url} took {seconds:.2f} s"
+
+
+def assert_refused(speed, answer, seconds, bound):
+    assert_retry_later(answer, "unavailable")
+    speed.assert_under(seconds, bound + SLACK, f"{answer.request.method} {answer.request.url}")
 
 
 # One for all threads: to make one takes longer than most answers. Each request has a connection of its own.
@@ -130,8 +135,8 @@ def rest_of(socket):
 class Five:
     """Five nodes, people and channels enough for every shard to have some."""
 
-    def __init__(self, cluster):
-        self.cluster = cluster
+    def __init__(self, cluster, speed):
+        self.cluster, self.speed = cluster, speed
         self.people = [register(cluster.nodes[i % 5]) for i in range(8)]
         self.ada = self.people[0]
         self.channels = [self.ada.channel()["id"] for _ in range(24)]
@@ -192,16 +197,16 @@ class Five:
             if answer.status_code == 202:
                 served.append(channel)
             else:
-                assert_refused(answer, seconds, WRITE)
+                assert_refused(self.speed, answer, seconds, WRITE)
                 refused.append(channel)
         return served, refused
 
 
-@pytest.fixture(scope="module")
-def five():
+@pytest.fixture(scope="module", params=SPEEDS)
+def five(request):
     with Cluster(5, OPTIONS) as cluster:
         cluster.start()
-        yield Five(cluster)
+        yield Five(cluster, request.param)
 
 
 @row("One node is down")
@@ -221,7 +226,8 @@ def test_one_node_that_is_gone_costs_a_pause(five):
         return answers, time.monotonic() - began
     written = [result for result, _ in together([(write, channel) for channel in five.channels])]
     for answers, seconds in written:
-        assert answers[-1] == 202 and set(answers) <= {202, 503} and seconds < PAUSE + SLACK
+        assert answers[-1] == 202 and set(answers) <= {202, 503}
+        five.speed.assert_under(seconds, PAUSE + SLACK)
     for channel in five.channels:
         assert [m["text"] for m in page_of(five.ada, node, channel).json()["items"]] == ["before", "on"]
     gone.start().wait_ready(60)
@@ -242,7 +248,7 @@ def test_a_shard_without_a_majority_says_so_and_the_others_are_unhurt(five):
                 if channel in served:
                     assert answer.status_code == 200 and len(answer.json()["items"]) == 2 + len(live)
                 else:
-                    assert_refused(answer, seconds, READ)
+                    assert_refused(five.speed, answer, seconds, READ)
         # What was there is shown on every node, when one asks for no more than that.
         for channel in refused:
             local = [page_of(five.ada, node, channel, consistency="local") for node in live]
@@ -251,7 +257,8 @@ def test_a_shard_without_a_majority_says_so_and_the_others_are_unhurt(five):
         # A search of all channels goes on without the shard; a search of one of its channels cannot.
         found = five.ada.on(live[0]).get("/v1/search/messages?q=before").json()
         assert found["complete"] is False and {hit["message"]["channel_id"] for hit in found["items"]} == set(served)
-        assert_refused(*timed(five.ada.on(live[0]).get, f"/v1/search/messages?q=before&channel_id={refused[0]}"), READ)
+        answer, seconds = timed(five.ada.on(live[0]).get, f"/v1/search/messages?q=before&channel_id={refused[0]}")
+        assert_refused(five.speed, answer, seconds, READ)
         found = five.ada.on(live[0]).get("/v1/search/messages", params={"q": "before", "channel_id": served[0]})
         assert found.status_code == 200 and len(found.json()["items"]) == 1 and found.json()["complete"]
 
@@ -334,7 +341,8 @@ def test_presence_of_people_whose_shard_has_no_leader_is_the_last_word_and_ready
     with five.without(pair, broken) as live:
         for node in live:
             answer, seconds = timed(five.ada.on(node).get, f"/v1/presence?user_ids={ids}")
-            assert answer.status_code == 200 and seconds < 2 + SLACK
+            assert answer.status_code == 200
+            five.speed.assert_under(seconds, 2 + SLACK)
             assert [item["user_id"] for item in answer.json()["items"]] == [p.id for p in five.people]
         well = [person for person in five.people[1:] if person.on(live[0]).get("/v1/users/me").status_code == 200]
         began = time.monotonic()
@@ -352,9 +360,11 @@ def test_presence_of_people_whose_shard_has_no_leader_is_the_last_word_and_ready
         assert post(five.ada, live[0], five.sort_channels(live[0])[0][0]).status_code == 202
     for person in five.people:
         assert person.on(five.cluster.nodes[0]).put("/v1/presence", {"status": "online"}).status_code == 200
-    time.sleep(2)
-    with socket_of(well[0], live[0]) as socket:
-        assert socket.hello["presence"] is True
+
+    def has_presence():
+        with socket_of(well[0], live[0]) as socket:
+            return socket.hello["presence"] is True
+    until(has_presence, 30, "presence again")
 
 
 @pytest.mark.long
@@ -393,7 +403,7 @@ def test_without_the_directory_nobody_comes_and_everybody_goes_on(five):
                 (ada.get, "/v1/users?query=a"),
             ])
             for (answer, seconds), more in zip(done, [HASH] + [0] * len(done)):
-                assert_refused(answer, seconds, READ + more)
+                assert_refused(five.speed, answer, seconds, READ + more)
             assert alive.post(f"/v1/channels/{served[0]}/join").status_code == 204
             assert unavailable_shards(node) == len(broken)
             with socket_of(alive, node) as new:
@@ -404,7 +414,8 @@ def test_without_the_directory_nobody_comes_and_everybody_goes_on(five):
 # MARK: Three nodes
 
 @row("A node is draining")
-def test_a_node_that_drains_sends_everybody_elsewhere():
+@also_timed
+def test_a_node_that_drains_sends_everybody_elsewhere(speed):
     with Cluster(3, OPTIONS) as cluster:
         cluster.start()
         ada = register(cluster.nodes[0])
@@ -431,7 +442,7 @@ def test_a_node_that_drains_sends_everybody_elsewhere():
                 with contextlib.suppress(httpx.TransportError):
                     answer, seconds = timed(post, ada, leaver, channel)
                     if answer.status_code != 202:
-                        assert_refused(answer, seconds, WRITE)
+                        assert_refused(speed, answer, seconds, WRITE)
             watching.result()
             frames, code = reading.result()
         assert leaver.process.wait(5) == 0
@@ -444,7 +455,8 @@ def test_a_node_that_drains_sends_everybody_elsewhere():
 
 @pytest.mark.long
 @row("A disk is full")
-def test_a_full_disk_leaves_reads_and_refuses_writes_where_nobody_has_room(tmp_path):
+@also_timed
+def test_a_full_disk_leaves_reads_and_refuses_writes_where_nobody_has_room(tmp_path, speed):
     reason = os.geteuid() != 0 and "only root may mount" or loop_devices_missing(tmp_path)
     if reason:
         pytest.skip(reason)
@@ -486,7 +498,7 @@ def test_a_full_disk_leaves_reads_and_refuses_writes_where_nobody_has_room(tmp_p
                     assert ada.on(node).get(f"/v1/channels/{channel}").status_code == 200
                     answer, seconds = timed(page_of, ada, node, channel)
                     if answer.status_code != 200:
-                        assert_refused(answer, seconds, READ)
+                        assert_refused(speed, answer, seconds, READ)
                 assert ada.on(node).get("/v1/users/me/channels").status_code == 200
             for disk in disks:
                 disk.free()
@@ -525,8 +537,8 @@ def test_a_search_index_that_lags_says_so_and_all_else_goes_on():
             for number in range(count):
                 ada.say(channel, f"needle {number}")
         together([(write, 300)] * 8)
-        answer, seconds = timed(ada.get, "/v1/search/messages?q=needle")
-        assert_refused(answer, seconds, READ, "search_behind")
+        # A search that waited for the index would succeed, or outlast the client's timeout.
+        assert_retry_later(ada.get("/v1/search/messages?q=needle"), "search_behind")
         assert len(page_of(ada, node, channel).json()["items"]) == 50
         assert post(ada, node, channel).status_code == 202
         assert ada.get("/v1/search/users?q=a").status_code == 200

@@ -12,6 +12,7 @@ from roostkit.load import Writers, until
 from roostkit.nodes import Cluster, binary
 from roostkit.operating import ctl
 from roostkit.rest import register
+from roostkit.speed import also_timed
 
 pytestmark = pytest.mark.heavy
 
@@ -243,7 +244,8 @@ def test_a_lone_voter_that_has_lost_acknowledged_entries_is_refused_by_name_and_
         assert noted[0]["target"] == cluster.report(admin.token)["nodes"][0]["id"]
 
 
-def test_a_rolling_restart_into_a_new_version_fails_no_request_and_the_version_rises_at_the_end():
+@also_timed
+def test_a_rolling_restart_into_a_new_version_fails_no_request_and_the_version_rises_at_the_end(speed):
     """Every node goes from a program that supports version 1 to one that supports 1 and 2."""
     with Cluster(3, [*OPTIONS, "--feature-versions", "1-1"]) as cluster:
         cluster.start()
@@ -256,9 +258,9 @@ def test_a_rolling_restart_into_a_new_version_fails_no_request_and_the_version_r
                 assert early.returncode == 1 and "conflict" in early.stderr, early.stdout
                 asked.remove(node)
                 writers.forget_gaps()
-                assert node.terminate() < 30
+                node.terminate(30)
                 gap = max(writers.gaps.values())
-                assert gap < 2, f"{gap:.3f} s without an answer"
+                speed.assert_under(gap, 2, "the longest gap between two writes")
                 print(f"longest write gap while {node.name} handed over: {gap * 1000:.0f} ms")
                 node.options = [*node.options[:-1], "1-2"]
                 node.start().wait_ready(30)

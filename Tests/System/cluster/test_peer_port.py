@@ -11,6 +11,7 @@ import pytest
 from roostkit import cleartext
 from roostkit.nodes import Cluster, Node, binary, free_ports
 from roostkit.rest import register
+from roostkit.timing import within
 
 
 def pour(node, data, seconds=5, drain=True):
@@ -89,8 +90,7 @@ def test_hundreds_of_hostile_connections_cost_little(target):
         return pour(target, [b"\x16\x03\x01\x40\x00" + b"A" * 16384, os.urandom(2000), b""][i % 3], 20)
     with concurrent.futures.ThreadPoolExecutor(50) as pool:
         list(pool.map(abuse, range(400)))
-    time.sleep(1)
-    assert target.rss_kb() - before < 32 << 10, f"{(target.rss_kb() - before) >> 10} MiB more"
+    assert within(30, lambda: target.rss_kb() - before < 32 << 10), f"{(target.rss_kb() - before) >> 10} MiB more"
     assert target.admin.get("/v1/users/me").status_code == 200
 
 

@@ -12,6 +12,7 @@ from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 from roostkit.scanner import Scanner
+from roostkit.speed import also_timed
 
 # In pieces, so that scanners do not report this file.
 TEST_VIRUS = "".join((r"X5O!P%@AP[4\PZX54(P^)", "7CC)7}$EICAR-", "STANDARD-ANTIVIRUS-", "TEST-FILE!$H+H*")).encode()
@@ -59,7 +60,8 @@ def metric(person, name):
     return float(re.search(rf"^{name} (\S+)$", cleartext.get(person.node.http + "/metrics").text, re.M)[1])
 
 
-@pytest.mark.serial
+@pytest.mark.long
+@pytest.mark.release
 def test_a_small_file_is_clean_within_half_a_second(admin, channel):
     settled(admin, send(admin, channel, "first.txt", b"some text"))
     start = time.monotonic()
@@ -131,12 +133,13 @@ def test_a_file_that_the_scanner_does_not_take_is_let_through(admin, channel):
     assert metric(admin, "roost_files_too_large_to_scan_total") == before + 1
 
 
-def test_a_file_at_which_the_scanner_fails_keeps_no_other_waiting(admin, channel):
+@also_timed
+def test_a_file_at_which_the_scanner_fails_keeps_no_other_waiting(admin, channel, speed):
     odd = send(admin, channel, "odd.txt", b"an archive that is " + Scanner.ODD)
     for number in range(5):
         start = time.monotonic()
         settled(admin, send(admin, channel, f"{number}.txt", b"some text"))
-        assert time.monotonic() - start < 5
+        speed.assert_under(time.monotonic() - start, 5)
         time.sleep(1)
     assert metric(admin, "roost_files_scanner_down") == 0
     assert admin.get(f"/v1/files/{odd['id']}").json()["state"] == "scanning"

@@ -12,6 +12,7 @@ import pytest
 from PIL import Image, ImageDraw
 
 from roostkit.nodes import binary
+from roostkit.speed import also_timed
 
 SIDE = 720
 RED, GREEN, BLUE, WHITE = (220, 30, 30), (30, 200, 30), (30, 30, 220), (250, 250, 250)
@@ -131,11 +132,12 @@ def test_damaged_pictures_end_in_an_answer():
             assert made.returncode > 0 or Image.open(io.BytesIO(made.stdout)).size == (300, 200), (form, count, made)
 
 
-def test_too_many_pixels_are_refused_before_they_are_decoded():
+@also_timed
+def test_too_many_pixels_are_refused_before_they_are_decoded(speed):
     start = time.monotonic()
     assert run(png(15_000, 14_000, 8, 2, b"")).returncode == 4
     assert run(png(100_000, 100_000, 8, 0, b"")).returncode in (3, 4)
-    assert time.monotonic() - start < 5
+    speed.assert_under(time.monotonic() - start, 5)
 
 
 def test_a_large_photograph_fits_into_the_limits():

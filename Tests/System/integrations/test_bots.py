@@ -16,6 +16,7 @@ from roostkit.bots import make, refused, slack
 from roostkit.load import until
 from roostkit.rest import Person, check_problem, unique
 from roostkit.sockets import ask, closed_code, connect, run, signed_in
+from roostkit.speed import also_timed
 
 PAGE = Path(__file__).parents[3] / "docs" / "api" / "bots.md"
 
@@ -34,7 +35,8 @@ def test_a_bot_is_marked_wherever_people_are_listed(cluster, owner):
         assert bot.on(node).get("/v1/users/me").json()["is_bot"]
 
 
-def test_a_token_is_good_at_once_and_ends_within_a_second_everywhere(cluster, owner):
+@also_timed
+def test_a_token_is_good_at_once_and_ends_within_a_second_everywhere(cluster, owner, speed):
     old = make(owner)
     assert [old.on(node).get("/v1/users/me").status_code for node in cluster.nodes] == [200] * 3
 
@@ -46,14 +48,15 @@ def test_a_token_is_good_at_once_and_ends_within_a_second_everywhere(cluster, ow
         began = time.monotonic()
         new = Person(old.node, {"user": renewed["user"], "access_token": renewed["token"]})
         assert [new.on(node).get("/v1/users/me").status_code for node in cluster.nodes] == [200] * 3
-        assert [await closed_code(socket, 5) for socket in sockets] == [4403] * 3
-        assert time.monotonic() - began < 2.5
+        assert [await closed_code(socket, speed.deadline(5)) for socket in sockets] == [4403] * 3
+        speed.assert_under(time.monotonic() - began, 2.5)
         for node in cluster.nodes:
             check_problem(old.on(node).get("/v1/users/me"), 401, "session_ended")
         return new
     new = run(check())
     assert owner.on(cluster.nodes[2]).delete(f"/v1/bots/{new.id}").status_code == 204
-    until(lambda: all(new.on(node).get("/v1/users/me").status_code == 401 for node in cluster.nodes), 1)
+    until(lambda: all(new.on(node).get("/v1/users/me").status_code == 401 for node in cluster.nodes),
+          speed.deadline(1))
     assert owner.get("/v1/bots").json()["items"] == []
 
 

@@ -10,8 +10,9 @@ from roostkit.load import Writers, until
 from roostkit.nodes import Cluster, binary
 from roostkit.receiver import Receiver
 from roostkit.rest import login, register
+from roostkit.speed import also_timed
 
-pytestmark = pytest.mark.serial
+pytestmark = pytest.mark.heavy
 
 CHANNELS = 24
 # From an event to its arrival, in seconds.
@@ -30,8 +31,7 @@ class Watch:
         self.arrivals.delays.clear()
         act()
         time.sleep(rest)
-        self.arrivals.collect()
-        assert len(self.arrivals.delays) > 50, f"{name}: {len(self.arrivals.delays)} deliveries"
+        until(lambda: self.arrivals.collect() or len(self.arrivals.delays) > 50, 30, f"50 deliveries during {name}")
         self.longest[name] = max(self.arrivals.delays)
 
 
@@ -51,7 +51,8 @@ def busiest(cluster, person):
     return next(node for node in cluster.nodes if node.peer == address)
 
 
-def test_deliveries_pause_for_two_seconds_at_most(tmp_path):
+@also_timed
+def test_deliveries_pause_for_two_seconds_at_most(tmp_path, speed):
     with Receiver() as receiver:
         options = ["--registration", "open", "--rate-limits", "off", "--shards", "16",
                    "--webhook-allow", receiver.allowed]
@@ -103,4 +104,5 @@ def test_deliveries_pause_for_two_seconds_at_most(tmp_path):
             for path, (channel, _) in hooks.items():
                 assert watch.arrivals.texts[path] == told[channel]
             print({name: round(seconds, 2) for name, seconds in watch.longest.items()})
-            assert max(watch.longest.values()) <= PAUSE, watch.longest
+            for name, seconds in watch.longest.items():
+                speed.assert_under(seconds, PAUSE, f"a delivery during {name}")

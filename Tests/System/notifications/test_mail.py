@@ -24,6 +24,7 @@ from roostkit.mail import (
 )
 from roostkit.rest import PASSWORD, check_problem, login, register, unique
 from roostkit.rights import ok
+from roostkit.speed import also_timed
 
 NEW = "another long password"
 CONFIRM, FORGOT, RESET = "/auth/email/confirm", "/auth/password/forgot", "/auth/password/reset"
@@ -252,8 +253,8 @@ def test_a_reset_keeps_the_second_factor(boss, smtp):
 
 
 @pytest.mark.long
-@pytest.mark.serial
-def test_forgot_tells_nothing_and_sends_three_mails_an_hour(boss, smtp):
+@also_timed
+def test_forgot_tells_nothing_and_sends_three_mails_an_hour(boss, smtp, speed):
     ada, times, bodies = invited(boss), {}, set()
     for name in [ada.name, "nobody", "nobody@example.org", "x" * 5000] * 5:
         began = time.monotonic()
@@ -261,7 +262,8 @@ def test_forgot_tells_nothing_and_sends_three_mails_an_hour(boss, smtp):
         times.setdefault(name, []).append(time.monotonic() - began)
         bodies.add((response.status_code, response.content))
     medians = [statistics.median(each) for each in times.values()]
-    assert len(bodies) == 1 and max(medians) - min(medians) < 0.05
+    assert len(bodies) == 1
+    speed.assert_under(max(medians) - min(medians), 0.05, "the extra work for one kind of name")
     settle(boss.node)
     assert len({mail["Message-ID"] for mail in smtp.to(ada.address, "reset")}) == 3
 

@@ -2,9 +2,9 @@
 
 import json
 import os
+import select
 import socket
 import subprocess
-import time
 
 import pytest
 from aiosmtpd.smtp import AuthResult
@@ -24,6 +24,7 @@ from roostkit.mail import (
 )
 from roostkit.nodes import binary
 from roostkit.rights import ok
+from roostkit.speed import also_timed
 from roostkit.tls import Certificate
 
 
@@ -181,17 +182,19 @@ def test_only_loopback_may_go_without_starttls():
 
 
 @pytest.mark.long
-def test_a_dead_or_hanging_server_delays_no_request_and_no_stop():
+@also_timed
+def test_a_dead_or_hanging_server_delays_no_request_and_no_stop(speed):
     smtp = Server()
     with workspace(smtp.url) as cluster:
         node, addresses = cluster.nodes[0], [f"new{number}@example.org" for number in range(20)]
         assert "not reachable" in error_of_a_test_mail(cluster) and "not reachable" in state(cluster)
-        with socket.create_server(("127.0.0.1", smtp.port)):
+        with socket.create_server(("127.0.0.1", smtp.port)) as hanging:
             for address in addresses:
-                assert cluster.admin.post("/v1/admin/invites", {"email": address}, timeout=3).status_code == 201
+                response = cluster.admin.post("/v1/admin/invites", {"email": address}, timeout=speed.deadline(3))
+                assert response.status_code == 201
             until(lambda: metric(node, "roost_deliveries_waiting") == 20, 10, "twenty waiting mails")
-            time.sleep(1)
-            assert node.terminate() < 10
+            assert select.select([hanging], [], [], 30)[0], "the node did not connect"
+            speed.assert_under(node.terminate(), 10)
         with smtp:
             node.start().wait_ready()
             for address in addresses:

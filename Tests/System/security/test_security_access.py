@@ -14,9 +14,11 @@ from dataclasses import dataclass
 import pytest
 
 from roostkit import cleartext
+from roostkit.load import until
 from roostkit.rest import register, unique
 from roostkit.routes import OPEN, fill
 from roostkit.sockets import ask, connect, run, signed_in
+from roostkit.speed import also_timed
 from roostkit.timing import ahead_rounded
 
 SECRET = "zanzibarprivate"
@@ -358,7 +360,8 @@ def test_a_search_without_a_channel_leaves_out_what_one_is_outside_of(cluster, w
             assert str(hidden).replace(name, word) == str(missing)
 
 
-@pytest.mark.serial
+@pytest.mark.long
+@pytest.mark.release
 def test_hidden_and_missing_take_as_long(cluster, world):
     """By the time of an answer nobody tells a hidden thing from a missing one."""
     place, person = world.places["private"], world.people["stranger"]
@@ -468,8 +471,8 @@ def test_a_socket_tells_no_more_than_a_route(cluster, world, where, who):
     assert [after[i] for i in (1, 2, 4, 5)] == [before[i] for i in (1, 2, 4, 5)]
 
 
-@pytest.mark.serial
-def test_who_is_deactivated_is_a_stranger_to_every_route(cluster, world, contract):
+@also_timed
+def test_who_is_deactivated_is_a_stranger_to_every_route(cluster, world, contract, speed):
     """Deactivated: every route that is not open answers 401, and the same to each."""
     eve = register(cluster.nodes[1], unique("eve"))
     place = world.places["private"]
@@ -479,7 +482,7 @@ def test_who_is_deactivated_is_a_stranger_to_every_route(cluster, world, contrac
                                 "name": "sun", "provider": "sun", "bookmark_id": "sun"}
     for node in cluster.nodes:
         there = eve.on(node)
-        end = time.monotonic() + 1
+        end = time.monotonic() + speed.deadline(1)
         while there.get("/v1/users/me").status_code != 401:
             assert time.monotonic() < end, f"{node.name} still lets a deactivated person in"
         said = set()
@@ -589,19 +592,20 @@ def test_rights_change_with_the_answer_and_never_back(cluster, world, ada, ben):
     room = ada.channel(kind="private")["id"]
     ada.say(room, "history")
     import concurrent.futures
-    over = []
+    over, watched = [], set()
 
     def watch(node):
         there, seen = ben.on(node), []
         while not over or seen[-1] != 200:
             seen.append(there.get(f"/v1/channels/{room}").status_code)
+            watched.add(node)
             if len(over) and len(seen) > 10_000:
                 break
         return seen
 
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
         watching = [pool.submit(watch, node) for node in cluster.nodes]
-        time.sleep(0.2)
+        until(lambda: len(watched) == len(cluster.nodes), 30, "a first response from each node")
         assert ada.patch(f"/v1/channels/{room}", {"type": "public"}).status_code == 200
         at_once = [ben.on(node).get(f"/v1/messages?channel_id={room}").status_code for node in cluster.nodes]
         over.append(True)
@@ -615,8 +619,8 @@ def test_rights_change_with_the_answer_and_never_back(cluster, world, ada, ben):
         assert (answer.status_code, answer.json()["code"]) == (409, "channel_archived")
 
 
-@pytest.mark.serial
-def test_who_was_demoted_has_lost_the_power_within_a_second_everywhere(cluster, admin, ada, person):
+@also_timed
+def test_who_was_demoted_has_lost_the_power_within_a_second_everywhere(cluster, admin, ada, person, speed):
     """Roles are asked of the directory where they are power over others, and elsewhere count within a second."""
     mod = person("moderator")
     room = ada.channel()["id"]
@@ -627,9 +631,9 @@ def test_who_was_demoted_has_lost_the_power_within_a_second_everywhere(cluster, 
     for node in cluster.nodes:
         assert mod.on(node).get("/v1/admin/flags").status_code == 403
         assert mod.on(node).delete(f"/v1/admin/messages/{sent[0]}").status_code == 403
-        end = time.monotonic() + 1
+        end = time.monotonic() + speed.deadline(1)
         while mod.on(node).delete(f"/v1/messages/{sent[-1]}").status_code != 403:
-            sent.pop()
+            sent[-1] = ada.say(room, "another")["id"]
             assert time.monotonic() < end, "a demoted moderator still deletes"
 
 
@@ -677,8 +681,8 @@ def test_who_may_not_address_all_addresses_nobody(cluster, ada, ben, person):
     assert told_ben() == (1, 1)
 
 
-@pytest.mark.serial
-def test_guests_see_the_people_of_their_channels_and_nobody_else(cluster, world, ada, ben, person):
+@also_timed
+def test_guests_see_the_people_of_their_channels_and_nobody_else(cluster, world, ada, ben, person, speed):
     """Profiles, lists, presence and membership tell a guest of nobody with whom it shares no channel."""
     guest = person("guest", cluster.nodes[2])
     room = ada.channel(kind="private")["id"]
@@ -686,7 +690,7 @@ def test_guests_see_the_people_of_their_channels_and_nobody_else(cluster, world,
     for node in cluster.nodes:
         there = guest.on(node)
         # What a role takes away counts on a node as soon as its copy of the directory has it.
-        end = time.monotonic() + 1
+        end = time.monotonic() + speed.deadline(1)
         while there.get("/v1/channels").status_code != 403:
             assert time.monotonic() < end, f"{node.name} does not know the guest"
         assert there.get(f"/v1/users/{ada.id}").json()["username"] == ada.name

@@ -14,6 +14,7 @@ from roostkit import cleartext
 from roostkit.rest import PASSWORD, check_problem, raw, register, unique
 from roostkit.routes import fill
 from roostkit.slack_app import eventually
+from roostkit.speed import also_timed
 
 pytestmark = pytest.mark.neighbours
 
@@ -143,7 +144,8 @@ def trickle(node, head, body=b"", seconds=45):
     return seconds, "nothing"
 
 
-def test_who_sends_a_byte_a_second_is_told_so_and_hurts_nobody(cluster, ada):
+@also_timed
+def test_who_sends_a_byte_a_second_is_told_so_and_hurts_nobody(cluster, ada, speed):
     """Heads 408 at 10 s, bodies at 30 s; three hundred at once change little for others."""
     node = cluster.nodes[0]
     head = (b"POST /auth/login HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: 500\r\n\r\n")
@@ -158,12 +160,14 @@ def test_who_sends_a_byte_a_second_is_told_so_and_hurts_nobody(cluster, ada):
             times.append(time.perf_counter() - began)
             time.sleep(0.1)
         heads, bodies = [f.result() for f in heads], [f.result() for f in bodies]
-    assert statistics.median(times) < 1, statistics.median(times)
+    speed.assert_under(statistics.median(times), 1)
     for took, line in heads:
-        assert line in ("HTTP/1.1 408 Request Timeout", "closed") and took < 25, (took, line)
+        assert line in ("HTTP/1.1 408 Request Timeout", "closed"), (took, line)
+        speed.assert_under(took, 25, "the timeout of a head")
     assert sum(line.startswith("HTTP/1.1 408") for _, line in heads) > 200
     for took, line in bodies:
-        assert line.startswith("HTTP/1.1 408") and 20 < took < 42, (took, line)
+        assert line.startswith("HTTP/1.1 408") and took > 20, (took, line)
+        speed.assert_under(took, 42, "the timeout of a body")
 
 
 def test_no_page_of_another_origin_gets_an_answer_or_sends_a_form(cluster, ada):

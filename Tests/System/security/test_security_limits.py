@@ -14,6 +14,7 @@ import websockets.sync.client as sync_ws
 
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
+from roostkit.speed import also_timed
 from roostkit.sync_sockets import open_socket
 
 
@@ -66,7 +67,8 @@ def test_a_flood_over_a_socket_is_refused_and_then_closed(limited):
         assert json.loads(other.recv(timeout=5)) == {"type": "pong", "ref": 1}
 
 
-def test_searches_are_few_and_small(limited):
+@also_timed
+def test_searches_are_few_and_small(limited, speed):
     """Words, bytes and pages are bounded with 422; thirty a minute, then 429."""
     eve = register(limited)
     room = eve.channel()["id"]
@@ -81,12 +83,11 @@ def test_searches_are_few_and_small(limited):
     assert thousand.status_code == 414, "longer than an address may be"
     for query in ("*", "-a", '"', "a* b* c* d*"):
         assert eve.get("/v1/search/messages", params={"q": query}).status_code in (200, 422)
-    assert time.monotonic() - began < 20
+    speed.assert_under(time.monotonic() - began, 20)
     codes = [eve.get("/v1/search/messages", params={"q": "needle"}).status_code for _ in range(35)]
     assert codes[-1] == 429 and set(codes) == {200, 429}
 
 
-@pytest.mark.serial
 def test_coming_and_going_costs_little(cluster, ada, ben):
     """Joining and leaving, and changing one's presence, as fast as it goes: bounded, and the end is right."""
     room = ada.channel()["id"]
@@ -99,13 +100,11 @@ def test_coming_and_going_costs_little(cluster, ada, ben):
                 assert there.post(f"/v1/channels/{room}/{path}").status_code == 204
             if i % 5 == 0:
                 assert there.put("/v1/presence", {"status": ("away", "online")[i % 2]}).status_code == 200
-        heard, end = [], time.monotonic() + 3
-        while time.monotonic() < end:
-            try:
-                heard.append(json.loads(watcher.recv(timeout=0.5)))
-            except TimeoutError:
-                break
-    members = [f["seq"] for f in heard if f["type"].startswith("member.")]
+        members = []
+        while len(members) < 300:
+            heard = json.loads(watcher.recv(timeout=30))
+            if heard["type"].startswith("member."):
+                members.append(heard["seq"])
     assert members == list(range(2, 302))
     for node in cluster.nodes:
         channel = ada.on(node).get(f"/v1/channels/{room}").json()
@@ -115,15 +114,15 @@ def test_coming_and_going_costs_little(cluster, ada, ben):
     assert all(node.rss_kb() - was < 64 * 1024 for node, was in zip(cluster.nodes, before))
 
 
-@pytest.mark.serial
-def test_connections_beyond_the_bound_are_refused_and_others_served(limited):
+@also_timed
+def test_connections_beyond_the_bound_are_refused_and_others_served(limited, speed):
     """Eight hundred silent connections are held or refused, not forgotten; who comes then is answered."""
     eve = register(limited)
     held = []
     try:
         for _ in range(800):
             s = socket.socket()
-            s.settimeout(2)
+            s.settimeout(speed.deadline(2))
             s.connect(("127.0.0.1", limited.http_port))
             held.append(s)
         times = []
@@ -131,13 +130,11 @@ def test_connections_beyond_the_bound_are_refused_and_others_served(limited):
             began = time.perf_counter()
             assert eve.get("/v1/users/me").status_code == 200
             times.append(time.perf_counter() - began)
-        assert statistics.median(times) < 1
+        speed.assert_under(statistics.median(times), 1)
         # Heads that do not come in time: 408, and the connection ends.
-        end = time.monotonic() + 20
-        held[0].settimeout(20)
+        held[0].settimeout(speed.deadline(20))
         answer = held[0].recv(4096)
         assert answer == b"" or answer.startswith(b"HTTP/1.1 408"), answer[:60]
-        assert time.monotonic() < end
     finally:
         for s in held:
             s.close()
@@ -174,7 +171,8 @@ def test_old_tls_and_weak_ciphers_are_refused(secure):
     assert httpx.get(f"https://localhost:{secure.http_port}/health", verify=False).status_code == 200
 
 
-def test_handshakes_that_do_not_end_are_ended(secure):
+@also_timed
+def test_handshakes_that_do_not_end_are_ended(secure, speed):
     """Five hundred connections that never finish theirs are closed within their time; others are served."""
     held = []
     try:
@@ -186,13 +184,13 @@ def test_handshakes_that_do_not_end_are_ended(secure):
         began = time.monotonic()
         assert httpx.get(f"https://localhost:{secure.http_port}/health", verify=False).status_code == 200
         for s in (held[0], held[1], held[-1]):
-            s.settimeout(25)
+            s.settimeout(speed.deadline(25))
             try:
                 while s.recv(4096):
                     pass
             except ConnectionResetError:
                 pass
-        assert time.monotonic() - began < 25
+        speed.assert_under(time.monotonic() - began, 25)
     finally:
         for s in held:
             s.close()

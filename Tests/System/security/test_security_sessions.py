@@ -14,6 +14,7 @@ import websockets.sync.client as sync_ws
 from roostkit import cleartext
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, login, refresh, register, unique
+from roostkit.speed import also_timed
 from roostkit.sync_sockets import close_code, open_socket
 
 
@@ -77,7 +78,8 @@ def test_an_address_that_is_claimed_opens_no_new_budget(limited):
     assert codes == [401] * 5 + [429] * 7
 
 
-@pytest.mark.serial
+@pytest.mark.long
+@pytest.mark.release
 def test_unknown_names_and_wrong_passwords_take_as_long(cluster, ada):
     """The same work is done for a name that nobody has. Medians of turns, since the machine may be busy."""
     node = cluster.nodes[0]
@@ -93,7 +95,8 @@ def test_unknown_names_and_wrong_passwords_take_as_long(cluster, ada):
     assert 0.5 < wrong / unknown < 2, (wrong, unknown)
 
 
-def test_a_huge_password_is_refused_before_any_work(cluster):
+@also_timed
+def test_a_huge_password_is_refused_before_any_work(cluster, speed):
     """A megabyte of password is refused at once, over REST's own bound by its length."""
     node = cluster.nodes[1]
     for size, codes in ((1_000_000, (422, 413)), (1 << 20, (413,)), (1025, (422, 401))):
@@ -105,15 +108,15 @@ def test_a_huge_password_is_refused_before_any_work(cluster):
                 assert answer.status_code in codes, (size, path, answer.status_code)
             except httpx.TransportError:
                 assert size >= 1 << 20      # Answered and closed while the rest was on its way.
-            assert time.perf_counter() - began < 5
+            speed.assert_under(time.perf_counter() - began, 5)
 
 
 # A hash takes a second in a program that was built for debugging, and hashes are made one by one.
 CROWD = 16
 
 
-@pytest.mark.serial
-def test_many_who_sign_in_at_once_leave_others_alone(cluster, ada):
+@also_timed
+def test_many_who_sign_in_at_once_leave_others_alone(cluster, ada, speed):
     """Hashing is bounded: whoever waits too long is told 503, and other requests go on."""
     node = cluster.nodes[0]
     name = register(node).name
@@ -121,7 +124,7 @@ def test_many_who_sign_in_at_once_leave_others_alone(cluster, ada):
     with concurrent.futures.ThreadPoolExecutor(CROWD) as pool:
         crowd = [pool.submit(sign_in, node, name) for _ in range(CROWD)]
         times = []
-        while not all(f.done() for f in crowd) and len(times) < 2000:
+        while not times or (not all(f.done() for f in crowd) and len(times) < 2000):
             began = time.perf_counter()
             assert ada.get("/v1/users/me").status_code == 200
             times.append(time.perf_counter() - began)
@@ -130,7 +133,7 @@ def test_many_who_sign_in_at_once_leave_others_alone(cluster, ada):
     assert set(codes) <= {200, 503} and 200 in codes, codes
     assert all("Retry-After" in f.result().headers for f in crowd if f.result().status_code == 503)
     # Who waited behind all their hashes would wait for seconds.
-    assert statistics.median(times) < 0.5, statistics.median(times)
+    speed.assert_under(statistics.median(times), 0.5)
     assert sign_in(node, name).status_code == 200
 
 
@@ -180,8 +183,8 @@ def test_a_refresh_token_is_bound_to_its_own_session(cluster, ada, ben):
     assert ada.get("/v1/users/me").status_code == 200, "guesses end nobody's session"
 
 
-@pytest.mark.serial
-def test_a_revoked_session_is_over_within_a_second_on_every_node(cluster):
+@also_timed
+def test_a_revoked_session_is_over_within_a_second_on_every_node(cluster, speed):
     """By its owner from another device, and by logging out: 401 over REST, 4403 on sockets, no refresh."""
     first = register(cluster.nodes[0])
     for how in ("revoked", "logged out"):
@@ -195,10 +198,10 @@ def test_a_revoked_session_is_over_within_a_second_on_every_node(cluster):
             assert second.post("/auth/logout").status_code == 204
         for node in cluster.nodes:
             while second.on(node).get("/v1/users/me").status_code != 401:
-                assert time.monotonic() - began < 1, (how, node.name)
+                assert time.monotonic() < began + speed.deadline(1), (how, node.name)
         for socket in sockets:
-            assert close_code(socket, 2) == 4403
-        assert time.monotonic() - began < 3
+            assert close_code(socket, speed.deadline(2)) == 4403
+        speed.assert_under(time.monotonic() - began, 3)
         assert refresh(cluster.nodes[2], second.grant["refresh_token"]).status_code == 401
     assert first.get("/v1/users/me").status_code == 200
 

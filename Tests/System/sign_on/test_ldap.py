@@ -16,6 +16,7 @@ from roostkit.nodes import Cluster, binary
 from roostkit.rest import PASSWORD, check_problem, login, register, unique
 from roostkit.rights import ok
 from roostkit.rights_table import one_node, violations
+from roostkit.speed import also_timed
 
 pytestmark = pytest.mark.skipif(not SLAPD, reason="slapd is missing; run scripts/setup --tests")
 
@@ -231,7 +232,8 @@ def test_a_certificate_for_another_host_is_refused(tmp_path):
 
 
 @pytest.mark.long
-def test_a_directory_that_hangs_times_out(slapd, boss, tmp_path):
+@also_timed
+def test_a_directory_that_hangs_times_out(slapd, boss, tmp_path, speed):
     ada = hire(slapd, boss.node)
     slapd.process.send_signal(signal.SIGSTOP)
     try:
@@ -241,7 +243,7 @@ def test_a_directory_that_hangs_times_out(slapd, boss, tmp_path):
             assert login(boss.node, "boss").id == boss.id
             for each in waiting:
                 check_problem(each.result(), 503, "provider_unavailable")
-            assert time.monotonic() - started < 25
+            speed.assert_under(time.monotonic() - started, 25)
             found = doctor(tmp_path, {"silent": slapd.provider(url=f"ldaps://127.0.0.1:{silent.getsockname()[1]}")})
             assert "the TLS handshake timed out" in found["silent"]["message"]
     finally:

@@ -8,11 +8,12 @@ import websockets.sync.client as sync_ws
 from roostkit import cleartext
 from roostkit.load import until
 from roostkit.rest import PASSWORD, login, refresh, register, unique
+from roostkit.speed import also_timed
 
 
-def within_a_second(condition):
+def within_a_second(speed, condition):
     """Each node hears within a second that a session ended."""
-    until(condition, 1, "the end of the session")
+    until(condition, speed.deadline(1), "the end of the session")
 
 
 def test_an_account_made_on_one_node_signs_in_on_every_other(cluster):
@@ -63,22 +64,23 @@ def test_refresh_rotates_and_the_same_token_within_ten_seconds_gives_the_same_su
     assert ada.on(cluster.nodes[0]).get("/v1/users/me").status_code == 200
 
 
-def test_an_old_refresh_token_after_ten_seconds_ends_the_session(cluster):
+@also_timed
+def test_an_old_refresh_token_after_ten_seconds_ends_the_session(cluster, speed):
     eve = register(cluster.nodes[0])
     old = eve.grant["refresh_token"]
     new = refresh(cluster.nodes[0], old).json()
     time.sleep(11)
     assert refresh(cluster.nodes[1], old).status_code == 401
     assert refresh(cluster.nodes[2], new["refresh_token"]).status_code == 401
-    deadline = time.monotonic() + 2
+    deadline = time.monotonic() + speed.deadline(2)
     while cleartext.get(cluster.nodes[2].http + "/v1/users/me",
                         headers={"Authorization": "Bearer " + new["access_token"]}).status_code != 401:
         assert time.monotonic() < deadline, "an access token of the ended session is still good"
         time.sleep(0.05)
 
 
-@pytest.mark.serial
-def test_logout_closes_the_sockets_of_the_session_on_other_nodes_with_4403(cluster):
+@also_timed
+def test_logout_closes_the_sockets_of_the_session_on_other_nodes_with_4403(cluster, speed):
     import json
     eve = register(cluster.nodes[0])
     with sync_ws.connect(cluster.nodes[2].ws, proxy=None) as socket:
@@ -88,11 +90,11 @@ def test_logout_closes_the_sockets_of_the_session_on_other_nodes_with_4403(clust
         assert eve.post("/auth/logout", {}).status_code == 204
         with pytest.raises(Exception) as closed:
             while True:
-                socket.recv(5)
+                socket.recv(speed.deadline(5))
         assert closed.value.rcvd.code == 4403
-        assert time.monotonic() - began < 2
+        speed.assert_under(time.monotonic() - began, 2)
     while eve.on(cluster.nodes[1]).get("/v1/users/me").status_code != 401:
-        assert time.monotonic() - began < 2
+        assert time.monotonic() < began + speed.deadline(2)
     assert refresh(cluster.nodes[1], eve.grant["refresh_token"]).status_code == 401
 
 
@@ -136,14 +138,15 @@ def test_introspection_tells_active_tokens_from_others(cluster, ada):
     assert bad.status_code == 200 and bad.json() == {"active": False}
 
 
-def test_a_token_whose_session_has_ended_is_active_on_no_node(cluster, ada, ben):
+@also_timed
+def test_a_token_whose_session_has_ended_is_active_on_no_node(cluster, ada, ben, speed):
     for node in cluster.nodes:
         assert ben.on(node).post("/auth/introspect", {"token": ada.token}).json()["active"] is True
     begun = time.monotonic()
     assert ada.on(cluster.nodes[2]).post("/auth/logout").status_code == 204
     for node in cluster.nodes:
         while (answer := ben.on(node).post("/auth/introspect", {"token": ada.token}).json()) != {"active": False}:
-            assert time.monotonic() - begun < 1, answer
+            assert time.monotonic() < begun + speed.deadline(1), answer
 
 
 @pytest.mark.parametrize("body", [
@@ -168,7 +171,8 @@ def test_the_registration_setting_decides():
         assert (answer.status_code, answer.json()["code"]) == (403, "invite_required")
 
 
-def test_a_new_password_ends_all_other_sessions_on_every_node(cluster):
+@also_timed
+def test_a_new_password_ends_all_other_sessions_on_every_node(cluster, speed):
     first, second, third = cluster.nodes
     eve = register(first)
     phone = login(second, eve.name)
@@ -181,7 +185,7 @@ def test_a_new_password_ends_all_other_sessions_on_every_node(cluster):
 
     done = eve.on(third).put("/v1/users/me/password", {"current_password": PASSWORD, "new_password": "a longer secret"})
     assert done.status_code == 204, done.text
-    within_a_second(lambda: phone.on(first).get("/v1/users/me").status_code == 401)
+    within_a_second(speed, lambda: phone.on(first).get("/v1/users/me").status_code == 401)
     assert refresh(second, phone.grant["refresh_token"]).status_code == 401
     assert eve.get("/v1/users/me").status_code == 200
     old = cleartext.post(second.http + "/auth/login", json={"username": eve.name, "password": PASSWORD}, timeout=20)
@@ -189,12 +193,13 @@ def test_a_new_password_ends_all_other_sessions_on_every_node(cluster):
     login(second, eve.name, "a longer secret")
 
 
-def test_an_administrator_helps_who_forgot_the_password(cluster, admin):
+@also_timed
+def test_an_administrator_helps_who_forgot_the_password(cluster, admin, speed):
     eve = register(cluster.nodes[0])
     path = f"/v1/admin/users/{eve.id}/password"
     assert eve.put(path, {"new_password": "a longer secret"}).status_code == 403
     assert admin.put(path, {"new_password": "a longer secret"}).status_code == 204
-    within_a_second(lambda: eve.get("/v1/users/me").status_code == 401)
+    within_a_second(speed, lambda: eve.get("/v1/users/me").status_code == 401)
     login(cluster.nodes[1], eve.name, "a longer secret")
     noted = admin.get("/v1/admin/audit", params={"action": "user.reset_password"}).json()["items"]
     assert noted[0]["target"] == eve.id and noted[0]["actor_id"] == admin.id

@@ -1,7 +1,6 @@
 """Email in the web client: the address, the pages behind the links, invites and the test mail."""
 
 import os
-import time
 from pathlib import Path
 
 import pytest
@@ -15,6 +14,9 @@ pytestmark = pytest.mark.usefixtures("chromium")
 NEW = "another long password"
 # A folder for screenshots of the pages and the mails.
 PICTURES = os.environ.get("MAIL_PICTURES")
+IN_TRANSITION = """
+return document.getAnimations().some(
+  (each) => each.playState === "running" && each.effect.getComputedTiming().endTime !== Infinity)"""
 
 
 @pytest.fixture(scope="module")
@@ -26,7 +28,7 @@ def boss(smtp):
 
 def look(page, name):
     """These views need a mail server, so the tour of all views does not reach them."""
-    time.sleep(0.4)  # Transitions.
+    page.until(lambda: not page.execute_script(IN_TRANSITION), "the transitions have ended")
     assert not AXE or violations(page) == []
     if PICTURES:
         page.picture(Path(PICTURES) / f"{name}.png")

@@ -14,6 +14,7 @@ from roostkit.channel_panel import open_panel
 from roostkit.gestures import long_press
 from roostkit.nodes import ROOT, Cluster
 from roostkit.rest import register
+from roostkit.speed import also_timed
 from roostkit.team import upload
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
@@ -175,8 +176,8 @@ def test_code_is_coloured_on_demand_and_copied(team, page, room):
 
 
 @pytest.mark.long
-@pytest.mark.serial
-def test_hostile_text_does_not_block_the_page(team, page, room):
+@also_timed
+def test_hostile_text_does_not_block_the_page(team, page, room, speed):
     texts = ["a|b\n-|-\n" + "|" * 64 + "\n" + "|a" * 60 + "\n" + ("|a" * 60 + "\n") * 120, "\\*" * 8_000,
              "".join(f"{'  ' * (n % 16)}- a\n" for n in range(700)), ">>>>>>>> - a\n" * 1_200,
              "- a\n" + "  *b*\n" * 2_500,
@@ -190,10 +191,10 @@ def test_hostile_text_does_not_block_the_page(team, page, room):
     for text in texts:
         started = time.monotonic()
         message = team.kim.say(room, text)
-        assert time.monotonic() - started < 3
+        speed.assert_under(time.monotonic() - started, 3)
         page.find(row(message))
     page.find(row(team.kim.say(room, "```go\nfunc main() {}\n```")) + " .code-keyword")
-    assert page.execute_script("return longest") < 1_500
+    speed.assert_under(page.execute_script("return longest") / 1000, 1.5, "the page's longest task")
 
 
 # Links to messages
