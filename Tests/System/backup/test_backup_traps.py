@@ -1,6 +1,7 @@
 """What goes wrong when a cluster returns to an earlier state, and what a restore does about each case.
 
-test_page_restore.py has the web client. test_old_copies.py has a node that returns from a snapshot of its machine.
+test_page_state_restore.py has the web client. test_old_copies.py has a node that returns from a snapshot of its
+machine.
 """
 import json
 import os

@@ -30,6 +30,13 @@ def test_every_test_file_is_in_a_subject_folder_and_has_a_unique_name():
     assert [name for name, count in Counter(file.name for file in TEST_FILES).items() if count > 1] == []
 
 
+def test_every_file_of_the_web_client_is_named_for_one_of_its_folders():
+    folders = [each.name.replace("-", "_") for each in (ROOT / "Web" / "source" / "ui").iterdir() if each.is_dir()]
+    prefixes = tuple(f"test_page_{subject}_" for subject in [*folders, "state", "client"])
+    names = [file.stem for file in TEST_FILES if file.parent.name == "web"]
+    assert [name for name in names if not f"{name}_".startswith(prefixes)] == []
+
+
 def test_a_file_that_opens_a_browser_uses_its_fixture():
     fixtures = {"Browser": "chromium", "Desk": "chromium", "Firefox": "firefox"}
     found = [

@@ -1,7 +1,6 @@
-"""The web client drops nothing silently: mentions of non-members, unsaved settings, drafts, emoji and strikethrough."""
+"""Mentions of people outside the channel, and a draft in a channel that is archived."""
 import pytest
 from roostkit.browser import Browser
-from roostkit.channel_panel import open_panel
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
@@ -92,49 +91,9 @@ def test_the_sender_is_told_about_people_who_cannot_be_added(page, node, ada, ro
 
 
 @pytest.mark.long
-def test_leaving_the_settings_saves_keywords_or_says_why_not(page, ada, room):
-    for typed, notice in [("outage, invoice", "Saved"), ("?!", "was not saved")]:
-        page.go("#/settings")
-        page.fill("keywords", typed)
-        page.driver.back()
-        page.sees(notice, ".notice")
-        page.find(".channel .composer")
-        assert sorted(ada.get("/v1/users/me/settings").json()["notifications"]["keywords"]) == ["invoice", "outage"]
-
-
-@pytest.mark.long
 def test_a_draft_can_be_copied_after_archiving(page, ada, room):
     page.find(".composer textarea").send_keys("Half a thought")
     ada.post(f"/v1/channels/{room}/archive")
     assert page.find(".kept-draft textarea").get_property("value") == "Half a thought"
     page.click("Copy draft")
     page.sees("Draft copied", ".notice")
-
-
-@pytest.mark.long
-def test_a_status_shows_emoji_and_leaves_room_for_the_name(page, ada, room):
-    ada.patch("/v1/users/me", {"display_name": "Ada Lovelace", "status_text": ":palm_tree: On holiday until 10:30:00"})
-    page.sees("🌴", ".self small")
-    name = page.find(".self .title", "Ada Lovelace")
-    assert name.get_property("scrollWidth") <= name.get_property("clientWidth")
-    page.go("#/directory")
-    page.sees("🌴 On holiday until 10:30:00", ".people-directory")
-
-
-@pytest.mark.long
-def test_a_preview_keeps_strikethrough(page, ada, room):
-    first = ada.say(room, "Meet on ~~**Monday** morning~~ Tuesday")
-    ada.say(room, f"<#{first['id']}>")
-    assert page.find(".message-preview s").text == "Monday morning"
-
-
-@pytest.mark.long
-def test_a_phone_has_a_back_button_and_room_for_the_members_scrollbar(page, room):
-    page.resize(390, 844)
-    assert page.find(".channel .back").get_attribute("aria-label") == "Back"
-    open_panel(page, "members")
-    page.sees("Owner", ".members .quiet")
-    assert page.execute_script("""
-        const right = (selector) => document.querySelector(selector).getBoundingClientRect().right
-        return right(".panel-body") - right(".members li > .quiet")""") >= 8
-    page.type(Keys.ESCAPE)

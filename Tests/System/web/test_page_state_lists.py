@@ -100,16 +100,3 @@ def test_an_outage_without_a_worker():
             node.start()
             node.wait_ready(60)
             page.find("main[aria-label=Settings]")
-
-
-def test_a_guest_is_offered_only_commands_that_work():
-    with Cluster(1) as cluster:
-        node = cluster.start().nodes[0]
-        admin, guest = register(node), register(node)
-        room = joined(admin, guest)
-        assert admin.put(f"/v1/admin/users/{guest.id}/role", {"role": "guest"}).is_success
-        with Browser(f"{node.http}/#/c/{room}") as page:
-            page.sign_in(guest.name)
-            page.find(".channel .composer textarea").send_keys("/")
-            offered = page.find("[role=listbox]", "/remind").text
-            assert [name for name in ("/dm", "/invite", "/topic") if name in offered] == []

@@ -1,8 +1,7 @@
-"""The client says truly who reads and who is meant, and keeps the user's place: the day, the focus and the history."""
+"""Deactivated accounts and namesakes as an administrator sees them, and the audit log's requests."""
 
 import pytest
-from roostkit.channel_panel import open_panel
-from roostkit.desk import PHONE, reload
+from roostkit.desk import reload
 from roostkit.rest import register, unique
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
@@ -26,13 +25,6 @@ def admin_scene(scene):
     reload(page)
     yield scene
     assert ben.put(f"/v1/admin/users/{ada.id}/role", {"role": "member"}).is_success
-
-
-def test_a_public_channel_says_that_added_guests_read_it(scene):
-    page, ada, _, _ = scene
-    page.enter(ada.channel()["id"])
-    open_panel(page, "settings")
-    assert page.find("dialog [name=type] :checked").text == "Everybody (guests only if added)"
 
 
 def test_a_refused_command_stands_under_today_and_says_who_is_deactivated(admin_scene):
@@ -84,14 +76,3 @@ def test_the_focus_stays_in_a_table_whose_row_leaves(admin_scene):
     page.click("Deactivate", "dialog button")
     page.until(lambda: not page.all(f"[data-key={leaver.id}]"))
     page.find(".data-table [data-key]:focus")
-
-
-def test_a_choice_in_a_sheet_adds_no_step_for_back(scene):
-    page, _, _, _ = scene
-    page.resize(*PHONE)
-    page.go("#/search?q=budget")
-    page.click("Sort results")
-    page.click("Most relevant first", ".menu button")
-    page.until(lambda: "sort=relevance" in page.driver.current_url)
-    page.execute_script("history.back()")
-    page.until(lambda: page.driver.current_url.endswith("#/browse"))
