@@ -499,7 +499,7 @@ let package = Package(
             ]),
         tests(
             "Executables", "RoostNode",
-            ["ChatModel", "ClientProtocol", "ClusterModel", "JSON", "OutboundHTTP", "UseCases", arguments]),
+            ["ChatModel", "ClientProtocol", "ClusterModel", "JSON", "OutboundHTTP", "SignOn", "UseCases", arguments]),
         tests("Executables", "RoostCLI"),
         tests("Testing", "HistoryChecker", ["ChaosReport"]),
         .testTarget(

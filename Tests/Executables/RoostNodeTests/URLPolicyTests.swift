@@ -1,6 +1,7 @@
 import ChatModel
 import JSON
 import OutboundHTTP
+import SignOn
 import Testing
 import UseCases
 
@@ -48,5 +49,12 @@ struct URLPolicyTests {
         for (url, uses) in Self.table {
             #expect(Set(Use.allCases.filter { Self.accepts(url, as: $0) }) == uses, "\(url)")
         }
+    }
+
+    @Test(arguments: [("127.0.0.1", true), ("127.9.0.10", true), ("0127.0.0.1", false), ("+127.0.0.1", false)])
+    func `a provider may use plain HTTP only at an address that is loopback for every resolver`(
+        host: String, isAllowed: Bool
+    ) {
+        #expect(ProtectedURL.isProtected("http://\(host)/") == isAllowed)
     }
 }

@@ -12,7 +12,10 @@ package enum ProtectedURL {
     }
 
     static func isLoopback(_ host: String) -> Bool {
-        let numbers = host.split(separator: ".", omittingEmptySubsequences: false).map { UInt8($0) }
+        // A resolver reads a leading zero as octal, and looks up a number with a sign as a name.
+        let numbers = host.split(separator: ".", omittingEmptySubsequences: false).map { part in
+            UInt8(part).flatMap { String($0) == part ? $0 : nil }
+        }
         return ["localhost", "[::1]", "::1"].contains(host.lowercased())
             || numbers.count == 4 && numbers[0] == 127 && !numbers.contains(nil)
     }
