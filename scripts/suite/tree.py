@@ -12,8 +12,8 @@ from . import durations
 
 # Nothing imports these, so correcting one keeps the results of the others.
 TEST_FILE = re.compile(r"Tests/(System/\w+/test_\w+\.py|.*Tests/.*\.swift|Web/.*\.test\.js)")
-# The only folder whose tests may read other tests.
-READS_TESTS = "project/"
+# The only tests that may read other tests.
+READS_TESTS = ("project/", "ops/test_runbook.py")
 
 
 def digest(parts: Iterable[str]) -> str:
