@@ -21,7 +21,7 @@ def read(root: Path) -> dict[Unit, int]:
 
 def record(root: Path, units: Iterable[Unit], results: Iterable[Result]) -> int:
     """Takes the newest pass of each unit, or else its old line. Returns how many units have neither."""
-    known = read(root) | {result.unit: max(1, round(result.seconds)) for result in results if not result.failures}
+    known = read(root) | {result.unit: max(1, round(result.seconds)) for result in results if result.is_pass}
     listed = list(units)
     lines = ["\t".join([str(known[unit]), *unit]).rstrip() + "\n" for unit in listed if unit in known]
     (root / FILE).write_text(HEAD + "".join(lines))

@@ -10,6 +10,9 @@ import pytest
 from .results import Result, Results
 from .steps import Unit
 
+# A test that was skipped for a busy port is tried again by --resume.
+PASSING_OBSTACLE = " is in use"
+
 
 class PlannedFile(TypedDict):
     fingerprint: str
@@ -67,25 +70,29 @@ class Selection:
 
 
 class Recorder:
-    """Records a file when its last test has ended, so a file that is interrupted runs again from its start."""
+    """Records a failure at once, and a file when its last test has ended. An interrupted file runs again as a whole."""
 
     def __init__(self, plan: Plan) -> None:
         self.plan = plan
         self.results = Results(Path(plan["root"]))
         self.seconds: dict[str, float] = defaultdict(float)
         self.failures: dict[str, set[str]] = defaultdict(set)
-        self.ended: Counter[str] = Counter()
+        self.skips: dict[str, set[str]] = defaultdict(set)
+        # A set, because xdist repeats a test whose worker has crashed.
+        self.ended: dict[str, set[str]] = defaultdict(set)
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         file = file_of(report.nodeid)
         self.seconds[file] += report.duration
         if report.failed:
             self.failures[file].add(report.nodeid)
-        # xdist reports the crash of a worker in a phase of its own.
-        if report.when in ("setup", "call"):
-            return
-        self.ended[file] += 1
+        if report.skipped and isinstance(report.longrepr, tuple):
+            self.skips[file].add(report.longrepr[2].removeprefix("Skipped: "))
+        if report.when == "teardown":
+            self.ended[file].add(report.nodeid)
         planned = self.plan["files"][file]
-        if self.ended[file] == planned["test_count"]:
-            seconds, failures = round(self.seconds[file], 1), sorted(self.failures[file])
-            self.results.add(Result(self.plan["group"], file, planned["fingerprint"], seconds, failures))
+        if report.failed or len(self.ended[file]) == planned["test_count"]:
+            failures, skips = sorted(self.failures[file]), sorted(self.skips[file])
+            counts = not any(PASSING_OBSTACLE in reason for reason in skips)
+            seconds = round(self.seconds[file], 1)
+            self.results.add(Result(self.plan["group"], file, planned["fingerprint"], seconds, failures, skips, counts))

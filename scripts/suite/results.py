@@ -21,6 +21,14 @@ class Result:
     seconds: float
     # The tests that failed, or a command's name and exit status.
     failures: list[str] = field(default_factory=list)
+    # The reasons of the skips that Tests/allowed-skips.txt allows.
+    skips: list[str] = field(default_factory=list)
+    # False if the unit must run again although nothing failed.
+    counts: bool = True
+
+    @property
+    def is_pass(self) -> bool:
+        return self.counts and not self.failures
 
     @property
     def unit(self) -> Unit:
@@ -62,4 +70,4 @@ class Results:
 
 
 def has_passed(history: list[Result]) -> bool:
-    return bool(history) and not history[-1].failures
+    return bool(history) and history[-1].is_pass

@@ -2,6 +2,7 @@
 
 import argparse
 import fcntl
+import os
 import re
 import signal
 import time
@@ -26,10 +27,8 @@ class Run:
         # In the order of the steps, and within a step by name.
         self.fingerprints: dict[Unit, str] = {}
         for step in steps:
-            if isinstance(step, Command):
-                self.fingerprints[Unit(step.name)] = self.tree.of_command(step.reads_tests)
-            for unit in sorted(unit for unit in counts if unit.step == step.name):
-                self.fingerprints[unit] = self.tree.of_system_tests(unit.file)
+            units = [Unit(step.name)] if isinstance(step, Command) else [u for u in counts if u.step == step.name]
+            self.fingerprints |= {unit: self.tree.fingerprint(step, unit) for unit in sorted(units)}
         self.prepared: dict[str, bool] = {}
         self.times: list[tuple[str, float]] = []
         # Of this run alone.
@@ -47,10 +46,23 @@ class Run:
                 continue
             if missing := [need.name for need in step.needs if not self.prepare(need)]:
                 self.failures.append(f"{step.name}: did not run, because it needs: {', '.join(missing)}")
-            elif isinstance(step, Command):
-                self.run_command(step, self.fingerprints[own[0]])
-            else:
-                self.run_tests(step, own)
+                continue
+            try:
+                if isinstance(step, Command):
+                    self.run_command(step, self.fingerprints[own[0]])
+                else:
+                    self.run_tests(step, own)
+            finally:
+                self.discard_if_changed(step, own)
+
+    def discard_if_changed(self, step: Step, units: Sequence[Unit]) -> None:
+        """If a file was written during the run, the step has tested a mix of two trees."""
+        now = Tree(self.root, start=self.tree)
+        changed = [unit for unit in units if now.fingerprint(step, unit) != self.tree.fingerprint(step, unit)]
+        for unit in changed:
+            self.results.add(Result(*unit, self.fingerprints[unit], 0, counts=False))
+        if changed:
+            print(f"test: files changed during the run, so {len(changed)} results of this step do not count")
 
     def prepare(self, need: Command) -> bool:
         if need.name not in self.prepared:
@@ -76,7 +88,7 @@ class Run:
             status = execution.run_tests(self.root, step, plan, self.selection)
         finally:
             new = self.results.all()[earlier:]
-            failures = [name for result in new for name in result.failures]
+            failures = list(dict.fromkeys(name for result in new for name in result.failures))
             self.failures += failures
         self.end(step, began)
         # If pytest itself has failed, no file of the step counts.
@@ -100,15 +112,15 @@ class Run:
             print(f"{seconds:5.0f} s  {name}")
         histories = self.results.on_tree(self.fingerprints).values()
         unsteady = {name for history in histories if has_passed(history) for old in history for name in old.failures}
-        for title, names in ("Failed and then passed unchanged:", sorted(unsteady)), ("Failed:", self.failures):
+        skips = {f"{history[-1].file}: {reason}" for history in histories if history for reason in history[-1].skips}
+        lists = {"Skipped:": sorted(skips), "Failed and then passed unchanged:": sorted(unsteady)}
+        for title, names in (lists | {"Failed:": self.failures}).items():
             if names:
                 print(title, *names, sep="\n  ")
-        if Tree(self.root).hashes.items() != self.tree.hashes.items() and "" not in self.tree.hashes:
-            print("Files changed during the run. Its results count for the tree as it was at the start.")
         passed, total = len(self.passed()), len(self.fingerprints)
         print(f"{passed} of {total} steps and test files have passed on this tree.")
         if passed < total:
-            print(f"To run the others: {resume}")
+            print(f"To run the others: {resume}" if self.tree.is_checkout else "--resume needs a git checkout.")
         for step in self.steps:
             if isinstance(step, Command) and step.logs and step.name in dict(self.times):
                 for log in sorted(self.root.glob(step.logs)):
@@ -148,6 +160,8 @@ def raise_terminated(*_: object) -> NoReturn:
 
 def main(root: Path, steps: Sequence[Step], arguments: Sequence[str]) -> int:
     options = parse(arguments)
+    # A filter in it would let some tests of a file count for all of them.
+    os.environ.pop("PYTEST_ADDOPTS", None)
     # A shell's background job ignores SIGINT, and its children would too.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     for number in (signal.SIGTERM, signal.SIGHUP):

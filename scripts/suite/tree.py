@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from . import durations
+from .steps import Command, Step, Unit
 
 # Nothing imports these, so correcting one keeps the results of the others.
 TEST_FILE = re.compile(r"Tests/(System/\w+/test_\w+\.py|.*Tests/.*\.swift|Web/.*\.test\.js)")
@@ -26,31 +27,47 @@ def content_hash(path: Path) -> str:
     return f"{os.access(path, os.X_OK)} {hashlib.sha256(path.read_bytes()).hexdigest()}"
 
 
-def file_hashes(root: Path) -> dict[str, str]:
-    """Of every file that git does not ignore, as it is on disk. Committing changes nothing here."""
+def listed_files(root: Path) -> dict[str, Path] | None:
+    """Every file that git does not ignore, whether or not it is committed. None if this is no checkout."""
     try:
         arguments = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
         names = subprocess.run(arguments, cwd=root, check=True, capture_output=True).stdout
     except (OSError, subprocess.CalledProcessError):
-        print("test: git cannot list the files here, so this run cannot be resumed", flush=True)
-        return {"": str(uuid.uuid4())}
+        return None
     paths = {name: root / name for name in sorted(os.fsdecode(names).split("\0")) if name != durations.FILE}
-    return {name: content_hash(path) for name, path in paths.items() if path.is_file() or path.is_symlink()}
+    return {name: path for name, path in paths.items() if path.is_file() or path.is_symlink()}
+
+
+def conditions() -> list[str]:
+    """What decides which tests are skipped or what they do, apart from the tree."""
+    found = {name: value for name, value in os.environ.items() if name.startswith(("ROOST_", "SCHEMATHESIS_"))}
+    if (old := Path(found.get("ROOST_OLD_BIN", ""))).is_file():
+        found["ROOST_OLD_BIN"] = content_hash(old.resolve())
+    return [f"user {os.geteuid()}", *sorted(f"{name}={value}" for name, value in found.items())]
 
 
 class Tree:
-    def __init__(self, root: Path) -> None:
-        self.hashes = file_hashes(root)
-        # Variables such as ROOST_OLD_BIN decide what a test does.
-        variables = sorted(f"{name}={value}" for name, value in os.environ.items() if name.startswith("ROOST_"))
-        files = {name: f"{name} {value}" for name, value in self.hashes.items()}
-        self.whole = digest([*variables, *files.values()])
-        self.shared = digest([*variables, *(line for name, line in files.items() if not TEST_FILE.fullmatch(name))])
+    def __init__(self, root: Path, start: "Tree | None" = None) -> None:
+        """A file that was written since `start` counts as changed, even if its content is the same again."""
+        files = listed_files(root)
+        self.is_checkout = files is not None
+        self.base: list[str] = start.base if start else conditions() if self.is_checkout else [str(uuid.uuid4())]
+        self.times: dict[str, int] = {name: path.lstat().st_mtime_ns for name, path in (files or {}).items()}
+        self.hashes: dict[str, str]
+        if start:
+            self.hashes = {
+                name: start.hashes[name] if start.times.get(name) == time else "changed"
+                for name, time in self.times.items()
+            }
+        else:
+            self.hashes = {name: content_hash(path) for name, path in (files or {}).items()}
+        lines = {name: f"{name} {value}" for name, value in self.hashes.items()}
+        self.whole = digest([*self.base, *lines.values()])
+        self.shared = digest([*self.base, *(line for name, line in lines.items() if not TEST_FILE.fullmatch(name))])
 
-    def of_command(self, reads_tests: bool) -> str:
-        return self.whole if reads_tests else self.shared
-
-    def of_system_tests(self, file: str) -> str:
-        if file.startswith(READS_TESTS):
+    def fingerprint(self, step: Step, unit: Unit) -> str:
+        if isinstance(step, Command):
+            return self.whole if step.reads_tests else self.shared
+        if unit.file.startswith(READS_TESTS):
             return self.whole
-        return digest([self.shared, self.hashes.get(f"Tests/System/{file}", "")])
+        return digest([self.shared, self.hashes.get(f"Tests/System/{unit.file}", "")])

@@ -14,6 +14,27 @@ import Testing
         }
     }
 
+    /// A wrapper calls only the inner command's `encode(into:)`, which does not write tagged fields.
+    @Test func `a command lists the tagged fields of the commands that it wraps`() {
+        func tags<Owner: Command>(_ command: Owner) -> Set<UInt16> { Set(Owner.taggedFields.map(\.tag)) }
+        func wrapped(in value: Any) -> [any Command] {
+            Mirror(reflecting: value).children.flatMap { child in
+                (child.value as? any Command).map { [$0] } ?? wrapped(in: child.value)
+            }
+        }
+        var values = ValueGenerator(seed: 16)
+        var wrappers = 0
+        for kind in CommandKind.allCases {
+            let command = values.command(kind)
+            for inner in wrapped(in: command) {
+                wrappers += 1
+                let (own, needed) = (tags(command), tags(inner))
+                #expect(needed.isSubset(of: own), "\(kind) drops fields of \(inner.kind)")
+            }
+        }
+        #expect(wrappers >= 5)
+    }
+
     @Test func `every truncation is an error`() {
         var values = ValueGenerator(seed: 11)
         for sample in values.samples() {

@@ -594,5 +594,3 @@ def test_every_row_of_the_page_has_its_check():
     rows = re.findall(r"^## (.+)$", PAGE.read_text(), re.M)
     assert rows and len(set(rows)) == len(rows)
     assert set(rows) == set(ROWS) | set(ELSEWHERE)
-    for file, test in ELSEWHERE.values():
-        assert f"def {test}(" in (Path(__file__).parents[1] / file).read_text()

@@ -46,3 +46,10 @@ def test_a_file_that_opens_a_browser_uses_its_fixture():
         if name in fixtures and f'usefixtures("{fixtures[name]}")' not in file.read_text()
     ]
     assert not found, "the fixture skips the test where the browser is missing, and gives it the mark `browser`"
+
+
+def test_the_tests_that_test_degradation_refers_to_exist():
+    statements = ast.parse((SYSTEM / "cluster/test_degradation.py").read_text()).body
+    [table] = [each.value for each in statements if ast.unparse(each).startswith("ELSEWHERE = ")]
+    for file, test in ast.literal_eval(table).values():
+        assert f"def {test}(" in (SYSTEM / file).read_text()

@@ -36,6 +36,8 @@ def body(name):
         file.write(name + "\\n")
     if os.path.exists(f".build/crash-{name}"):
         os._exit(3)
+    if os.path.exists(f".build/skip-{name}"):
+        pytest.skip(open(f".build/skip-{name}").read())
     try:
         for _ in range(1200):
             if not os.path.exists(f".build/hold-{name}"):
@@ -73,7 +75,8 @@ class Project:
 
     def start(self, *arguments):
         (self.root / ".build/ran").write_text("")
-        variables = {"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTEST_PLUGINS": "xdist.plugin"}
+        variables = {"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTEST_PLUGINS": "xdist.plugin",
+                     "PYTEST_ADDOPTS": "-k 'not a2'"}  # The run must ignore this one.
         return subprocess.Popen([sys.executable, "-c", MAIN, str(self.workers), *arguments], cwd=self.root, text=True,
                                 env=os.environ | variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                 start_new_session=True)
@@ -123,6 +126,7 @@ def test_a_change_repeats_only_what_it_can_affect(project):
 @pytest.mark.parametrize(("kill", "number"), [(os.killpg, signal.SIGINT), (os.kill, signal.SIGTERM)])
 def test_an_interrupted_run_cleans_up_and_resumes_at_its_file(project, kill, number):
     project.write(".build/hold-b_page")
+    project.write(".build/fail-b")
     process = project.start("--long")
     until(lambda: "b_page" in project.ran(), 120, "the held test")
     project.run("--long", status=2)
@@ -131,10 +135,32 @@ def test_an_interrupted_run_cleans_up_and_resumes_at_its_file(project, kill, num
     assert "2 of 6 " in process.communicate(timeout=120)[0] and process.returncode == 130
     assert (project.root / ".build/left-b_page").exists()
 
-    (project.root / ".build/hold-b_page").unlink()
+    for name in ("hold-b_page", "fail-b"):
+        (project.root / ".build" / name).unlink()
     project.write(".build/test-results.jsonl", '{"step": "cut off')
     assert project.run("--long", "--resume") == ALL[3:]
-    assert "6 of 6 " in project.summary
+    assert "then passed unchanged:\n  api/test_b.py::test_b\n6 of 6 " in project.summary
+
+
+@pytest.mark.long
+def test_a_result_does_not_count_if_a_file_was_saved_meanwhile_even_with_its_old_content(project):
+    project.write(".build/hold-b")
+    process = project.start()
+    until(lambda: "b" in project.ran(), 120, "the held test")
+    (project.root / "source.swift").write_text("")
+    (project.root / ".build/hold-b").unlink()
+    assert "1 of 4 " in process.communicate(timeout=120)[0]
+    assert project.run("--resume") == ALL[1:6]
+    assert "unchanged" not in project.summary
+
+
+@pytest.mark.long
+def test_skips_are_listed_and_one_for_a_busy_port_is_tried_again(project):
+    project.write(".build/skip-a1", "needs root")
+    project.write(".build/skip-b", "port 8080 is in use")
+    project.run()
+    assert "Skipped:\n  api/test_a.py: needs root\n  api/test_b.py: port 8080 is in use\n3 of 4 " in project.summary
+    assert project.run("--resume") == ["b", "b_page"]
 
 
 @pytest.mark.long
