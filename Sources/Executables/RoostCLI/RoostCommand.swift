@@ -32,11 +32,22 @@ package struct RoostCommand: AsyncParsableCommand {
         await Self.runCommand()
     }
 
+    private static func parse(explaining arguments: [String]) throws -> any ParsableCommand {
+        do {
+            var command: any ParsableCommand = try Self.parseAsRoot(arguments)
+            // ArgumentParser's help is a command too, and throws its text.
+            if type(of: command).configuration.commandName == "help" { try command.run() }
+            return command
+        } catch {
+            throw CtlHelp.explain(error, of: arguments).map { ValidationError($0) } ?? error
+        }
+    }
+
     /// Exit status: 0 done, 1 failed, 2 asked for something that does not exist or makes no sense.
     private static func runCommand() async {
         do {
             let arguments: [String] = CtlCommand.movingTerminator(in: Array(CommandLine.arguments.dropFirst()))
-            var command = try Self.parseAsRoot(arguments)
+            var command: any ParsableCommand = try Self.parse(explaining: arguments)
             if var ctl = command as? any CtlSubcommand {
                 try CtlHelp.refuseForeignOptions(in: arguments, of: type(of: ctl))
                 try await reportingFailures { try await ctl.run() }

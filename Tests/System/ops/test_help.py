@@ -131,6 +131,12 @@ def test_options_may_stand_anywhere(roost: Roost, arguments: str) -> None:
     ("arguments", "message", "command"),
     [
         ("dance", "'dance'", "ctl"),
+        ("--user ada stauts", "'stauts'. Use 'status', 'nodes', ", "ctl"),
+        ("drian --help", "'drian'", "ctl"),
+        ("upgrade finalise", "'finalise'. Use 'upgrade status' or 'upgrade finalize'", "ctl upgrade"),
+        ("backup now --wait-seconds abc", "'abc'", "ctl backup now"),
+        ("status --server", "--server", "ctl status"),
+        ("token create --name x --scope all", "not 'all'", "ctl token create"),
         ("help dance", "'dance'", "ctl"),
         ("drain", "<node>", "ctl drain"),
         ("can-stop", "<node>", "ctl can-stop"),
@@ -144,7 +150,7 @@ def test_options_may_stand_anywhere(roost: Roost, arguments: str) -> None:
         ("import slack export.zip --map U1", "KEY=USERNAME", "ctl import"),
         ("export", "--out", "ctl export"),
         ("--check drain n1", "--check is valid only with 'status'", "ctl drain"),
-        ("backup now --wait", "--wait is valid only with 'drain', 'scrub'", "ctl backup now"),
+        ("backup now --wait", "--wait is valid only with 'drain' or 'scrub'", "ctl backup now"),
         ("--out=a.zip", "--out is valid only with 'export'", "ctl status"),
     ],
 )

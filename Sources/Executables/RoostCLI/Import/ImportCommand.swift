@@ -18,7 +18,7 @@ struct ImportCommand: CtlSubcommand {
     }
 
     @Argument(help: ArgumentHelp("The program that wrote the export.", valueName: "kind")) var source: Source
-    @Argument(help: "The export: a ZIP file or a folder.") var path: String
+    @Argument(help: "The export: a ZIP file or a folder.", completion: .file()) var path: String
     @OptionGroup(title: CtlHelp.ownTitle) var options: ImportOptions
     @OptionGroup(title: CtlHelp.commonTitle) var ctl: CtlOptions
 

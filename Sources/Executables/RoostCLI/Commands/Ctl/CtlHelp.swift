@@ -27,10 +27,11 @@ enum CtlHelp {
 
     /// Ends `roost ctl --help`. Scripts find the options that `ctl` accepts there, each at the start of a line.
     static var index: String {
-        let owners: [(option: String, commands: String)] = self.owners()
+        let owners: [(option: String, commands: [String])] = self.owners()
         let width: Int = (owners.map(\.option.count).max() ?? 0) + 2
         let lines: [String] = owners.map {
-            "  " + $0.option + String(repeating: " ", count: width - $0.option.count) + $0.commands
+            "  " + $0.option + String(repeating: " ", count: width - $0.option.count)
+                + $0.commands.joined(separator: ", ")
         }
         return (["OPTIONS OF SINGLE COMMANDS:"] + lines).joined(separator: "\n")
     }
@@ -45,26 +46,66 @@ enum CtlHelp {
         guard let foreign = given.first(where: { !accepted.contains($0) }),
             let owner = self.owners().first(where: { $0.option == foreign })
         else { return }
-        throw self.error("\(foreign) is valid only with \(owner.commands).", seeHelpOf: command)
+        throw self.error("\(foreign) is valid only with \(self.list(owner.commands)).", seeHelpOf: command)
     }
 
     /// For a group such as `backup`, which would otherwise print its help and exit with 0.
     static func missingSubcommand(of group: any ParsableCommand.Type) -> ValidationError {
-        let choices: [String] = group.configuration.subcommands.map { "'\(self.words(of: $0))'" }
-        return self.error("Use \(choices.joined(separator: " or ")).", seeHelpOf: group)
+        self.error("Use \(self.choices(below: group)).", seeHelpOf: group)
+    }
+
+    /// A better message than ArgumentParser's, or nil. It does not name the choices for a misspelled command, shows the
+    /// general help for one, and blames `ctl` itself for a wrong value of any option.
+    static func explain(_ failure: any Error, of arguments: [String]) -> String? {
+        var rest: ArraySlice<String> = arguments.first == "help" ? arguments.dropFirst() : arguments[...]
+        guard rest.popFirst() == "ctl" else { return nil }
+        let lines: [Substring] = ([CtlCommand.self] + self.entries().map(\.command)).flatMap { self.optionLines($0) }
+        var command: any ParsableCommand.Type = CtlCommand.self
+        while let word = rest.popFirst(), !command.configuration.subcommands.isEmpty {
+            if word.hasPrefix("-") {
+                // What follows an unknown option may be its value.
+                guard word == "--help" || word == "-h" || lines.contains(where: { $0.hasPrefix("  \(word) ") }) else {
+                    if word.contains("=") { continue } else { return nil }
+                }
+                if lines.contains(where: { $0.hasPrefix("  \(word) <") }) { _ = rest.popFirst() }
+            } else if let next = command.configuration.subcommands.first(where: { $0.configuration.commandName == word }
+            ) {
+                command = next
+            } else {
+                return self.unknown(word, below: command).message
+            }
+        }
+        let blamesCtl: Bool = RoostCommand.fullMessage(for: failure).contains("See 'roost ctl --help'")
+        guard blamesCtl, command != CtlCommand.self, command != CtlHelpCommand.self else { return nil }
+        let message: String = RoostCommand.message(for: failure)
+        return self.error(message.hasSuffix(".") ? message : message + ".", seeHelpOf: command).message
     }
 
     static func command(named words: [String]) throws -> any ParsableCommand.Type {
         guard !words.isEmpty else { return CtlCommand.self }
         let name: String = words.joined(separator: " ")
         guard let entry = self.entries().first(where: { $0.words == name }) else {
-            throw ValidationError("Unknown command '\(name)'. See 'roost ctl --help'.")
+            throw self.unknown(name, below: CtlCommand.self)
         }
         return entry.command
     }
 
     private static func error(_ message: String, seeHelpOf command: any ParsableCommand.Type) -> ValidationError {
-        ValidationError("\(message) See 'roost ctl \(self.words(of: command)) --help'.")
+        let words: String = command == CtlCommand.self ? "ctl" : "ctl \(self.words(of: command))"
+        return ValidationError("\(message) See 'roost \(words) --help'.")
+    }
+
+    private static func unknown(_ name: String, below group: any ParsableCommand.Type) -> ValidationError {
+        self.error("Unknown command '\(name)'. Use \(self.choices(below: group)).", seeHelpOf: group)
+    }
+
+    private static func choices(below group: any ParsableCommand.Type) -> String {
+        self.list(
+            group.configuration.subcommands.filter { $0.configuration.shouldDisplay }.map { "'\(self.words(of: $0))'" })
+    }
+
+    private static func list(_ items: [String]) -> String {
+        items.count < 2 ? items.joined() : items.dropLast().joined(separator: ", ") + " or " + items[items.count - 1]
     }
 
     private static func words(of command: any ParsableCommand.Type) -> String {
@@ -81,7 +122,7 @@ enum CtlHelp {
     }
 
     /// The options that are not common to all commands, each with the quoted commands that take it.
-    private static func owners() -> [(option: String, commands: String)] {
+    private static func owners() -> [(option: String, commands: [String])] {
         let common: [String] = self.options(of: CtlCommand.self)
         var order: [String] = []
         var commands: [String: [String]] = [:]
@@ -91,12 +132,15 @@ enum CtlHelp {
                 commands[option, default: []].append("'\(entry.words)'")
             }
         }
-        return order.map { ($0, commands[$0, default: []].joined(separator: ", ")) }
+        return order.map { ($0, commands[$0, default: []]) }
     }
 
     private static func options(of command: any ParsableCommand.Type) -> [String] {
+        self.optionLines(command).map { String($0.dropFirst(2).prefix { $0 != " " }) }
+    }
+
+    private static func optionLines(_ command: any ParsableCommand.Type) -> [Substring] {
         command.helpMessage(columns: 10_000).split(separator: "\n").filter { $0.hasPrefix("  --") }
-            .map { String($0.dropFirst(2).prefix { $0 != " " }) }
     }
 }
 

@@ -59,16 +59,19 @@ struct CtlOptions: ParsableArguments {
     )
     var servers: [String] = []
 
-    @Option(help: "A PEM file of certificate authorities to trust in addition to the system's.")
+    @Option(help: "A PEM file of certificate authorities to trust in addition to the system's.", completion: .file())
     var caFile: String?
 
-    @Option(help: "A file that contains a script token or an administrator's access token, mode 0600.")
+    @Option(
+        help: "A file that contains a script token or an administrator's access token, mode 0600.", completion: .file())
     var tokenFile: String?
 
     @Option(help: "The username of the administrator to sign in as.")
     var user: String?
 
-    @Option(help: "A file that contains the password for --user, mode 0600. If omitted, you are prompted.")
+    @Option(
+        help: "A file that contains the password for --user, mode 0600. If omitted, you are prompted.",
+        completion: .file())
     var passwordFile: String?
 
     @OptionGroup var code: CodeOption

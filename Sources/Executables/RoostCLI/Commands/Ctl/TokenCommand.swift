@@ -62,8 +62,11 @@ struct TokenCommand: ParsableCommand {
         func validate() throws { _ = try self.request() }
 
         private func request() throws -> Request {
-            guard let name = self.token.name, let scope = self.token.scope, ScriptScope(name: scope) != nil else {
+            guard let name = self.token.name, let scope = self.token.scope else {
                 throw ValidationError("Use 'token create --name NAME --scope status|cluster|backup'.")
+            }
+            guard ScriptScope(name: scope) != nil else {
+                throw ValidationError("--scope must be status, cluster or backup, not '\(scope)'.")
             }
             if let days = self.token.days, UInt16(exactly: days).map(ScriptToken.days.contains) != true {
                 throw ValidationError("--days must be a number from 1 to \(ScriptToken.days.upperBound).")

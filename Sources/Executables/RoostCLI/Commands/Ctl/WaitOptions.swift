@@ -7,7 +7,8 @@ struct WaitOption: ParsableArguments {
 
 struct WaitLimitOption: ParsableArguments {
     @Option(
-        help: ArgumentHelp("The maximum time to wait (default: 600, or a week for 'scrub').", valueName: "seconds"))
+        help: ArgumentHelp(
+            "The maximum time to wait (default: 600, but a week for 'roost ctl scrub').", valueName: "seconds"))
     var waitSeconds: Int?
 
     var seconds: Int { self.waitSeconds ?? 600 }
