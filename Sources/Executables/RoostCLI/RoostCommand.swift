@@ -14,7 +14,7 @@ package struct RoostCommand: AsyncParsableCommand {
             """,
         version: RoostVersion.line,
         subcommands: [
-            ServeCommand.self, NodeCommand.self, KeyCommand.self, CtlCommand.self, BackupCommand.self, ChatCommand.self,
+            ServeOptions.self, NodeCommand.self, KeyCommand.self, CtlCommand.self, BackupCommand.self, ChatCommand.self,
             LoginCommand.self, LogoutCommand.self, ConfigCommand.self, DoctorCommand.self, VersionCommand.self,
         ])
 
@@ -26,7 +26,7 @@ package struct RoostCommand: AsyncParsableCommand {
     @MainActor
     package static func main(commit: String) async {
         if let source = PreviewProgram.Source(CommandLine.arguments) { PreviewProgram.run(source) }
-        // SIGHUP must not end a node, even before `ServeCommand` has installed its handler.
+        // SIGHUP must not end a node, even before `Node.serve` has installed its handler.
         if CommandLine.arguments.dropFirst().first == "serve" { signal(SIGHUP, SIG_IGN) }
         RoostVersion.commit = commit.isEmpty ? nil : commit
         await Self.runCommand()

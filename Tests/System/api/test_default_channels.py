@@ -78,7 +78,7 @@ def test_permissions_say_what_the_channel_would_allow(boss):
     member.post(f"{path}/join")
     assert [name for name, value in member.get(f"{path}/permissions").json().items() if not value] == ["can_manage"]
     assert member.patch(path, {"topic": "new"}).status_code == 200 and member.post(f"{path}/archive").status_code == 403
-    assert boss.post(f"{path}/archive").status_code == 200
+    assert boss.post(f"{path}/archive").status_code == 204
     assert [name for name, value in boss.get(f"{path}/permissions").json().items() if value] == ["can_manage"]
     assert boss.patch(path, {"topic": "newer"}).json()["code"] == "channel_archived"
 

@@ -1,8 +1,10 @@
 import ArgumentParser
 import RoostNode
 
-struct ServeCommand: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
+/// `roost serve`. A command around the options would be one more level of groups, and in a debug build ArgumentParser
+/// takes four times as long for each level. The tests start thousands of nodes.
+extension ServeOptions: AsyncParsableCommand {
+    package static let configuration = CommandConfiguration(
         commandName: "serve",
         abstract: "Run a node.",
         discussion: """
@@ -11,7 +13,5 @@ struct ServeCommand: AsyncParsableCommand {
             ("peer-listen"). The command line overrides the environment, which overrides the file.
             """)
 
-    @OptionGroup var options: ServeOptions
-
-    func run() async throws { try await Node.serve(self.options) }
+    package func run() async throws { try await Node.serve(self) }
 }

@@ -59,15 +59,13 @@ enum CtlHelp {
     static func explain(_ failure: any Error, of arguments: [String]) -> String? {
         var rest: ArraySlice<String> = arguments.first == "help" ? arguments.dropFirst() : arguments[...]
         guard rest.popFirst() == "ctl" else { return nil }
-        let lines: [Substring] = ([CtlCommand.self] + self.entries().map(\.command)).flatMap { self.optionLines($0) }
         var command: any ParsableCommand.Type = CtlCommand.self
         while let word = rest.popFirst(), !command.configuration.subcommands.isEmpty {
             if word.hasPrefix("-") {
+                guard word != "--help", word != "-h", !word.contains("=") else { continue }
                 // What follows an unknown option may be its value.
-                guard word == "--help" || word == "-h" || lines.contains(where: { $0.hasPrefix("  \(word) ") }) else {
-                    if word.contains("=") { continue } else { return nil }
-                }
-                if lines.contains(where: { $0.hasPrefix("  \(word) <") }) { _ = rest.popFirst() }
+                guard let line = self.allOptionLines.first(where: { $0.hasPrefix("  \(word) ") }) else { return nil }
+                if line.hasPrefix("  \(word) <") { _ = rest.popFirst() }
             } else if let next = command.configuration.subcommands.first(where: { $0.configuration.commandName == word }
             ) {
                 command = next
@@ -138,6 +136,8 @@ enum CtlHelp {
     private static func options(of command: any ParsableCommand.Type) -> [String] {
         self.optionLines(command).map { String($0.dropFirst(2).prefix { $0 != " " }) }
     }
+
+    private static let allOptionLines: [Substring] = CtlHelp.entries().flatMap { CtlHelp.optionLines($0.command) }
 
     private static func optionLines(_ command: any ParsableCommand.Type) -> [Substring] {
         command.helpMessage(columns: 10_000).split(separator: "\n").filter { $0.hasPrefix("  --") }

@@ -2,7 +2,7 @@ import ArgumentParser
 
 struct HooksCommand: CtlSubcommand {
     static let configuration: CommandConfiguration = .ctl(
-        "hooks", "List your outgoing webhooks, or follow one's log.", arguments: "[<subcommand>]",
+        "hooks", "List your outgoing webhooks, or follow a delivery log.", arguments: "[<subcommand>]",
         details: "Lists the outgoing webhooks that you manage. You need not be an administrator.",
         example: "--user ben", subcommands: [Tail.self])
 
