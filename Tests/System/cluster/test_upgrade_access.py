@@ -5,7 +5,7 @@ from roostkit.exports import closed_teams, readable, run_import
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.push import devices, register_device
-from roostkit.releases import at_data_version
+from roostkit.releases import at_data_version, data_version
 from roostkit.rest import Person, check_problem, register, unique
 from roostkit.rights import ok
 
@@ -34,7 +34,10 @@ def test_finalizing_repairs_what_the_previous_release_left(tmp_path, monkeypatch
         with monkeypatch.context() as old:
             old.setenv("ROOST_BIN", at_data_version(4))
             result = run_import(admin, "mattermost", path)
-        assert readable(export, result, admin) == set()
+        # Since 0.3.0, the administrator becomes the owner of a private channel that would have none.
+        is_0_2_0 = data_version(at_data_version(4)) == 4
+        assert readable(export, result, admin) == (set() if is_0_2_0 else {"eng", "old", "gig"})
+        assert readable(export, result, ben) == set()
         shared, single, mixed = ({"platform": "fcm", "token": name} for name in ("shared", "single", "mixed"))
         ids = [register_device(*pair)["id"] for pair in ((ada, shared), (ada, single), (ben, shared))]
         channel = leaver.channel()["id"]

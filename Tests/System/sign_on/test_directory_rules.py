@@ -12,7 +12,7 @@ from roostkit.mail import Folder, call, invited, mail_options, reset_token
 from roostkit.nodes import Cluster, binary
 from roostkit.oidc import Provider, Visitor, providers_option, sign_in
 from roostkit.operating import new_password, reset
-from roostkit.releases import at_data_version
+from roostkit.releases import at_data_version, data_version
 from roostkit.rest import PASSWORD, login, register, unique
 from roostkit.rights import ok
 from roostkit.sample_import import send
@@ -461,6 +461,9 @@ def test_the_upgrade_locks_nobody_out_and_old_roles_end_with_their_groups(tmp_pa
                 return enter(boss, sub="id of " + user["userName"], preferred_username=user["userName"], **claims)
 
             node.program = at_data_version(4)
+            # 0.2.0 fell back to the name by itself. A later program must be told to.
+            if data_version(node.program) > 4:
+                providers_option(tmp_path, {"acme": idp.settings(roles=ROLES, scim_match="username")})
             boss = register(node.start().wait_ready(), "boss")
             boss.idp = idp
             ok(boss.put("/v1/admin/settings", {"public_url": node.http}))
@@ -470,6 +473,7 @@ def test_the_upgrade_locks_nobody_out_and_old_roles_end_with_their_groups(tmp_pa
             group, admin = scim.group("admins", ada), enter_by_name(ada)
             claimed = [enter(boss, sub=sub, groups=["admins"]) for sub in ("first", "second")]
 
+            providers_option(tmp_path, {"acme": idp.settings(roles=ROLES)})
             restart(None)
             assert enter_by_name(ben).id == ben["id"] and role(boss, enter_by_name(ada, groups=[])) == "admin"
             assert role(boss, enter(boss, sub="first", groups=[])) == "member"
