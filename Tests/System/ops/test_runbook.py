@@ -19,6 +19,7 @@ from roostkit import cleartext
 from roostkit.load import until
 from roostkit.manual import commands_run_by_tests
 from roostkit.nodes import ROOT, binary, free_ports
+from roostkit.releases import data_version
 from roostkit.rest import PASSWORD, register
 
 pytestmark = pytest.mark.heavy
@@ -227,7 +228,8 @@ def test_options_are_checked_before_a_start(desk):
 @step
 def test_upgrade_and_index(desk):
     assert desk.run("roost version").startswith("roost ")
-    assert desk.run("roost ctl upgrade status").count("1-5") == 3, "the versions that each node supports"
+    supported = f" 1-{data_version(binary())} "
+    assert desk.run("roost ctl upgrade status").count(supported) == 3, "the versions that each node supports"
     desk.run("roost ctl upgrade finalize", status=1)     # nothing to do: test_operations.py has it with two versions
 
     def found():
