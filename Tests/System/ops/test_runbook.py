@@ -181,6 +181,7 @@ def test_look(desk):
                                   "--session-file session")
     assert (desk.folder / "session").exists()
     assert "--peer-listen" in desk.run("roost serve --help")
+    assert "Example:" in desk.run("roost ctl drain --help")
     assert "data = ./roost-data" in desk.run("roost config print").splitlines()
     assert say(desk)
 
