@@ -1,15 +1,14 @@
 """A tab that was opened before an upgrade, and asks for a module that the new version has moved."""
 
-import os
 import shutil
 
 import pytest
 
 from roostkit.browser import OTHER_NAME, Browser
 from roostkit.nodes import ROOT, Cluster
+from roostkit.releases import PREVIOUS, needs_previous
 from roostkit.rest import register
 
-OLD = os.environ.get("ROOST_OLD_BIN")
 pytestmark = pytest.mark.usefixtures("chromium")
 
 
@@ -21,17 +20,13 @@ def client_with_other_paths(folder):
     return folder
 
 
-@pytest.mark.parametrize("old", [
-    "folder",
-    pytest.param("release", marks=pytest.mark.skipif(
-        not OLD, reason="ROOST_OLD_BIN does not name the binary of the previous release")),
-])
+@pytest.mark.parametrize("old", ["folder", pytest.param("release", marks=needs_previous)])
 def test_an_old_tab_reloads_into_the_same_place_and_keeps_its_draft(tmp_path, old):
     with Cluster(1) as cluster:
         node = cluster.nodes[0]
         options = node.options
         if old == "release":
-            node.program = OLD
+            node.program = PREVIOUS
         else:
             node.options = [*options, "--web", str(client_with_other_paths(tmp_path / "Web"))]
         cluster.start()
