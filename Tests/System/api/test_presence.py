@@ -153,7 +153,7 @@ def test_reading_on_one_device_is_told_to_the_others_on_other_nodes(cluster, ada
             again = await ask(one, type="read", channel_id=channel["id"], seq=1)
             assert again["read_seq"] == seqs[1]
             await silent(stranger, "read.updated")
-            missing = await ask(stranger, type="read", channel_id=channel["id"][:-1] + "0", seq=1)
+            missing = await ask(stranger, type="read", channel_id=channel["id"][:-8] + "0" * 8, seq=1)
             assert missing["code"] == "not_found"
     run(check())
 
