@@ -1,3 +1,4 @@
+import ChatMachine
 import ChatModel
 import ClusterModel
 
@@ -7,6 +8,10 @@ package enum ProposeOutcome: Sendable {
     indirect case applied(CommandResult)
     /// `.applied(.message)` of a plain message that came in its bytes, without the message.
     case posted(seq: UInt64, at: Timestamp)
+    /// Its ticket was used before, and this replica does not know what that led to.
+    case repeated
+    /// This copy was not applied: the shard takes only tickets of a higher run from its sender.
+    case superseded(by: TicketRun)
     /// Nothing was applied and nothing will be: ask this node, if one is known.
     case notLeader(NodeID?)
     /// The replica that had it is gone, or has it no more. Others may have it in their logs.

@@ -38,10 +38,11 @@ extension ReplicationHost {
     }
 
     package func propose(
-        _ shard: ShardID, _ proposed: consuming ProposedCommand, _ complete: @escaping (ProposeOutcome) -> Void
+        _ shard: ShardID, _ proposed: consuming ProposedCommand, ticket: Ticket? = nil,
+        _ complete: @escaping (ProposeOutcome) -> Void
     ) {
         guard let replica = self.serving(shard) else { return complete(.notLeader(nil)) }
-        replica.propose(proposed, complete)
+        replica.propose(proposed, ticket: ticket, complete)
     }
 
     /// The word of this node's replica for a read that somebody has asked for by now, to go with it to the leader; nil

@@ -61,6 +61,9 @@ extension ReplicationHost {
         let looks = self.settings.reconcileMilliseconds * (self.quiescence.isEverythingQuiet ? 4 : 1)
         if self.isDue(every: looks, ticks) { self.reconciling.look() }
         if self.isDue(every: self.settings.projectionMilliseconds, ticks) { self.projectWhatIsDue() }
+        if self.isDue(every: RecentOutcomes.expiryMilliseconds, ticks) {
+            for case let replica? in self.replicas { replica.recentOutcomes.expire() }
+        }
         if self.isDue(every: 1_000, ticks) { self.tickSlowly() }
         self.observer?.ticked(ticks)
     }

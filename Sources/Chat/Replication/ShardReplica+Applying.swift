@@ -25,23 +25,26 @@ private struct Applying {
 /// The commands of one entry: where each stands, and what it says if it is a plain post. All are read before the first is
 /// applied, so that what they will touch can be fetched together. One for all shards of a host, which apply in turn.
 struct ReadCommands {
-    private var places: [Range<Int>] = []
-    /// nil for what must be decoded.
+    private var commands: [EntryCommand] = []
+    /// nil for what must be decoded, or takes no effect.
     private(set) var posts: [ReadPost?] = []
 
-    var count: Int { self.places.count }
-    subscript(ordinal: Int) -> (place: Range<Int>, post: ReadPost?) { (self.places[ordinal], self.posts[ordinal]) }
+    var count: Int { self.commands.count }
+    subscript(ordinal: Int) -> (command: EntryCommand, post: ReadPost?) {
+        (self.commands[ordinal], self.posts[ordinal])
+    }
 
-    /// In place of those before.
+    /// In place of those before. The machine uses up their tickets.
     ///
     /// - Throws: what the decoder says of bytes that no replica of this version has written.
-    mutating func read(_ bytes: [UInt8], findingPosts: Bool) throws(WireError) {
-        self.places.removeAll(keepingCapacity: true)
+    mutating func read(
+        _ bytes: [UInt8], at index: LogIndex, findingPosts: Bool, for machine: inout ShardMachine,
+        _ effects: inout ApplyEffects
+    ) throws(WireError) {
+        try machine.admit(bytes, at: index, into: &self.commands, &effects)
         self.posts.removeAll(keepingCapacity: true)
-        var reader = LoggedCommandPlaces(bytes)
-        while let place = try reader.next() {
-            let post = findingPosts ? LoggedPost(encoded: bytes, in: place) : nil
-            self.places.append(place)
+        for command in self.commands {
+            let post = findingPosts && command.verdict == .apply ? LoggedPost(encoded: bytes, in: command.place) : nil
             self.posts.append(post.map { ReadPost($0, of: bytes) })
         }
     }
@@ -118,13 +121,21 @@ extension ShardReplica {
         _ bytes: [UInt8], at index: LogIndex, _ proposals: [QueuedProposal], _ host: ReplicationHost,
         _ applying: inout Applying
     ) throws(WireError) {
-        try applying.commandsRead.read(bytes, findingPosts: self.appliesPostsInPlace)
+        try applying.commandsRead.read(
+            bytes, at: index, findingPosts: self.appliesPostsInPlace, for: &self.machine, &applying.effects)
+        self.pendingRows.append(applying.effects.changes)
+        applying.rows += applying.effects.changes.count
+        applying.effects.changes.removeAll(keepingCapacity: true)
         let count = applying.commandsRead.count
         if count > 1 { self.machine.prefetch(applying.commandsRead.posts) }
         for ordinal in 0..<count {
             let proposal = ordinal < proposals.count ? proposals[ordinal] : nil
-            let (place, post) = applying.commandsRead[ordinal]
-            try self.apply(bytes, place, post, at: index, proposal, host, &applying)
+            let (command, post) = applying.commandsRead[ordinal]
+            switch command.verdict {
+            case .apply: try self.apply(bytes, command, post, at: index, proposal, host, &applying)
+            case .used: proposal?.complete(command.ticket.flatMap(self.recentOutcomes.outcome(of:)) ?? .repeated)
+            case .superseded(let run): proposal?.complete(.superseded(by: run))
+            }
             if applying.isWitnessed { applying.witnessed += applying.effects.events }
             applying.effects.removeAll(keepingCapacity: true)
         }
@@ -132,7 +143,7 @@ extension ShardReplica {
     }
 
     private func apply(
-        _ bytes: [UInt8], _ place: Range<Int>, _ post: ReadPost?, at index: LogIndex, _ proposal: QueuedProposal?,
+        _ bytes: [UInt8], _ command: EntryCommand, _ post: ReadPost?, at index: LogIndex, _ proposal: QueuedProposal?,
         _ host: ReplicationHost, _ applying: inout Applying
     ) throws(WireError) {
         let posted = post.flatMap { self.applyPost(bytes, $0, at: index, proposal, &applying) }
@@ -145,7 +156,7 @@ extension ShardReplica {
                 kind = own.command.kind
             } else {
                 (result, kind) = try self.machine.apply(
-                    encoded: bytes, in: place, at: index, into: &applying.effects)
+                    encoded: bytes, in: command.place, at: index, into: &applying.effects)
             }
             awaitsEffects = applying.effects.outboxAdded && kind.type.awaitsEffects
             if !kind.isOrdinary { self.pressingIndex = index }
@@ -153,6 +164,7 @@ extension ShardReplica {
             // Duties may have work now, and an answer that waits has a deadline.
             if awaitsEffects || !kind.isOrdinary, self.isLeader { host.hurry() }
         }
+        if let ticket = command.ticket { self.recentOutcomes.remember(posted ?? .applied(result), of: ticket) }
         self.pendingRows.append(applying.effects.changes)
         applying.rows += applying.effects.changes.count
         if applying.effects.hasHookNews, self.isLeader { self.recentEvents.append(applying.effects.events) }

@@ -7,7 +7,9 @@ import Projections
 import Raft
 
 extension ShardReplica {
-    func propose(_ proposed: consuming ProposedCommand, _ complete: @escaping (ProposeOutcome) -> Void) {
+    func propose(
+        _ proposed: consuming ProposedCommand, ticket: Ticket?, _ complete: @escaping (ProposeOutcome) -> Void
+    ) {
         guard self.isLeader else { return complete(.notLeader(self.leaderNode)) }
         let host = self.host
         if let refusal = host.refusalOfDisk(for: self) { return complete(refusal) }
@@ -18,7 +20,7 @@ extension ShardReplica {
             return complete(.overloaded)
         }
         self.proposalsWaiting += 1
-        self.queuedProposals.append(QueuedProposal(proposed, complete: complete))
+        self.queuedProposals.append(QueuedProposal(proposed, ticket: ticket, complete: complete))
         host.markDirty(self)
     }
 
@@ -59,17 +61,18 @@ extension ShardReplica {
             capacity += bytes
             end += 1
         }
-        guard end - first > 1 else {
+        end = max(end, first + 1)
+        guard end - first > 1 || queued[first].ticket != nil else {
             guard let alone = queued[first].proposed else { preconditionFailure("a proposal enters the log twice") }
             var writer = ByteWriter(reservingCapacity: max(capacity, 128))
             alone.encode(into: &writer)
             return (writer.bytes, first + 1)
         }
-        var batch = LoggedBatch(reservingCapacity: capacity)
+        var batch = LoggedBatch(reservingCapacity: max(capacity, 128) + 64)
         for place in first..<end {
-            guard let proposed = queued[place].proposed, batch.append(proposed, bytesMax: self.batchBytesMax) else {
-                return (batch.bytes, place)
-            }
+            guard let proposed = queued[place].proposed,
+                batch.append(proposed, ticket: queued[place].ticket, bytesMax: self.batchBytesMax)
+            else { return (batch.bytes, place) }
         }
         return (batch.bytes, end)
     }

@@ -87,6 +87,7 @@ final class ShardReplica {
 
     /// Answers to what has been applied already.
     var effectWaiters = EffectWaiters()
+    var recentOutcomes = RecentOutcomes()
 
     // Reads: queued in this turn; then by token until the core proves leadership; then until applied.
     var queuedReads: [PendingRead] = []
@@ -118,10 +119,12 @@ final class ShardReplica {
     final class QueuedProposal {
         /// nil for a post whose bytes are in its entry.
         private(set) var proposed: ProposedCommand?
+        let ticket: Ticket?
         let complete: (ProposeOutcome) -> Void
 
-        init(_ proposed: ProposedCommand, complete: @escaping (ProposeOutcome) -> Void) {
+        init(_ proposed: ProposedCommand, ticket: Ticket?, complete: @escaping (ProposeOutcome) -> Void) {
             self.proposed = proposed
+            self.ticket = ticket
             self.complete = complete
         }
 

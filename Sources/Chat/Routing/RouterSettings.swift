@@ -50,4 +50,6 @@ package struct RouterFaults: OptionSet, Sendable {
     package static let forgetsCursors = RouterFaults(rawValue: 1)
     /// An effect counts as delivered once it is sent.
     package static let effectsDeliveredUnheard = RouterFaults(rawValue: 2)
+    /// Commands are sent again without a ticket.
+    package static let sendsNoTickets = RouterFaults(rawValue: 128)
 }

@@ -7,10 +7,16 @@ import ClusterModel
 extension CommandBatch: Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.from)
-        writer.write(self.commands)
+        writer.writeCount(self.commands.count)
+        for place in self.commands.indices { self.commands[place].encode(into: &writer) }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        self.init(from: try reader.read(), commands: try reader.readArray(bytesEach: 4))
+        let sender: NodeID = try reader.read()
+        let count: Int = try reader.readCount(bytesEach: 4)
+        var commands: [Item] = []
+        commands.reserveCapacity(count)
+        for _ in 0..<count { commands.append(try Item(of: sender, from: &reader)) }
+        self.init(from: sender, commands: commands)
     }
 
     /// - Parameters:
@@ -23,9 +29,16 @@ extension CommandBatch: Wire {
     }
 }
 
-extension CommandBatch.Item: Wire {
-    package func encode(into writer: inout ByteWriter) {
+extension CommandBatch.Item {
+    /// Stands in front of a ticket. No command begins with it.
+    private static let ticketMark: UInt8 = 0
+
+    fileprivate func encode(into writer: inout ByteWriter) {
         Self.encode(self.request, self.shard, into: &writer) { writer in
+            if let ticket = self.ticket {
+                writer.write(Self.ticketMark)
+                ticket.encodeWithoutSender(into: &writer)
+            }
             switch self.form {
             case .command(let command): writer.write(command: command)
             case .post(let post): post.encode(into: &writer)
@@ -42,13 +55,18 @@ extension CommandBatch.Item: Wire {
         writer.write(shard)
         command(&writer)
     }
-    package init(from reader: inout ByteReader) throws(WireError) {
+    fileprivate init(of sender: NodeID, from reader: inout ByteReader) throws(WireError) {
         let request = try reader.readVariable()
         let shard: ShardID = try reader.read()
+        var ticket: Ticket?
+        if !reader.isAtEnd, reader.array[reader.position] == Self.ticketMark {
+            _ = try reader.read(UInt8.self)
+            ticket = try Ticket(of: sender, from: &reader)
+        }
         if let post = ReceivedPost(from: &reader) {
-            self.init(request: request, shard: shard, form: .post(post))
+            self.init(request: request, shard: shard, ticket: ticket, form: .post(post))
         } else {
-            self.init(request: request, shard: shard, command: try reader.readCommand())
+            self.init(request: request, shard: shard, ticket: ticket, command: try reader.readCommand())
         }
     }
 }
@@ -90,6 +108,11 @@ extension ForwardedOutcome: Wire {
             writer.write(tag: 5)
             writer.writeVariable(seq)
             writer.write(time)
+        case .repeated:
+            writer.write(tag: 6)
+        case .superseded(let run):
+            writer.write(tag: 7)
+            writer.write(run)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
@@ -99,6 +122,8 @@ extension ForwardedOutcome: Wire {
         case 3: self = .overloaded
         case 4: self = .storageFull
         case 5: self = .posted(seq: try reader.readVariable(), at: try reader.read())
+        case 6: self = .repeated
+        case 7: self = .superseded(by: try reader.read())
         case let kind: throw .unknownKind(UInt64(kind), of: "ForwardedOutcome")
         }
     }

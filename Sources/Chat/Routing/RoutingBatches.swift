@@ -21,14 +21,17 @@ package struct CommandBatch: Sendable {
         /// The sender's name for the command; comes back with its result.
         package let request: UInt64
         package let shard: ShardID
+        /// Of the batch's sender. nil before data version 6.
+        package let ticket: Ticket?
         package let form: Form
 
-        package init(request: UInt64, shard: ShardID, command: any Command) {
-            self.init(request: request, shard: shard, form: .command(command))
+        package init(request: UInt64, shard: ShardID, ticket: Ticket? = nil, command: any Command) {
+            self.init(request: request, shard: shard, ticket: ticket, form: .command(command))
         }
-        init(request: UInt64, shard: ShardID, form: Form) {
+        init(request: UInt64, shard: ShardID, ticket: Ticket?, form: Form) {
             self.request = request
             self.shard = shard
+            self.ticket = ticket
             self.form = form
         }
     }
@@ -50,7 +53,7 @@ package struct ResultBatch: Sendable {
     }
 }
 
-/// The outcome of a forwarded command. Only `.applied` means that anything happened.
+/// The outcome of a forwarded command.
 package enum ForwardedOutcome: Sendable {
     indirect case applied(CommandResult)
     /// `.applied(.message)` of a plain message, without the message, which the asker still has: its place and time are
@@ -59,6 +62,9 @@ package enum ForwardedOutcome: Sendable {
     case notLeader(NodeID?)
     case overloaded
     case storageFull
+    /// These two answer only a command with a ticket, so a node of data version 5 never gets them.
+    case repeated
+    case superseded(by: TicketRun)
 
     /// nil for what nobody here knows: whoever has asked finds out by the silence.
     init?(_ outcome: ProposeOutcome) {
@@ -67,6 +73,8 @@ package enum ForwardedOutcome: Sendable {
         case .applied(let result): self = .applied(result)
         case .posted(let seq, let at): self = .posted(seq: seq, at: at)
         case .notLeader(let leader): self = .notLeader(leader)
+        case .repeated: self = .repeated
+        case .superseded(let run): self = .superseded(by: run)
         case .lost: return nil
         case .overloaded: self = .overloaded
         case .tooLarge: self = .applied(.refused(.invalid))

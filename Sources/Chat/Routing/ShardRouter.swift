@@ -13,9 +13,8 @@ import Telemetry
 
 /// Finds the leader for every command and read, follows it when it changes, and gives each exactly one answer.
 ///
-/// A command that a leader may or may not have taken is sent again: every command is recognised by what it
-/// names (an idempotency key, an id, a generation, a mark), so the log takes it once. The client sees an
-/// error only when no leader could be found in time.
+/// A command that a leader may or may not have taken is sent again. Its `Ticket` lets the log apply it at most once
+/// (decision 0025). The client sees an error only when no leader could be found in time.
 ///
 /// Threading: `perform`, `answer` and the feed calls come from any thread; all state but the inbox and the
 /// directory snapshot lives on the replication host's loop, which makes `@unchecked Sendable` true.
@@ -54,6 +53,8 @@ package final class ShardRouter: @unchecked Sendable {
     /// Begins somewhere else in each process: a result that is on its way to this node's last process must not
     /// be taken for the answer to a request of this one.
     private var requests: UInt64
+    /// By the shard's number.
+    private var ticketBooks: [TicketBook]
     var start = StartPhase.joining
     var isDirectoryStale = true
     var areAccountsStale = true
@@ -77,6 +78,8 @@ package final class ShardRouter: @unchecked Sendable {
         let complete: Completion
         let deadline: NIODeadline
         var state: State
+        /// nil before data version 6.
+        var stub: TicketBook.Stub?
         /// An attempt was given up without an answer: it may still be on its way to a log.
         var isUncertain = false
         /// Whether something may have been applied, or will be: without an answer in time the outcome is unknown. An
@@ -107,6 +110,8 @@ package final class ShardRouter: @unchecked Sendable {
         self.logger = logger
         self.chance = SeededGenerator(seed: host.platform.chance())
         self.requests = self.chance.next() >> 2
+        let run = TicketRun(startingAt: settings.now().milliseconds, random: self.chance.next())
+        self.ticketBooks = Array(repeating: TicketBook(run: run), count: host.shardMap.shardCount + 1)
         self.leaders = ShardLeaders(host: host, links: links)
         self.reach = ShardReach(host: host, links: links)
         self.subscriptions = FeedSubscriptions(
@@ -171,9 +176,11 @@ package final class ShardRouter: @unchecked Sendable {
         guard self.shardMap.contains(shard) else { return completion(.success(.refused(.notFound))) }
         guard self.mayPropose(command) else { return completion(.success(.refused(.unsupportedVersion))) }
         self.requests += 1
-        let command = self.recognisable(command, by: self.requests)
+        let hasTickets = self.activeVersion >= .sixth && !self.settings.faults.contains(.sendsNoTickets)
+        let stub = hasTickets ? self.ticketBooks[Int(shard.rawValue)].issue() : nil
+        let command = hasTickets ? command : self.recognisable(command, by: self.requests)
         self.pending[self.requests] = PendingCommand(
-            shard: shard, command: command, complete: completion, deadline: deadline, state: .parked)
+            shard: shard, command: command, complete: completion, deadline: deadline, state: .parked, stub: stub)
         self.route(self.requests)
     }
 
@@ -195,7 +202,7 @@ package final class ShardRouter: @unchecked Sendable {
         LoggedCommand(at: now, command: command, rules: self.activeVersion)
     }
 
-    /// What emits an event and has no key of its client's gets one here, so that sending it again is safe.
+    /// Before data version 6: what emits an event and has no key of its client's gets one, so that it is not doubled.
     private func recognisable(_ command: any Command, by request: UInt64) -> any Command {
         command.settingKey { actor in
             let chance = self.chance.next()
@@ -211,11 +218,12 @@ package final class ShardRouter: @unchecked Sendable {
         entry.attempt += 1
         let attempt = entry.attempt
         let shard = entry.shard
+        let ticket = entry.stub.map { self.ticketBooks[Int(shard.rawValue)].ticket(for: $0, of: self.nodeID) }
         if self.host.isLeader(of: shard) {
             entry.state = .proposed
             self.pending[request] = entry
             let logged = self.logged(entry.command, at: self.settings.now())
-            self.host.propose(shard, logged) { outcome in self.answered(request, attempt, outcome) }
+            self.host.propose(shard, .command(logged), ticket: ticket) { self.answered(request, attempt, $0) }
             return
         }
         guard let leader = self.leaders.leader(of: shard), leader != self.nodeID, self.links.isConnected(leader) else {
@@ -225,7 +233,7 @@ package final class ShardRouter: @unchecked Sendable {
         entry.state = .forwarded(leader, since: self.loop.now)
         self.pending[request] = entry
         self.outgoingCommands[leader, default: []].append(
-            CommandBatch.Item(request: request, shard: shard, command: entry.command))
+            CommandBatch.Item(request: request, shard: shard, ticket: ticket, command: entry.command))
         self.host.scheduleFlush()
     }
 
@@ -234,6 +242,8 @@ package final class ShardRouter: @unchecked Sendable {
         switch outcome {
         case .applied(let result): self.applied(request, entry, result)
         case .posted(let seq, let at): self.posted(request, entry, seq, at)
+        case .repeated: self.finish(request, .failure(.outcomeUnknown))
+        case .superseded(let run): self.superseded(request, entry, by: run)
         case .notLeader(let leader): self.tryAgain(request, entry.shard, hint: leader)
         case .lost:
             self.pending[request]?.isUncertain = true
@@ -253,10 +263,21 @@ package final class ShardRouter: @unchecked Sendable {
     }
 
     private func applied(_ request: UInt64, _ entry: PendingCommand, _ result: CommandResult) {
-        // A refusal speaks of one attempt. Another one that got no answer may have been applied before it (who left by it
-        // is not told apart from who was never there), or be applied after it, once what it was refused for has changed.
-        if case .refused = result, entry.isUncertain { return self.finish(request, .failure(.outcomeUnknown)) }
+        // A refusal that has used up no ticket speaks of one attempt only. Another one that got no answer may have been
+        // applied before it, or be applied after it. A leader refuses a version without logging the command.
+        if case .refused(let refusal) = result, entry.isUncertain, entry.stub == nil || refusal == .unsupportedVersion {
+            return self.finish(request, .failure(.outcomeUnknown))
+        }
         self.finish(request, .success(result))
+    }
+
+    /// A new ticket is safe only if no earlier attempt can have been applied under the old one.
+    private func superseded(_ request: UInt64, _ entry: PendingCommand, by run: TicketRun) {
+        self.ticketBooks[Int(entry.shard.rawValue)].overtake(run, random: self.chance.next())
+        guard !entry.isUncertain else { return self.finish(request, .failure(.outcomeUnknown)) }
+        self.pending[request]?.stub = self.ticketBooks[Int(entry.shard.rawValue)].issue()
+        self.pending[request]?.state = .parked
+        self.route(request)
     }
 
     /// "Nothing was applied" is true of this attempt only: after an earlier one that was sent, keep asking.
@@ -279,6 +300,7 @@ package final class ShardRouter: @unchecked Sendable {
 
     func finish(_ request: UInt64, _ result: Result<CommandResult, ServiceError>) {
         guard let entry = self.pending.removeValue(forKey: request) else { return }
+        if let stub = entry.stub { self.ticketBooks[Int(entry.shard.rawValue)].settle(stub) }
         self.meter.record(result, after: self.loop.now - (entry.deadline - self.settings.commandDeadline))
         entry.complete(result)
     }
@@ -320,7 +342,7 @@ package final class ShardRouter: @unchecked Sendable {
                     }
                     proposed = .command(self.logged(command, at: now))
                 }
-                self.host.propose(shard, proposed) { outcome in
+                self.host.propose(shard, proposed, ticket: batch.commands[place].ticket) { outcome in
                     guard let outcome = ForwardedOutcome(outcome) else { return }
                     self.outgoingResults[node, default: []].append(
                         ResultBatch.Item(request: request, outcome: outcome))
@@ -339,6 +361,8 @@ package final class ShardRouter: @unchecked Sendable {
                 switch item.outcome {
                 case .applied(let result): self.applied(item.request, entry, result)
                 case .posted(let seq, let time): self.posted(item.request, entry, seq, time)
+                case .repeated: self.finish(item.request, .failure(.outcomeUnknown))
+                case .superseded(let run): self.superseded(item.request, entry, by: run)
                 case .notLeader(let leader): self.tryAgain(item.request, entry.shard, hint: leader)
                 case .overloaded: self.overloaded(item.request, entry)
                 case .storageFull: self.storageFull(item.request, entry)

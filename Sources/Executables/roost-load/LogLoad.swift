@@ -237,6 +237,7 @@ final class LogLoad: @unchecked Sendable {
         case .applied, .posted: self.finish(item.request, refusal: nil, at: now)
         case .overloaded: self.finish(item.request, refusal: "overloaded", at: now)
         case .storageFull: self.finish(item.request, refusal: "storage full", at: now)
+        case .repeated, .superseded: self.finish(item.request, refusal: "an answer about a ticket", at: now)
         case .notLeader(let leader):
             if let leader, let place = self.nodes.firstIndex(of: leader) {
                 self.leaders[Int(flight.shard.rawValue)] = place

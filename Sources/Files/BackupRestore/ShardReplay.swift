@@ -103,8 +103,9 @@ struct ShardReplay {
         case .configuration(let configuration): self.machine.incarnation = configuration.incarnation
         case .command(let bytes):
             do {
-                var places = LoggedCommandPlaces(bytes)
-                while let place = try places.next() { try self.apply(bytes, in: place, at: entry.index) }
+                let places = try self.machine.admitted(bytes, at: entry.index, into: &self.effects)
+                try self.takeChanges()
+                for place in places { try self.apply(bytes, in: place, at: entry.index) }
             } catch let error as WireError {
                 throw RestoreFailure.newerData("entry \(entry.index) needs a newer version of Roost (\(error))")
             }

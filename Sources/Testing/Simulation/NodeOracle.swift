@@ -21,7 +21,6 @@ struct NodeOracle {
     var clients: Set<UserID>?
     /// The clients also react to messages, pin and delete them.
     var changesMessages = false
-    /// Without the posts that shared an entry.
     private(set) var kindsLogged: Set<CommandKind> = []
     private var leaders: [Leadership: Int] = [:]
     /// Every effect that a shard has taken from another one, once each.
@@ -96,15 +95,17 @@ struct NodeOracle {
             return self.fail("n\(node) applied shard \(shard) index \(index) before \(known + 1)")
         }
         self.shards[shard, default: ShardTruth()].places.append(place)
-        if case .command(let bytes) = entry.payload, bytes.first == LoggedBatch.schemaVersion { self.batches += 1 }
         self.noteCommand(in: entry, of: shard)
         for event in events { self.emitted(event) }
     }
 
     private mutating func noteCommand(in entry: Entry, of shard: ShardID) {
-        // Only posts share an entry, and such a batch does not decode as one command.
-        guard case .command(let bytes) = entry.payload, let command = (try? LoggedCommand(encoded: bytes))?.command
-        else { return }
+        guard case .command(let bytes) = entry.payload else { return }
+        var places = LoggedCommandPlaces(bytes)
+        guard let place = try? places.next(), let command = (try? LoggedCommand(encoded: bytes, in: place))?.command
+        else { return self.fail("shard \(shard) applied index \(entry.index), which does not decode") }
+        // Only posts share an entry.
+        if (try? places.next()) != nil { self.batches += 1 }
         self.kindsLogged.insert(command.kind)
         guard let effect = (command as? ApplyEffect)?.entry,
             effect.position > self.effectMarks[[effect.source, shard]] ?? .zero

@@ -186,8 +186,7 @@ struct RestoredShard {
         case .configuration(let configuration): self.machine.incarnation = configuration.incarnation
         case .command(let bytes):
             var effects = ApplyEffects()
-            var places = LoggedCommandPlaces(bytes)
-            while let place = try places.next() {
+            for place in try self.machine.admitted(bytes, at: entry.index, into: &effects) {
                 _ = try self.machine.apply(encoded: bytes, in: place, at: entry.index, into: &effects)
             }
         }

@@ -103,8 +103,7 @@ struct BackupScene: Sendable {
             #expect(entries.first?.index == position.index.next())
             for entry in entries {
                 guard case .command(let bytes) = entry.payload else { continue }
-                var places = LoggedCommandPlaces(bytes)
-                while let place = try places.next() {
+                for place in try machine.admitted(bytes, at: entry.index, into: &effects) {
                     _ = try machine.apply(encoded: bytes, in: place, at: entry.index, into: &effects)
                 }
             }

@@ -122,7 +122,7 @@ import Testing
         try await cluster.finish()
     }
 
-    @Test func `a refusal is not believed while an earlier attempt may still be on its way`() async throws {
+    @Test func `without tickets a refusal is not believed while an earlier attempt may be on its way`() async throws {
         let cluster = try await self.grown()
         let channel = ChannelID(high: 7, low: 8)
         let shard = cluster.shardMap.shard(of: .channel(channel))

@@ -41,8 +41,7 @@ struct TrialRun {
         case .noop: break
         case .configuration(let configuration): machine.incarnation = configuration.incarnation
         case .command(let bytes):
-            var places = LoggedCommandPlaces(bytes)
-            while let place = try places.next() {
+            for place in try machine.admitted(bytes, at: entry.index, into: &effects) {
                 effects.removeAll()
                 if postsInPlace, let post = LoggedPost(encoded: bytes, in: place),
                     machine.apply(post, of: bytes, at: entry.index, into: &effects) != nil

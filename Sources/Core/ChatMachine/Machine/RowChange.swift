@@ -5,6 +5,8 @@ import ClusterModel
 
 /// The kind of a record. Records are restored in the order of these numbers.
 package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
+    /// Nearly every transaction changes this and the clock. As neighbours they share a page.
+    case tickets = 0
     case clock = 1
     case epoch = 2
     case node = 3

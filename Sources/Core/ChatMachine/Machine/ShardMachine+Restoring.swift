@@ -83,6 +83,7 @@ extension ShardMachine {
     /// - Returns: false for a key that does not fit its kind.
     private mutating func restore(_ kind: RecordKind, _ key: [UInt8], _ value: [UInt8]) throws(WireError) -> Bool {
         switch kind {
+        case .tickets: return try self.restoreTickets(key, value)
         case .clock: try self.restoreClock(value)
         case .epoch: self.registry.epoch = try RingEpoch(encoded: value)
         case .node:

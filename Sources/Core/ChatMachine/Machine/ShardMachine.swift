@@ -23,6 +23,9 @@ package struct ShardMachine: Sendable, Equatable {
     /// A digest of every change so far: equal on replicas that have applied the same commands.
     package internal(set) var stateHash: UInt64 = 0
 
+    /// Of each node that has sent this shard a command, so at most `nodesMax`.
+    var tickets: [NodeID: UsedTickets] = [:]
+
     // Directory.
     package internal(set) var registry = NodeRegistry.empty
     /// nil until the founder's first command.

@@ -51,6 +51,7 @@ extension ShardMachine {
         self.advanceClock(to: plan.now, by: self.rules, &effects)
         self.beginSecondRules(&effects)
         if self.shard == .directory { self.refoundDirectory(plan, later, &effects) }
+        self.forgetTickets(&effects)
         self.pauseHookCopies(&effects)
         self.endAllCalls(&effects)
         self.forgetPushDevices(&effects)
