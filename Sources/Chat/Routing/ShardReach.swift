@@ -126,7 +126,7 @@ final class ShardReach: @unchecked Sendable {
         return self.reachesAll ? .seconds(60) : .seconds(2)
     }
 
-    /// A peer that falls silent keeps its connections for a while; gossip notices sooner.
+    /// A peer that falls silent counts as connected for five seconds; gossip notices sooner.
     private func followGossip(about node: NodeID) {
         let isAlive = self.links.gossip(about: node) == "alive"
         if self.peers[node, default: Peer()].isAlive != isAlive { self.suspect() }

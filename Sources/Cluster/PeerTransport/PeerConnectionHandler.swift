@@ -46,6 +46,8 @@ final class PeerConnectionHandler: ChannelInboundHandler {
     private var machine: HandshakeMachine
     var foreignCluster: ClusterID? { self.machine.foreignCluster }
     private let judge: (NodeID, PeerStart) -> DirectoryVerdict
+    /// Called when a peer's bytes complete no frame: on a slow link, a large one takes longer than a peer may be silent.
+    private let progressed: (NodeID) -> Void
     private let connect: (any Channel, PeerSession) -> PeerConnection
     private let owner: PeerConnectionOwner
     private let timeouts: Timeouts
@@ -59,12 +61,14 @@ final class PeerConnectionHandler: ChannelInboundHandler {
     init(
         machine: HandshakeMachine, timeouts: Timeouts, owner: PeerConnectionOwner,
         judge: @escaping (NodeID, PeerStart) -> DirectoryVerdict,
+        progressed: @escaping (NodeID) -> Void,
         connect: @escaping (any Channel, PeerSession) -> PeerConnection
     ) {
         self.machine = machine
         self.timeouts = timeouts
         self.owner = owner
         self.judge = judge
+        self.progressed = progressed
         self.connect = connect
     }
 
@@ -111,9 +115,12 @@ final class PeerConnectionHandler: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard self.failure == nil else { return }
         do {
+            var hasFrame = false
             try self.processor.process(buffer: self.unwrapInboundIn(data)) { frame in
+                hasFrame = true
                 self.received(frame, context)
             }
+            if !hasFrame, let route = self.route { self.progressed(route.node) }
         } catch {
             self.fail(.handshake(.protocolViolation), context)
         }

@@ -5,7 +5,8 @@ import ClusterModel
 /// What became of a message that was handed in for sending. None of them says that it arrived.
 package enum SendVerdict: Sendable, Hashable {
     case queued
-    /// No connection of that kind is open. The message is gone; a reconnect is under way if `connect` was called.
+    /// No connection of that kind is open, or the peer is silent. The message is gone; a reconnect is under way if
+    /// `connect` was called.
     case notConnected
     /// The connection's bounded outbox is full: the peer reads slower than we write. The message is gone.
     case overflow
@@ -37,7 +38,8 @@ package enum PeerEvent: Sendable, Hashable {
     case opened(NodeID, ConnectionKind)
     /// All four outbound connections are open.
     case connected(NodeID)
-    /// An open outbound connection is gone, and with it what was queued. A redial follows at once.
+    /// An open outbound connection is gone, or its peer is silent. What was queued is lost, or arrives late.
+    /// `opened` follows when the peer is back.
     case closed(NodeID, ConnectionKind)
     /// Nobody listens at the peer's address: its process is gone, if it is the one that was there. Told for each refused
     /// dial of the control connection; after a `closed` this is the fast path of elections.

@@ -16,7 +16,8 @@ extension PeerTransport {
         var admitted: [NodeID: UInt64] = [:]
     }
 
-    /// Begins to look for broken links. Call it once every member understands `RelayMessage`; further calls do nothing.
+    /// Begins to look for broken links and silent peers. Call it once every member understands `RelayMessage`; further calls
+    /// do nothing.
     package func startRelaying() {
         // Pongs arrive on this loop, so a loop that was blocked does not blame the link.
         let loop = self.settings.raftLoop ?? self.group.next()
@@ -25,6 +26,7 @@ extension PeerTransport {
             guard state.relaying.ticking == nil, !state.isShutDown else { return }
             state.relaying.ticking = loop.scheduleRepeatedTask(initialDelay: period, delay: period) { _ in
                 self.stepDetours { $0.tick() }
+                self.tickSilences()
             }
         }
     }
@@ -79,7 +81,10 @@ extension PeerTransport {
         case .refused(let node):
             // A firewall refuses too. The peer answers through its relay, so its process is not gone.
             if !isRelayed(node) { self.publish(event) }
-        case .opened, .rejected, .met, .claimed, .outdated:
+        case .opened(let node, _):
+            self.heard(node)
+            self.publish(event)
+        case .rejected, .met, .claimed, .outdated:
             self.publish(event)
         }
     }
@@ -94,11 +99,15 @@ extension PeerTransport {
         _ message: [UInt8], from node: NodeID, on kind: ConnectionKind, path: any ReturnPath,
         for receiver: any PeerReceiver
     ) {
-        let isRelaying = self.state.withLock { state in
+        let (isRelaying, wasSilent): (Bool, Bool) = self.state.withLock { state in
             state.relaying.detours.heard(node)
-            return state.relaying.ticking != nil
+            let wasSilent = state.silences.watch.heard(node)
+            return (state.relaying.ticking != nil, wasSilent)
         }
-        switch isRelaying ? RelayMessage(of: message) : nil {
+        if wasSilent { self.silenceChanged(of: node) }
+        // A node that does not know the data version yet must still respond to a ping, which is a single byte.
+        let isOwnMessage = isRelaying || message.count == 1
+        switch isOwnMessage ? RelayMessage(of: message) : nil {
         case nil: receiver.received(message, from: node, on: kind, path: path)
         case .ping: _ = path.send([RelayMessage.pong.rawValue])
         case .pong: self.state.withLock { $0.relaying.detours.ponged(by: node, via: nil) }
@@ -119,6 +128,7 @@ extension PeerTransport {
         switch RelayMessage(of: message) {
         case nil:
             guard self.state.withLock({ $0.relaying.admitted[node] != nil }) else { return }
+            self.heard(node)
             self.stepDetours { $0.heard(node, via: relay) }
             let path = RelayedPath(transport: self, node: node, relay: relay, kind: kind)
             receiver.received(message, from: node, on: kind, path: path)
@@ -136,7 +146,7 @@ extension PeerTransport {
 
     // MARK: Hellos
 
-    private func introduce(_ probe: RelayMessage, to node: NodeID, via relay: NodeID) {
+    func introduce(_ probe: RelayMessage, to node: NodeID, via relay: NodeID) {
         let (own, directory) = self.state.withLock { ($0.hello(.carry(.control), self.settings), $0.directory) }
         var hello = own
         hello.checksRuns = directory.runHistory != nil
@@ -152,6 +162,7 @@ extension PeerTransport {
         var start = PeerStart(boot: boot, nonce: hello.nonce, address: hello.address)
         (start.checksRuns, start.remembered) = (hello.checksRuns, hello.remembered)
         guard self.judge(node, start, asAcceptor: asAcceptor) == .accepted else { return false }
+        self.heard(node)
         let previous = self.state.withLock { $0.relaying.admitted.updateValue(hello.nonce, forKey: node) }
         if previous != hello.nonce { self.publish(.met(node, hello, .control)) }
         return true

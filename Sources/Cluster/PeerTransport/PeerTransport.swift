@@ -38,6 +38,7 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
         var throttle: LogThrottle
         var statistics = PeerTransportStatistics()
         var relaying = Relaying()
+        var silences = Silences()
         var isShutDown = false
     }
 
@@ -163,6 +164,7 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
                 seed: self.settings.nonce ^ node.low)
             state.peers[node] = peer
             state.relaying.detours.add(node)
+            state.silences.watch.add(node)
             return (peer, true)
         }
         if isNew { peer?.start() } else { peer?.move(to: address) }
@@ -176,18 +178,22 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
 
     /// Hangs up the connections that this node dialled. Those that the peer dialled stay.
     package func disconnect(_ node: NodeID) {
-        self.state.withLock { $0.peers.removeValue(forKey: node) }?.stop()
+        let peer: OutboundPeer? = self.state.withLock { state in
+            state.silences.watch.remove(node)
+            return state.peers.removeValue(forKey: node)
+        }
+        peer?.stop()
         self.stepDetours { $0.remove(node) }
+        if peer != nil { self.silenceChanged(of: node) }
     }
 
     /// The node is no peer any more: hangs up on both sides. Its next hello is judged anew.
     package func expel(_ node: NodeID) {
-        let (peer, inbound) = self.state.withLock { state in
+        let inbound: [any Channel] = self.state.withLock { state in
             state.relaying.admitted[node] = nil
-            return (state.peers.removeValue(forKey: node), state.inbound[node].map { Array($0.values) } ?? [])
+            return state.inbound[node].map { Array($0.values) } ?? []
         }
-        peer?.stop()
-        self.stepDetours { $0.remove(node) }
+        self.disconnect(node)
         for channel in inbound { channel.close(promise: nil) }
     }
 
@@ -203,7 +209,12 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
     }
 
     package func send(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind) -> SendVerdict {
-        let (peer, relay) = self.state.withLock { ($0.peers[node], $0.relaying.detours.sending(to: node)) }
+        let (peer, relay): (OutboundPeer?, NodeID?) = self.state.withLock { state in
+            state.silences.watch.sending(to: node)
+            let relay = state.relaying.detours.sending(to: node)
+            if state.silences.refusesMessages(to: node) { return (nil, nil) }
+            return (state.peers[node], relay)
+        }
         if let relay { return self.send(message, to: node, via: relay, on: kind) }
         return peer?.send(message, on: kind) ?? .notConnected
     }
@@ -249,7 +260,9 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
 
     var receiver: (any PeerReceiver)? { self.state.withLock { $0.receiver } }
 
-    func publish(_ event: PeerEvent) {
+    func publish(_ event: PeerEvent) { if !self.isHiddenBySilence(event) { self.deliver(event) } }
+
+    func deliver(_ event: PeerEvent) {
         self.receiver?.peerChanged(event)
         self.onEvent(event)
     }
@@ -342,6 +355,7 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
             timeouts: .init(tls: tls, hello: self.settings.helloTimeout.timeAmount),
             owner: owner,
             judge: { node, start in self.judge(node, start, asAcceptor: machine.isAcceptor) },
+            progressed: { node in self.heard(node) },
             connect: { channel, session in
                 let bytesMax: Int =
                     if case .carry(let kind) = session.purpose { self.settings.outboxBytesMax(kind) } else { 0 }
@@ -417,6 +431,8 @@ package struct PeerTransportStatistics: Sendable, Equatable {
     package var overflowedMessages: UInt64 = 0
     /// Peers that are reached through another node now.
     package var relayedPeers = 0
+    /// How often a connected peer has fallen silent.
+    package var silences: UInt64 = 0
 }
 
 extension PeerTransport.State {

@@ -149,6 +149,9 @@ extension ClusterNode {
         metrics.reading("roost_peer_sent_bytes_total", "Bytes sent to other nodes, including TLS.") {
             Double(transport.bytesSent)
         }
+        metrics.reading("roost_peer_silences_total", "Times that a connected node was silent for five seconds.") {
+            Double(transport.statistics.silences)
+        }
         self.registerClusterMetrics()
         self.registerFileMetrics()
         self.registerBucketMetrics()
@@ -163,7 +166,9 @@ extension ClusterNode {
                 labels: ["state": state.name]
             ) { Double(router.directory.registry.nodes.count { $0.state == state }) }
         }
-        metrics.reading("roost_peers_unreachable", "Active nodes that this node has no connection to.") {
+        metrics.reading(
+            "roost_peers_unreachable", "Active nodes that are silent, or that this node has no connection to."
+        ) {
             let reached = Set(router.connectedPeers + [router.nodeID])
             return Double(router.directory.registry.nodes.count { $0.state == .active && !reached.contains($0.id) })
         }

@@ -156,7 +156,10 @@ final class ClusterNode: Sendable {
             host.observer = router
             host.onLogSynced = peers.recorder?.logSynced
             router.onRegistry = { peers.registryChanged($0) }
-            gossip.onChange = { member, previous in router.presences.gossipChanged(member, from: previous) }
+            gossip.onChange = { member, previous in
+                router.presences.gossipChanged(member, from: previous)
+                peers.gossipChanged(member)
+            }
         }.get()
     }
 

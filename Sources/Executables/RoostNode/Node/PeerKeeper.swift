@@ -8,6 +8,7 @@ import NIOCore
 import PeerTransport
 import Replication
 import Routing
+import SWIM
 import Synchronization
 
 /// Keeps connections to every node of the registry, and tells the parts of a member what becomes of them.
@@ -123,6 +124,12 @@ final class PeerKeeper: PeerDirectory, Sendable {
     }
 
     // MARK: What happens to connections
+
+    /// A node that only listens to a peer, as for a feed, would not notice its silence otherwise.
+    func gossipChanged(_ member: GossipMember) {
+        guard member.status == .suspect || member.status == .dead else { return }
+        self.state.withLock { $0.transport }?.verify(member.id)
+    }
 
     func handle(_ event: PeerEvent) {
         let (transport, parts) = self.state.withLock { state in
