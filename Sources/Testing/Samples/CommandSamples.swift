@@ -143,6 +143,7 @@ extension ValueGenerator {
         case .recordBackupPoint: return RecordBackupPoint(Timestamp(milliseconds: 5), epoch: self.number())
         case .scrub: return Scrub(.begin, of: ShardID(7))
         case .recreateShard: return RecreateShard(ShardID(7))
+        case .resendAccountStatus: return ResendAccountStatus()
         case .rotateKeys: return RotateKeys(self.pick(RotateKeys.Step.allCases), self.secrets(), by: self.actor())
         case .putBotApp: return BotAppSamples.put
         case .removeBotApp: return BotAppSamples.remove

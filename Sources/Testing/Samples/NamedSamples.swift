@@ -7,7 +7,12 @@ import ClusterModel
 extension ValueGenerator {
     /// New commands, queries and workspace settings need no line here. Add any other new value or field to `values`.
     func namedSamples() -> [Sample] {
-        let values: [Sample] = []
+        let person: UserID = UserID(high: 0x0202_0202_0202_0202, low: 0x0202_0202_0202_0202)
+        let erasure: ErasureOrder = ErasureOrder(person, messages: .delete, wasImported: true)
+        let values: [Sample] = [
+            Sample("setSuspension", ShardEffect.setSuspension([person], .redacted)),
+            Sample("relayErasure", ShardEffect.relayErasure(erasure, username: "a", shard: ShardID(7))),
+        ]
         let commands: [Sample] = CommandKind.allCases.filter(\.isNamed).map { kind in
             Sample("\(kind)", self.value(named: "Command.\(kind)") { $0.command(kind) })
         }

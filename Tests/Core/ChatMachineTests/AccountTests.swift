@@ -153,7 +153,10 @@ extension Rig {
         rig.apply(SetStanding(user(2), role: nil, isDeactivated: true, policy: .redact, by: actor(1)))
         #expect(rig.listed(2)?.deactivatedAt == rig.now)
         guard case .setStanding(_, let standing)? = rig.sent().first else { Issue.record("nothing sent"); return }
-        #expect(standing.policy == .redact && standing.deactivatedAt == rig.now)
+        #expect(standing.policy == .anonymise && standing.deactivatedAt == rig.now)
+        #expect(rig.sent().count { $0 == .setSuspension([user(2)], .redacted) } == 4)
+        let last = try #require(rig.machine.outbox.last).position
+        for shard in rig.machine.map.shards { rig.apply(OutboxDelivered(target: shard, through: last)) }
         #expect(rig.apply(UpdateWorkspace(WorkspacePatch(name: "x"), by: actor(2, .admin))) == .refused(.forbidden))
         rig.apply(SetStanding(user(2), role: nil, isDeactivated: false, policy: nil, by: actor(1)))
         #expect(rig.listed(2)?.deactivatedAt == nil && rig.listed(2)?.role == .admin)

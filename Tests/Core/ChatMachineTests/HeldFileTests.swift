@@ -47,6 +47,8 @@ import Testing
         let soon = rig.now.advanced(byMilliseconds: 1_000)
         rig.apply(ChangeScheduled(user(ada), ScheduledID(high: 1, low: 2), content: nil, sendAt: soon))
         rig.apply(ArchiveChannel(general, by: actor(ada)))
+        rig.pass(milliseconds: 1_000)
+        rig.apply(TimersDue())
         rig.idle(hours: 2)
         #expect(rig.file(file(2)) == nil && rig.file(file(3)) != nil)
         let standing = Standing(role: .member, deactivatedAt: rig.now, version: 9, policy: .keep)

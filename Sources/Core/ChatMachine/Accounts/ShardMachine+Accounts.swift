@@ -164,6 +164,7 @@ extension ShardMachine {
         _ effects: inout ApplyEffects
     ) throws(Refusal) -> AccountRecord {
         guard !self.isCongested else { throw .congested }
+        guard changed.deactivatedAt != nil || !self.isRedactionInFlight(of: changed.id) else { throw .congested }
         let account = self.applyStanding(from: known, to: changed, policy, actor, &effects)
         if account.isActiveAdministrator { self.applyDueRoles(besides: account.id, &effects) }
         return account
@@ -190,8 +191,11 @@ extension ShardMachine {
         }
         self.stopCreations(of: account.id, &effects)
         let standing = Standing(
-            role: account.role, deactivatedAt: account.deactivatedAt, version: account.version, policy: policy)
+            role: account.role, deactivatedAt: account.deactivatedAt, version: account.version,
+            policy: self.policyOfUserShard(policy))
         self.send(.setStanding(account.id, standing), to: .user(account.id), &effects)
+        let isLeaving = known.deactivatedAt == nil && account.deactivatedAt != nil
+        self.announceSuspension(of: account.id, redacts: isLeaving && policy == .redact, &effects)
         return account
     }
 

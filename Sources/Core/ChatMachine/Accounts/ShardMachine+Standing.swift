@@ -54,11 +54,18 @@ extension ShardMachine {
         self.eraseSCIMAttributes(of: before.id, &effects)
         if hadLeft {
             self.audit("user.erase", before.id.description, [("policy", policy.name)], by: actor, &effects)
-            self.send(.eraseUser(before.id, policy), to: .user(before.id), &effects)
+            self.send(.eraseUser(before.id, self.policyOfUserShard(policy)), to: .user(before.id), &effects)
+            self.announceSuspension(of: before.id, redacts: policy == .redact, &effects)
         }
         // An import brings messages of people who are no members of their channels.
-        guard policy == .redact, !self.directory.importedPeople.isEmpty else { return }
+        guard policy == .redact, !self.announcesSuspensions, !self.directory.importedPeople.isEmpty else { return }
         for shard in self.map.shards { self.send(.redactImported(before.id), to: .shard(shard), &effects) }
+    }
+
+    /// A suspension deletes the messages. If the user's shard did so too, and late, it would also delete those that were
+    /// written after a reactivation.
+    func policyOfUserShard(_ policy: ContentPolicy) -> ContentPolicy {
+        policy == .redact && self.announcesSuspensions ? .anonymise : policy
     }
 
     /// In the user's shard, for someone who is deactivated already.
@@ -83,10 +90,7 @@ extension ShardMachine {
     mutating func dropWaiting(of user: UserID, _ effects: inout ApplyEffects) {
         guard let extras = self.users[user]?.extras else { return }
         for draft in extras.drafts { self.dropDraft(of: user, at: draft.place, &effects) }
-        for message in extras.scheduled {
-            _ = self.takeScheduled(user, message.id, &effects)
-            self.holdFiles(of: message, by: user, sendAt: nil, &effects)
-        }
+        self.dropScheduled(of: user, &effects)
         for reminder in extras.reminders { _ = self.takeReminder(user, reminder.id, &effects) }
         self.dropSaved(of: user, &effects)
         self.put(rings: [], of: user, &effects)
@@ -94,7 +98,7 @@ extension ShardMachine {
         self.clearPresenceChoice(of: user, &effects)
     }
 
-    /// Every channel it ever was in, since what it wrote stays when it leaves.
+    /// Before data version 6: every channel that the user was ever in, as far as this shard knows.
     private mutating func redactEverywhere(_ user: UserID, _ effects: inout ApplyEffects) {
         guard let memberships = self.users[user]?.memberships else { return }
         for membership in memberships {

@@ -9,6 +9,7 @@ extension ShardMachine {
         throws(Refusal) -> UserSettings
     {
         guard let index = self.users.index(forKey: user) else { throw .notFound }
+        try self.checkNotErased(user)
         if let old = self.users.values[index].extras.settings, userSettings.hasBytes(of: old) {
             return userSettings
         }

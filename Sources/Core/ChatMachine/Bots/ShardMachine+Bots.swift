@@ -66,6 +66,7 @@ extension ShardMachine {
             record.owner = actor.user
         }
         self.put(record, &effects)
+        self.announceSuspension(of: bot, &effects)
         self.audit("bot.token", bot.description, by: actor.user, &effects)
         self.pauseOutgoingHooks(ofReplacedToken: bot, &effects)
         self.setTokenIssuer(record.owner == actor.user ? nil : actor.user, of: bot, &effects)

@@ -41,7 +41,7 @@ extension ShardMachine {
     /// Other channels can add the bot, so their members decide whether it writes there.
     private func conversation(_ channel: ChannelID, of member: UserID) throws(Refusal) -> ChannelPlace {
         guard let index = self.channels.index(forKey: channel), self.channels.values[index].isDirectOrGroup,
-            self.channels.values[index].member(member) != nil
+            self.channels.values[index].member(member) != nil, !self.isSuspended(member)
         else { throw .notFound }
         return index
     }

@@ -19,6 +19,7 @@ extension ShardMachine {
         -> ChannelRecord
     {
         let isRetry = self.channels[command.channel] != nil
+        for poster in command.rights.initial.posters where !isRetry { try self.checkNotErased(poster) }
         let record = try command.creation.decide(on: &self, &effects)
         guard !isRetry, let index = self.channels.index(forKey: command.channel) else { return record }
         let (rights, creator) = (command.rights.initial, command.creation.actor.user)

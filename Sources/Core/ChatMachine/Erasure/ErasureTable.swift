@@ -58,6 +58,11 @@ extension ShardMachine {
         (!self.erasures.running.isEmpty || self.channelToPurge != nil) && !self.isTooBusyToImport
     }
 
+    /// For commands that were in flight during the erasure, and would leave something of the person behind.
+    func checkNotErased(_ user: UserID) throws(Refusal) {
+        guard self.rules < .sixth || self.erasures.people[user] == nil else { throw .userDeactivated }
+    }
+
     func isBeingErased(_ channel: ChannelID) -> Bool {
         self.erasures.running.contains {
             self.erasures.people[$0]?.channels.place(of: channel, by: \.self).isPresent == true

@@ -4,7 +4,7 @@ import HashTreeCollections
 import Placement
 
 // Erasing a person has three parts: the account in the directory, the user in their shard, and their place in the channels
-// of every shard. The first two are here, and each sends the order on to the next. The id stays everywhere.
+// of every shard. The first two are here. The id stays everywhere.
 
 extension ShardMachine {
     // MARK: In the directory
@@ -71,11 +71,18 @@ extension ShardMachine {
         self.offerAccountEvent(.accountChanged, of: user, &effects)
     }
 
-    private mutating func sendErasure(of user: UserID, _ effects: inout ApplyEffects) {
+    mutating func sendErasure(of user: UserID, _ effects: inout ApplyEffects) {
         guard let messages = self.directory.erasedAccounts[user], let account = self.account(user) else { return }
         let wasImported = self.directory.importedPeople.values.contains { $0.account == user }
         let order = ErasureOrder(user, messages: messages, wasImported: wasImported)
-        self.send(.erasePerson(order, username: account.username), to: .user(user), &effects)
+        guard self.announcesSuspensions else {
+            return self.send(.erasePerson(order, username: account.username), to: .user(user), &effects)
+        }
+        // An account that an import brought as deactivated has not been announced.
+        self.announceSuspension(of: user, &effects)
+        for shard in self.map.shards {
+            self.send(.relayErasure(order, username: account.username, shard: shard), to: .shard(shard), &effects)
+        }
     }
 
     /// A shard that has lost its data must know who is erased, and pass on what it may not have passed on.
@@ -101,13 +108,34 @@ extension ShardMachine {
 
     /// The deactivation has come before, and has taken the sessions, devices, drafts and all else that waits.
     mutating func erasePerson(_ order: ErasureOrder, username: String, _ effects: inout ApplyEffects) {
+        if self.erasures.people[order.user] == nil { self.wipe(order.user, username: username, &effects) }
+        self.sendFormerChannels(order, to: self.map.shards, &effects)
+    }
+
+    /// Only the user's shard knows the channels that the person has left, and its copy may be behind. So each shard asks for
+    /// its own, after it has suspended the person: the request then arrives after all of its changes of membership.
+    mutating func relayErasure(
+        _ order: ErasureOrder, username: String, for shard: ShardID, _ effects: inout ApplyEffects
+    ) {
         let user = order.user
-        if self.erasures.people[user] == nil { self.wipe(user, username: username, &effects) }
+        if shard == self.shard {
+            guard self.erasures.people[user]?.messages != order.messages else { return }
+            guard self.map.owner(of: .user(user)) == shard else {
+                return self.send(.relayErasure(order, username: username, shard: shard), to: .user(user), &effects)
+            }
+            if self.erasures.people[user] == nil { self.wipe(user, username: username, &effects) }
+        }
+        self.sendFormerChannels(order, to: [shard], &effects)
+    }
+
+    private mutating func sendFormerChannels(_ order: ErasureOrder, to shards: [ShardID], _ effects: inout ApplyEffects)
+    {
+        let user = order.user
         var former: [ShardID: [ChannelID]] = [:]
         for membership in self.users[user]?.memberships ?? [] where !membership.isMember {
             former[self.map.owner(of: .channel(membership.channel)), default: []].append(membership.channel)
         }
-        for shard in self.map.shards {
+        for shard in shards {
             let channels = former[shard] ?? []
             for start in stride(from: 0, to: max(channels.count, 1), by: ErasureOrder.channelsMax) {
                 let part = Array(channels[start...].prefix(ErasureOrder.channelsMax))

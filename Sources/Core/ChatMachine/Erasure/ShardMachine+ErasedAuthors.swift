@@ -118,11 +118,11 @@ extension ShardMachine {
 
     /// What an import may bring of a message. A deleted one keeps its place, because later ones are counted from it.
     func withoutErased(_ message: ImportedMessage) -> ImportedMessage {
-        guard !self.erasures.people.isEmpty else { return message }
+        guard !self.erasures.people.isEmpty || !self.suspensions.isEmpty else { return message }
         func isGone(_ user: UserID) -> Bool { self.erasures.people[user]?.messages == .delete }
         var message = message
         message.reactions = message.reactions.map { .init(emoji: $0.emoji, users: $0.users.filter { !isGone($0) }) }
-        if isGone(message.author) {
+        if isGone(message.author) || self.suspensions[message.author] == .redacted {
             message.isDeleted = true
             message.content = MessageContent(plain: "", clientID: nil, thread: nil)
         }

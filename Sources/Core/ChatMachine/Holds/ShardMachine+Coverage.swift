@@ -39,7 +39,7 @@ extension ShardMachine {
             self.put(HoldCopy(scope: scope, isPending: false), of: hold, &effects)
         case .end(let hold): self.dropCopy(of: hold, &effects)
         case .keepEverything(let keeps): self.setKeepsEverything(keeps, &effects)
-        case .keepPerson(let person, let channels): for channel in channels { self.keep(person, in: channel, &effects) }
+        case .keepPerson(let person, let channels): self.keep(person, in: channels, &effects)
         }
     }
 

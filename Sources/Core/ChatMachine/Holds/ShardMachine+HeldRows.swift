@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import Placement
 
 // What a held channel keeps of the things that it erases, and how that goes when no hold covers it any more.
 
@@ -51,6 +52,22 @@ extension ShardMachine {
         let person = HeldPerson(
             id: user, username: record.username, displayName: record.displayName, email: record.email)
         self.sendToShards(of: self.users[user]?.memberships.map(\.channel) ?? [], &effects) { .keepPerson(person, $0) }
+        guard self.rules >= .sixth else { return }
+        // The copy lacks the joins that are still in other shards' outboxes.
+        for shard in self.map.shards { self.send(.hold(.keepPerson(person, [])), to: .shard(shard), &effects) }
+    }
+
+    /// - Parameter channels: if empty, those that the person is in or has written in.
+    mutating func keep(_ person: HeldPerson, in channels: [ChannelID], _ effects: inout ApplyEffects) {
+        let own: [ChannelID] = channels.isEmpty ? self.channelsConcerning(person.id) : channels
+        for channel in own { self.keep(person, in: channel, &effects) }
+    }
+
+    private func channelsConcerning(_ user: UserID) -> [ChannelID] {
+        let found: [ChannelID] = self.channels.compactMap {
+            $0.value.member(user) == nil && $0.value.index.lastMessage(by: user) == nil ? nil : $0.key
+        }
+        return found.sorted()
     }
 
     /// The first stays: a second erasure knows less than the first.

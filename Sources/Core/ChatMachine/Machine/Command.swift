@@ -43,6 +43,8 @@ package protocol Command<Answer>: Extensible {
     func settingKey(_ key: (Principal) -> IdempotencyKey) -> any Command
     /// What is posted; nil for every command that posts nothing.
     var post: PostMessage? { get }
+    /// The account that adds or changes something for others with it. It is refused while that account is suspended.
+    var author: UserID? { get }
 
     // No command writes these. They are requirements so that the compiler specialises the default for each type: called
     // through `any Command` they cost one jump, and nothing behind it is boxed.
@@ -69,9 +71,11 @@ extension Command {
 
     package func settingKey(_ key: (Principal) -> IdempotencyKey) -> any Command { self }
     package var post: PostMessage? { nil }
+    package var author: UserID? { nil }
 
     package func apply(on machine: inout ShardMachine, _ effects: inout ApplyEffects) -> CommandResult {
         guard self.isWellFormed else { return .refused(.invalid) }
+        if let author = self.author, machine.isSuspended(author) { return .refused(.userDeactivated) }
         do throws(Refusal) {
             return Self.result.wrap(try self.decide(on: &machine, &effects))
         } catch {

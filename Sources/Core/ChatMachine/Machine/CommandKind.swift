@@ -22,6 +22,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case buryNode = 14
     case setActiveVersion = 15
     case recreateShard = 62
+    case resendAccountStatus = 135
     case rotateKeys = 119
     case claimBackupLease = 214
     case recordBackupPoint = 215
@@ -225,6 +226,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .buryNode: BuryNode.self
         case .setActiveVersion: SetActiveVersion.self
         case .recreateShard: RecreateShard.self
+        case .resendAccountStatus: ResendAccountStatus.self
         case .rotateKeys: RotateKeys.self
         case .claimBackupLease: ClaimBackupLease.self
         case .recordBackupPoint: RecordBackupPoint.self

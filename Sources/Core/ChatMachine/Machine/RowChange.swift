@@ -109,6 +109,8 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     /// How far the shard has come with an erased person.
     case erasure = 86
     case deletedChannel = 87
+    /// In every shard: an account whose writes are refused.
+    case suspension = 47
     case workspaceCopy = 45
     case channelPolicy = 61
     case workspaceOptions = 130

@@ -58,6 +58,10 @@ extension ShardMachine {
     private mutating func perform(_ effect: ShardEffect, _ effects: inout ApplyEffects) -> CommandResult {
         do throws(Refusal) {
             if case .postScheduled(let message, let actor) = effect {
+                guard self.shard != .directory else {
+                    self.relayScheduled(message, actor, &effects)
+                    return .done
+                }
                 return .message(try self.postScheduled(message, actor, &effects))
             }
             try self.carryOut(effect, &effects)
@@ -123,6 +127,9 @@ extension ShardMachine {
         case .erasePerson(let order, let username): self.erasePerson(order, username: username, &effects)
         case .eraseFromChannels(let order, let former): self.eraseFromChannels(order, former: former, &effects)
         case .channelDeleted(let channel, let actor): self.channelDeleted(channel, by: actor, &effects)
+        case .setSuspension(let users, let suspension): try self.setSuspension(suspension, of: users, &effects)
+        case .relayErasure(let order, let username, let shard):
+            self.relayErasure(order, username: username, for: shard, &effects)
         case .beginPushClaims: self.beginPushClaims(&effects)
         case .claimPushAddresses(let claims): for claim in claims { self.claimPushAddress(claim, &effects) }
         case .releasePushAddress(let claim): self.releasePushAddress(claim, &effects)

@@ -7,6 +7,7 @@ extension ShardMachine {
     /// The first of a request with an idempotency key goes on; later ones get its answer.
     mutating func claimKey(_ key: IdempotencyKey, _ effects: inout ApplyEffects) throws(Refusal) -> KeyClaim {
         guard let index = self.users.index(forKey: key.user) else { throw .notFound }
+        try self.checkNotErased(key.user)
         let stored = key.storedForRequest()
         // Before room is made for one more: the oldest of a full table may be the one that is asked for.
         if let known = self.users.values[index].extras.keys[stored], known.at > self.keysForgottenThrough {

@@ -208,6 +208,7 @@ extension ShardMachine {
         case .formerUsernames: return try self.restoreFormerUsernames(key, value)
         case .erasedAccount: return try self.restoreErasedAccount(key, value)
         case .erasure: return try self.restoreErasure(key, value)
+        case .suspension: return try self.restoreSuspension(key, value)
         case .deletedChannel: return try self.restoreDeletedChannel(key, value)
         case .secondFactors: return try self.restoreSecondFactors(key, value)
         case .verifiedSessions: return try self.restoreVerifiedSessions(key, value)

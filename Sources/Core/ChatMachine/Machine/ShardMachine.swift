@@ -50,6 +50,8 @@ package struct ShardMachine: Sendable, Equatable {
     var channels: [ChannelID: ChannelEntry] = [:]
     var abortedChannels: Set<ChannelID> = []
     var erasures = ErasureTable()
+    /// The accounts whose writes are refused. The directory's own table is what it has announced.
+    var suspensions: [UserID: Suspension] = [:]
     /// Nil keeps all history in memory.
     package let paging: HistoryPaging?
     /// While there are any, commands and queries must run in `PageFaults.collect`.
@@ -105,6 +107,8 @@ package struct ShardMachine: Sendable, Equatable {
     var secondRulesSince: Timestamp?
     /// A bug to plant (M26), so that the simulator can show that it would see it: the order of a dictionary counts.
     package var followsDictionaryOrder = false
+    /// Another bug to plant: the directory tells only the user's own shard of a deactivation, redaction or erasure.
+    package var withholdsSuspensions = false
 
     package init(shard: ShardID, map: ShardMap = ShardMap(), paging: HistoryPaging? = nil) {
         self.shard = shard

@@ -49,6 +49,7 @@ extension ShardMachine {
         let marksRead = post.rules < .second
         guard !self.followsDictionaryOrder, marksRead || self.secondRulesSince != nil,
             self.watchers.isEmpty || self.watchers.index(forKey: post.channel) == nil,
+            !self.isSuspended(post.actor.user),
             let place = self.channels.index(forKey: post.channel),
             self.channels.values[place].takesPlain(by: post.actor.user, marksRead: marksRead)
         else { return nil }

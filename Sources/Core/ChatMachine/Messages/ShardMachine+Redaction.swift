@@ -43,6 +43,14 @@ extension ShardMachine {
         self.put(progress, of: user, in: index, &effects)
     }
 
+    /// Begins that in every channel of this shard in which `user` has written, as a member or through an import.
+    mutating func redactShard(_ user: UserID, _ effects: inout ApplyEffects) throws(Refusal) {
+        let written: [ChannelID] = self.channels.compactMap {
+            $0.value.isDeleted || $0.value.index.lastMessage(by: user) == nil ? nil : $0.key
+        }
+        for channel in written.sorted() { try self.redactAuthor(channel, user, &effects) }
+    }
+
     /// The next step of erasing an author. `key` is the timer's.
     mutating func redactionDue(_ key: [UInt8], _ effects: inout ApplyEffects) {
         guard let channel: ChannelID = RecordKey.id(key), let user: UserID = RecordKey.id(key, at: 16),

@@ -36,6 +36,7 @@ extension ShardMachine {
         for account in accounts.sorted(by: { $0.id < $1.id }) { try self.recreateUser(of: account, in: lost, &effects) }
         self.sendCopies(to: lost, &effects)
         self.spreadHoldsAgain(for: lost, &effects)
+        self.resendSuspensions(to: [lost], &effects)
         self.resendErasures(to: lost, &effects)
         // Last in the lane, so the users exist when their memberships arrive.
         self.send(.shardRecreated(lost, .founding), to: .shard(lost), &effects)

@@ -8,6 +8,8 @@ extension ShardMachine {
     static let scheduleMillisecondsMax: Int64 = FormLimits.scheduleDaysMax * 86_400_000
     /// Of a text that could not be posted, for the notice of it.
     static let failedTextBytesMax = 200
+    /// A message that is later than this has waited for a stopped shard.
+    static let overdueMilliseconds: Int64 = 2_000
 
     /// The same id again is the same message.
     mutating func scheduleMessage(
@@ -82,19 +84,43 @@ extension ShardMachine {
         self.holdFiles(of: message, by: user, sendAt: nil, &effects)
     }
 
+    mutating func dropScheduled(of user: UserID, _ effects: inout ApplyEffects) {
+        for message in self.users[user]?.extras.scheduled ?? [] {
+            _ = self.takeScheduled(user, message.id, &effects)
+            self.holdFiles(of: message, by: user, sendAt: nil, &effects)
+        }
+    }
+
     /// A message whose time has come. `key` is the timer's. From here on it can not be cancelled.
     mutating func scheduledDue(_ key: [UInt8], _ effects: inout ApplyEffects) {
         guard let (user, id): (UserID, ScheduledID) = Self.owner(of: key), let role = self.users[user]?.record.role,
             let message = self.takeScheduled(user, id, &effects)
         else { return }
-        guard !self.unapprovedBots.contains(user) else {
-            self.holdFiles(of: message, by: user, sendAt: nil, &effects)
-            return self.send(.scheduledFailed(user, message, .forbidden), to: .user(user), &effects)
-        }
+        guard !self.unapprovedBots.contains(user) else { return self.refuseScheduled(message, ofBot: user, &effects) }
         // An OAuth client has at most a member's rights.
         let allowed = message.content.via == nil ? role : min(role, .member)
         let author = Principal(user: user, role: allowed, session: SessionID(high: 0, low: 0))
-        self.send(.postScheduled(message, by: author), to: .channel(message.channel), &effects)
+        // After an outage, neither this shard nor the channel's may have heard yet what became of the author.
+        let isOverdue =
+            self.rules >= .sixth && self.clock > message.sendAt.advanced(byMilliseconds: Self.overdueMilliseconds)
+        let target: ShardKey = isOverdue ? .directory : .channel(message.channel)
+        self.send(.postScheduled(message, by: author), to: target, &effects)
+    }
+
+    /// In the directory, for an overdue message. It reaches the channel's shard after any suspension of its author.
+    mutating func relayScheduled(_ message: ScheduledMessage, _ actor: Principal, _ effects: inout ApplyEffects) {
+        guard self.approval(of: .bot(actor.user)).state == .active else {
+            return self.refuseScheduled(message, ofBot: actor.user, &effects)
+        }
+        let role: Role = min(actor.role, self.account(actor.user)?.role ?? actor.role)
+        self.send(.postScheduled(message, by: Principal(actor.user, as: role)), to: .channel(message.channel), &effects)
+    }
+
+    /// The bot waits for approval or is blocked.
+    private mutating func refuseScheduled(_ message: ScheduledMessage, ofBot bot: UserID, _ effects: inout ApplyEffects)
+    {
+        self.holdFiles(of: message, by: bot, sendAt: nil, &effects)
+        self.send(.scheduledFailed(bot, message, .forbidden), to: .user(bot), &effects)
     }
 
     /// The channel's side: posts in the author's name, once, by the key that follows from the id.
@@ -103,6 +129,7 @@ extension ShardMachine {
     ) throws(Refusal) -> DurableEvent {
         let key = IdempotencyKey(user: actor.user, key: "sch:\(message.id)", fingerprint: 0)
         do throws(Refusal) {
+            guard !self.isSuspended(actor.user) else { throw .userDeactivated }
             return try self.post(message.content, to: message.channel, actor, key, isOwed: true, &effects)
         } catch {
             self.holdFiles(message.content.files.map(\.id), of: actor.user, until: nil, &effects)

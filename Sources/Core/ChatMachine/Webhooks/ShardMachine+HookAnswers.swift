@@ -11,6 +11,7 @@ extension ShardMachine {
     ) throws(Refusal) -> DurableEvent {
         let (place, isPresent) = self.hookQueues.place(of: id, by: \.hook.id)
         guard isPresent, self.hookQueues[place].hook.postsAnswers,
+            !self.isSuspended(self.hookQueues[place].hook.createdBy),
             let index = self.channels.index(forKey: event.channel), self.isHeard(index, by: place)
         else { throw .notFound }
         let key = IdempotencyKey(user: id.author, key: "answer \(event.seq)", fingerprint: 0)

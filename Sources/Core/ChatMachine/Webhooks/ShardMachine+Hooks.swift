@@ -73,6 +73,7 @@ extension ShardMachine {
         guard let index = self.channels.index(forKey: channel), let hook = self.hook(of: channel, secret) else {
             throw .notFound
         }
+        guard !self.isSuspended(hook.createdBy) else { throw .notFound }
         let stored = key?.stored(in: channel)
         if let stored, let earlier = self.messageKeys[stored] {
             return DurableEvent(

@@ -15,6 +15,7 @@ package enum HoldEffect: Hashable, Sendable {
     /// See `HoldList.keepsEverything`.
     case keepEverything(Bool)
     /// The person's name is being erased. They are or were in these channels, which are all of the target shard.
+    /// From data version 6, an empty list leaves it to the target shard to find them.
     case keepPerson(HeldPerson, [ChannelID])
 }
 

@@ -55,6 +55,8 @@ extension ShardEffect: Wire {
         case erasePerson = 37
         case eraseFromChannels = 38
         case channelDeleted = 39
+        case setSuspension = 5
+        case relayErasure = 23
         case beginPushClaims = 172
         case claimPushAddresses = 173
         case releasePushAddress = 174
@@ -225,6 +227,15 @@ extension ShardEffect: Wire {
             writer.write(Kind.channelDeleted)
             writer.write(channel)
             writer.write(actor)
+        case .setSuspension(let users, let suspension):
+            writer.write(Kind.setSuspension)
+            writer.write(users)
+            writer.write(suspension)
+        case .relayErasure(let order, let username, let shard):
+            writer.write(Kind.relayErasure)
+            writer.write(order)
+            writer.write(username)
+            writer.write(shard)
         case .beginPushClaims: writer.write(Kind.beginPushClaims)
         case .endAllSessions: writer.write(Kind.endAllSessions)
         case .claimPushAddresses(let claims):
@@ -342,6 +353,11 @@ extension ShardEffect: Wire {
         case .eraseFromChannels:
             self = .eraseFromChannels(try reader.read(), former: try reader.readArray(bytesEach: 16))
         case .channelDeleted: self = .channelDeleted(try reader.read(), by: try reader.read())
+        case .setSuspension: self = .setSuspension(try reader.readArray(bytesEach: 16), try reader.readOptional())
+        case .relayErasure:
+            self = .relayErasure(
+                try reader.read(), username: try reader.read(String.self, max: WireLimits.name),
+                shard: try reader.read())
         case .beginPushClaims: self = .beginPushClaims
         case .claimPushAddresses: self = .claimPushAddresses(try reader.readArray(bytesEach: 65))
         case .releasePushAddress: self = .releasePushAddress(try reader.read())

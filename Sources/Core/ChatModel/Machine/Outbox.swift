@@ -90,6 +90,10 @@ package enum ShardEffect: Hashable, Sendable {
     /// From the user's shard to every shard, with those of its channels that the person has left.
     indirect case eraseFromChannels(ErasureOrder, former: [ChannelID])
     indirect case channelDeleted(ChannelID, by: Principal)
+    /// From the directory to every shard; nil lets the accounts write again. Since data version 6, as is the next.
+    indirect case setSuspension([UserID], Suspension?)
+    /// From the directory to the shard that it names, and from there to the user's shard.
+    indirect case relayErasure(ErasureOrder, username: String, shard: ShardID)
     /// Data version 5 is active: each shard claims the addresses of its push devices.
     case beginPushClaims
     indirect case claimPushAddresses([PushClaim])

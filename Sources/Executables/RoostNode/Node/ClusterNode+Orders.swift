@@ -15,6 +15,7 @@ extension ClusterNode {
             while !Task.isCancelled {
                 if let note = await self.recover(ifAskedBy: recovery, agent) {
                     notes.addTask { await self.writeDown(note) }
+                    notes.addTask { await self.resendAccountStatus() }
                 }
                 if reset.isPending {
                     notes.addTask { await self.resetPassword(ifAskedBy: reset, keeping: ldapProviders) }
@@ -33,6 +34,16 @@ extension ClusterNode {
         }
         self.logger.error(
             "A forced recovery was not recorded in the audit log", metadata: ["audit.action": "\(note.action)"])
+    }
+
+    /// Waits for the directory, which a later order may have to recover first. Before data version 6 no shard has a copy.
+    private func resendAccountStatus() async {
+        guard self.router.directory.registry.activeVersion >= ResendAccountStatus.introducedIn else { return }
+        while !Task.isCancelled {
+            if (try? await self.router.perform(ResendAccountStatus())) != nil { return }
+            try? await Task.sleep(for: .seconds(1))
+        }
+        self.logger.error("Deactivations and erasures were not sent to the shards again after a forced recovery")
     }
 
     /// - Returns: The audit entry of the order, if there was one and it changed something.
