@@ -42,6 +42,8 @@ extension ChatActions {
             guard holder == user else { throw Problem(.emailTaken) }
             return
         }
+        // Fails before the first write if the user's shard is stopped.
+        _ = try await self.answer(GetMailAccount(user))
         // The audit log cannot be erased, so it does not get the address.
         try await self.audit("user.verify_email", of: user, by: actor)
         var patch = ProfilePatch()
@@ -69,6 +71,22 @@ extension ChatActions {
             throw Problem(.forbidden, detail: "A bot does not sign in.")
         }
         return account
+    }
+
+    /// A reactivation is refused until every shard has the account's redaction. That takes a moment, unless one is stopped.
+    func performStandingChange(_ command: SetStanding) async throws -> AccountRecord {
+        guard command.isDeactivated == false else { return try await self.performRepeatedly(command) }
+        for _ in 0..<10 {
+            do {
+                return try await self.performRepeatedly(command)
+            } catch let problem as Problem where problem.code == .overloaded {
+                try await Task.sleep(for: .milliseconds(200))
+            }
+        }
+        throw Problem(
+            .unavailable,
+            detail: "Earlier changes have not reached every shard. Try again when all shards are available.",
+            retryAfterSeconds: 1)
     }
 
     package func requireFifthVersion(to action: String) throws(Problem) {

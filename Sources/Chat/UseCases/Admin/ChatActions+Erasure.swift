@@ -17,8 +17,12 @@ extension ChatActions {
     /// The shards go on by themselves. A repeated request finishes what one that was cut off has left.
     package func erase(_ user: UserID, messages: ErasedMessages, by actor: Principal) async throws {
         try self.requireFifthVersion(to: "erase a person")
-        // Before, because an administrator who erases their own account cannot read them afterwards.
-        let flags = messages == .delete ? try await self.flags(by: actor) { $0.author == user } : []
+        func reports() async throws -> [FlagID] {
+            guard messages == .delete else { return [] }
+            return try await self.flags(by: actor) { $0.author == user }
+        }
+        // Only afterwards is the list complete, but an administrator who erases their own account cannot read it then.
+        let own: [FlagID] = try await user == actor.user ? reports() : []
         do {
             try await self.restrictingBots(of: [user]) {
                 try await self.performRepeatedly(ErasePerson(user, messages: messages, by: actor))
@@ -31,6 +35,7 @@ extension ChatActions {
                 .onHold,
                 detail: "A legal hold names this person. They can be erased when it has ended. \(Self.seeHolds)")
         }
+        let flags: [FlagID] = try await user == actor.user ? own : reports()
         try await self.delete(flags, by: actor)
     }
 

@@ -32,15 +32,14 @@ extension ChatActions {
                 for bot in bots { try await self.endToken(of: bot, by: actor) }
             }
         }
-        let account = try await self.performRepeatedly(
+        let account = try await self.performStandingChange(
             SetStanding(user, role: role, isDeactivated: isDeactivated, policy: policy, by: actor))
         if let before { try await self.demoteBots(of: before, becoming: role) }
         try await self.restrictBots(of: accounts.sparedAdministrators, since: accounts)
+        try await self.cancelScheduledMessages(of: bots, ownedBy: account)
         // From the fourth version on the directory does this itself.
-        let replacesTokens = !self.hasFourthVersion && before?.deactivatedAt != nil && account.deactivatedAt == nil
+        guard !self.hasFourthVersion, before?.deactivatedAt != nil, account.deactivatedAt == nil else { return account }
         for bot in bots {
-            if !account.mayOwnBots { try await self.cancelScheduledMessages(of: bot) }
-            guard replacesTokens else { continue }
             if account.mayOwnBots {
                 _ = try await self.renewToken(of: bot, by: actor)
             } else {
@@ -60,7 +59,7 @@ extension ChatActions {
         let account = try await self.performRepeatedly(
             SetManagedStanding(user, role: role, isDeactivated: isDeactivated, source: source))
         if let before { try await self.demoteBots(of: before, becoming: role) }
-        for bot in accounts.bots(of: user) where !account.mayOwnBots { try await self.cancelScheduledMessages(of: bot) }
+        try await self.cancelScheduledMessages(of: accounts.bots(of: user), ownedBy: account)
         return account
     }
 
@@ -80,8 +79,7 @@ extension ChatActions {
         for before in owners {
             let account = try await self.answer(GetAccount(before.id))
             try await self.demoteBots(of: before, becoming: account.role)
-            guard !account.mayOwnBots else { continue }
-            for bot in accounts.bots(of: before.id) { try await self.cancelScheduledMessages(of: bot) }
+            try await self.cancelScheduledMessages(of: accounts.bots(of: before.id), ownedBy: account)
         }
     }
 
@@ -113,6 +111,12 @@ extension ChatActions {
                 }
             }
         }
+    }
+
+    /// From data version 6, a bot's shard does this when it hears of the suspension, so a stopped one fails no request.
+    private func cancelScheduledMessages(of bots: [UserID], ownedBy owner: AccountRecord) async throws {
+        guard !owner.mayOwnBots, self.chat.directory.registry.activeVersion < .sixth else { return }
+        for bot in bots { try await self.cancelScheduledMessages(of: bot) }
     }
 
     package func cancelScheduledMessages(of bot: UserID) async throws {
