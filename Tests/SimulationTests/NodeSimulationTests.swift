@@ -168,7 +168,7 @@ import Testing
 }
 
 @Suite struct NodeMutantTests {
-    @Test(arguments: ["M16", "M26", "M27", "M40", "M41"])
+    @Test(arguments: ["M16", "M26", "M27", "M32", "M40", "M41"])
     func `a planted bug is seen within a few seeds`(id: String) throws {
         let mutant = try #require(Mutant.all.first { $0.id == id })
         let verdict = MutantVerdict.of(mutant, seedsMax: 20)

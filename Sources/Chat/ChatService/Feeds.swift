@@ -11,7 +11,7 @@ package protocol FeedSource: Sendable {
     /// twice and after an unsubscribe; the sink drops what it does not expect.
     func subscribe(_ channel: ChannelID, after seq: UInt64)
     func unsubscribe(_ channel: ChannelID)
-    /// Deliver the notices of this user, best effort; a reconnecting client reads its state anew.
+    /// Deliver the notices of this user from now on, or report a gap. The sink may get other users' notices too.
     func watch(_ user: UserID)
     func unwatch(_ user: UserID)
     /// The node's sink; set once before the first connection is accepted.
@@ -26,4 +26,25 @@ package protocol FeedSink: Sendable {
     /// Somebody types, here or on another node.
     func receive(typing notes: [TypingNote])
     func receive(signal: ChannelSignal)
+    func receive(gap: NoticeGap)
+}
+
+/// Notices of one shard were lost, and no replica can repeat them. Clients must read their state again.
+package struct NoticeGap: Hashable, Sendable {
+    /// The watched users of the shard.
+    package let users: Set<UserID>
+    /// The shard, if notices about its channels count too, such as those of read markers.
+    package let channelShard: ShardID?
+
+    package init(users: Set<UserID>, channelShard: ShardID?) {
+        self.users = users
+        self.channelShard = channelShard
+    }
+
+    /// - Parameter shards: Those of the channels that the user's socket is in.
+    package func concerns(_ user: UserID, in shards: some Sequence<ShardID>) -> Bool {
+        if self.users.contains(user) { return true }
+        guard let shard = self.channelShard else { return false }
+        return shards.contains(shard)
+    }
 }

@@ -16,6 +16,7 @@ package enum Delivery: Sendable {
     /// The feed has leapt to `head`: readers before it read the log.
     case leapt(ChannelID, head: UInt64)
     case notice(UserID, UserNotice)
+    case gap(NoticeGap)
     case presence(PresenceState)
     case typing(TypingNote)
     case signal(ChannelSignal)
@@ -242,6 +243,10 @@ package final class FanoutHub: FeedSink {
         self.hand([.signal(signal)]) { state, _ in state.feeds[signal.channel]?.lanes ?? 0 }
     }
 
+    package func receive(gap: NoticeGap) {
+        self.hand([.gap(gap)]) { state, _ in state.watchers.values.reduce(UInt64(0), |) }
+    }
+
     private func hand(_ deliveries: [Delivery], lanesOf: (borrowing State, Delivery) -> UInt64) {
         let outgoing = self.state.withLock { state in
             var outgoing = [[Delivery]](repeating: [], count: state.lanes.count)
@@ -269,6 +274,7 @@ package final class FanoutHub: FeedSink {
             Self.collect(of: channel, in: &state, outgoing: &outgoing)
         case .notice(let user, let notice):
             Self.append(.notice(user, notice), to: state.listeners(to: notice, of: user), &outgoing)
+        case .logged, .mark, .ended: break  // The source has handled these.
         }
     }
 

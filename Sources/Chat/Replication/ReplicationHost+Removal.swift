@@ -18,6 +18,7 @@ extension ReplicationHost {
         guard !replica.isDetached else { return }
         self.quiescence.wake(replica)
         replica.isDetached = true
+        replica.dismissFollowers()
         self.logger.info(
             "Replica removed from its Raft group", metadata: ["shard": "\(replica.shard)", "raft.index": "\(index)"])
         self.observer?.replicaDetached(replica.shard)

@@ -8,6 +8,9 @@ import ClusterModel
 /// live until it has: so each node gets each channel's events in order, without a queue here.
 struct ShardFeeds {
     var channels: [ChannelID: [Listener]] = [:]
+    /// The nodes that get every notice, with its position.
+    var followers: Set<NodeID> = []
+    /// Before data version 6, other nodes watch single users instead.
     var users: [UserID: Set<NodeID>] = [:]
     /// Tells a catch-up that was overtaken by a newer subscription.
     var generation: UInt64 = 0
@@ -25,6 +28,7 @@ struct ShardFeeds {
     }
 
     mutating func removeAll(of node: NodeID) {
+        self.followers.remove(node)
         for channel in Array(self.channels.keys) { self.remove(node, from: channel) }
         for user in Array(self.users.keys) { self.unwatch(user, node) }
     }
@@ -57,13 +61,19 @@ extension ShardReplica {
     }
 
     func feed(_ user: UserID, _ notice: UserNotice) {
+        self.publish(notice, for: user)
+        self.feedWatchers(of: user, notice)
+    }
+
+    func feedWatchers(of user: UserID, _ notice: UserNotice) {
         guard let nodes = self.feeds.users[user] else { return }
         for node in nodes { self.host.enqueue(.notice(user, notice), to: node) }
     }
 
-    /// To one member's own devices, wherever the channel is heard: best effort, as all notices.
+    /// To one member's own devices. Before data version 6, it reaches other nodes with the channel's events.
     func feed(_ notice: UserNotice, to user: UserID, in channel: ChannelID) {
-        guard let listeners = self.feeds.channels[channel] else { return }
+        self.publish(notice, for: user)
+        guard let listeners = self.feeds.channels[channel], !self.host.sendsLoggedNotices else { return }
         for listener in listeners where listener.isLive { self.host.enqueue(.notice(user, notice), to: listener.node) }
     }
 

@@ -123,12 +123,13 @@ extension ShardReplica {
     /// Who listened hears what was missed: channels from where their feeds stand, users what has changed for them.
     private func switchFeeds(from old: ShardMachine) {
         Failpoints.hit(.feedSwitch)
+        self.restartNotices()
         for (channel, listeners) in self.feeds.channels.sorted(by: { $0.key < $1.key }) {
             let seq = old.head(of: channel) ?? 0
             for listener in listeners where listener.isLive { self.subscribe(listener.node, to: channel, after: seq) }
         }
         for user in self.feeds.users.keys.sorted() {
-            for notice in self.machine.notices(for: user, since: old) { self.feed(user, notice) }
+            for notice in self.machine.notices(for: user, since: old) { self.feedWatchers(of: user, notice) }
         }
     }
 

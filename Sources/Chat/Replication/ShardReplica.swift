@@ -6,6 +6,7 @@ import ClusterModel
 import DequeModule
 import Failpoints
 import Logging
+import Placement
 import Projections
 import Raft
 import WriteAheadLog
@@ -109,6 +110,7 @@ final class ShardReplica {
 
     var paging = ReplicaPaging()
     var feeds = ShardFeeds()
+    var recentNotices: RecentNotices
     var recentEvents = RecentEvents()
     var applyEffects = ApplyEffects()
     private var effects: [RaftEffect] = []
@@ -176,6 +178,10 @@ final class ShardReplica {
         self.appliesPostsInPlace = host.settings.appliesPostsInPlace
         self.pendingProposalsMax = host.settings.pendingProposalsMax
         self.batchBytesMax = host.settings.batchBytesMax
+        self.recentNotices = RecentNotices(
+            shard: shard,
+            after: NoticePosition(disk.configurations.incarnation(at: disk.appliedIndex), disk.appliedIndex),
+            shardCount: host.shardMap.shardCount)
         self.machine.incarnation = self.configurations.incarnation(at: disk.appliedIndex)
     }
 
@@ -311,6 +317,7 @@ final class ShardReplica {
         self.membershipQuestions = [:]
         let waiters = self.projectionWaiters
         self.projectionWaiters = []
+        self.dismissFollowers()
         self.feeds = ShardFeeds()
         self.answerAllAwaiting()
         for proposal in queued { proposal.complete(.notLeader(nil)) }

@@ -8,58 +8,57 @@ import Placement
 import Replication
 import Synchronization
 
-/// The channels and users that this node listens to. A source is this node's own replica where there is
-/// one, else a node that has one; when it is lost, another is asked from where the feed stands.
-struct Interests {
-    /// The last seq that went by, so that a new source goes on from there.
-    var channels: [ChannelID: Channel] = [:]
-    var users: [UserID: NodeID?] = [:]
-    var outgoing: [NodeID: [InterestChange]] = [:]
-
+/// What this node takes from one shard. All of it comes from one source: the local replica, or a node that has one.
+struct ShardInterest {
     struct Channel {
+        /// The last seq that went by, so that a new source goes on from there.
         var seq: UInt64
-        var source: NodeID?
         /// `seq` when quiet channels were last renewed.
         var renewedSeq: UInt64?
     }
 
-    /// This node's own replica of the shard serves no more.
-    mutating func lostReplica(of shard: ShardID, _ node: NodeID, _ map: ShardMap) {
-        for (channel, state) in self.channels where state.source == node && map.shard(of: .channel(channel)) == shard {
-            self.channels[channel]?.source = nil
-        }
-        for (user, source) in self.users where source == node && map.shard(of: .user(user)) == shard {
-            self.users[user] = .some(nil)
-        }
-    }
-
-    mutating func lost(_ node: NodeID) {
-        for (channel, state) in self.channels where state.source == node { self.channels[channel]?.source = nil }
-        for (user, source) in self.users where source == node { self.users[user] = .some(nil) }
-        self.outgoing[node] = nil
-    }
+    var source: NodeID?
+    var hasHadSource = false
+    /// The source is another node and data version 6 is not active, so notices come for single users, without positions.
+    var watchesUsers = false
+    var channels: [ChannelID: Channel] = [:]
+    var users: Set<UserID> = []
+    var cursor = NoticeCursor()
+    var progress = SourceProgress()
 }
 
-/// Asks for the events of channels and the notices of users that this node's connections want to hear, and passes them on.
+/// Asks for the events of channels and the notices of shards, and passes them on.
+///
+/// A node follows the notices of every shard from its start, so no subscription can be late for a new socket.
 ///
 /// `FeedSource`, `received` and `sink`: any thread. All else is on the loop of the replication host, which makes
 /// `@unchecked Sendable` true.
 package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
-    private let host: ReplicationHost
-    private let links: any RouterLinks
-    private let leaders: ShardLeaders
-    private let faults: RouterFaults
-    private var interests = Interests()
+    let host: ReplicationHost
+    let links: any RouterLinks
+    let leaders: ShardLeaders
+    let faults: RouterFaults
+    /// Without the directory, which has neither channels nor notices.
+    let shards: [ShardID]
+    /// By the number of the shard.
+    private var interests: [ShardInterest]
+    /// The channels and users of all shards.
+    private var interestCount = 0
+    private var outgoing: [NodeID: [InterestChange]] = [:]
     private let sinkBox = Mutex<(any FeedSink)?>(nil)
 
     private var loop: any EventLoop { self.host.loop }
-    private var nodeID: NodeID { self.host.node }
+    var nodeID: NodeID { self.host.node }
+    /// No socket can miss anything.
+    var isIdle: Bool { self.interestCount == 0 }
 
     init(host: ReplicationHost, links: any RouterLinks, leaders: ShardLeaders, faults: RouterFaults) {
         self.host = host
         self.links = links
         self.leaders = leaders
         self.faults = faults
+        self.shards = host.shardMap.shards
+        self.interests = Array(repeating: ShardInterest(), count: host.shardMap.shardCount + 1)
     }
 
     package func setSink(_ sink: any FeedSink) { self.sinkBox.withLock { $0 = sink } }
@@ -67,127 +66,89 @@ package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
 
     package func subscribe(_ channel: ChannelID, after seq: UInt64) {
         self.loop.execute {
-            self.interests.channels[channel] = Interests.Channel(seq: seq, source: nil)
-            self.findSource(of: channel)
+            let shard = self.shard(of: channel)
+            self.findSource(of: shard)
+            if self[shard].channels.updateValue(ShardInterest.Channel(seq: seq), forKey: channel) == nil {
+                self.interestCount += 1
+            }
+            self.askForEvents(of: channel, in: shard)
         }
     }
 
     package func unsubscribe(_ channel: ChannelID) {
         self.loop.execute {
-            guard let state = self.interests.channels.removeValue(forKey: channel), let source = state.source else {
-                return
-            }
-            if source == self.nodeID {
-                self.host.unsubscribe(self.nodeID, from: channel, in: self.shard(of: channel))
-            } else {
-                self.tell(source, .unsubscribe(channel))
-            }
+            let shard = self.shard(of: channel)
+            guard self[shard].channels.removeValue(forKey: channel) != nil else { return }
+            self.interestCount -= 1
+            if let source = self[shard].source { self.endEvents(of: channel, at: source) }
         }
     }
 
     package func watch(_ user: UserID) {
         self.loop.execute {
-            self.interests.users[user] = .some(nil)
-            self.findSource(of: user)
+            let shard = self.shard(of: user)
+            self.findSource(of: shard)
+            if self[shard].users.insert(user).inserted { self.interestCount += 1 }
+            if self[shard].watchesUsers, let source = self[shard].source { self.tell(source, .watch(user)) }
         }
     }
 
     package func unwatch(_ user: UserID) {
         self.loop.execute {
-            guard let source = self.interests.users.removeValue(forKey: user) ?? nil else { return }
-            if source == self.nodeID {
-                self.host.unwatch(self.nodeID, user, in: self.host.shardMap.shard(of: .user(user)))
-            } else {
-                self.tell(source, .unwatch(user))
-            }
+            let shard = self.shard(of: user)
+            guard self[shard].users.remove(user) != nil else { return }
+            self.interestCount -= 1
+            if self[shard].watchesUsers, let source = self[shard].source { self.tell(source, .unwatch(user)) }
         }
     }
 
     // MARK: On the loop
 
+    /// Changes the element in place, so that its tables are not copied.
+    subscript(shard: ShardID) -> ShardInterest {
+        get { self.interests[Int(shard.rawValue)] }
+        _modify { yield &self.interests[Int(shard.rawValue)] }
+    }
+
     private func shard(of channel: ChannelID) -> ShardID { self.host.shardMap.shard(of: .channel(channel)) }
+    private func shard(of user: UserID) -> ShardID { self.host.shardMap.shard(of: .user(user)) }
 
-    private func findSource(of channel: ChannelID, isLost: Bool = false) {
-        guard var state = self.interests.channels[channel] else { return }
-        if isLost, self.faults.contains(.forgetsCursors) {
-            state.seq = .max
-            self.interests.channels[channel]?.seq = .max
-        }
-        let shard = self.shard(of: channel)
-        if self.host.subscribe(self.nodeID, to: channel, in: shard, after: state.seq) {
-            self.interests.channels[channel]?.source = self.nodeID
-        } else if let source = self.leaders.otherHolder(of: shard) {
-            self.interests.channels[channel]?.source = source
-            self.tell(source, .subscribe(channel, after: state.seq))
-        }
+    func askForEvents(of channel: ChannelID, in shard: ShardID) {
+        guard let source = self[shard].source, let seq = self[shard].channels[channel]?.seq else { return }
+        guard source == self.nodeID else { return self.tell(source, .subscribe(channel, after: seq)) }
+        if !self.host.subscribe(source, to: channel, in: shard, after: seq) { self.lostReplica(of: shard) }
     }
 
-    private func findSource(of user: UserID) {
-        let shard = self.host.shardMap.shard(of: .user(user))
-        if self.host.watch(self.nodeID, user, in: shard) {
-            self.interests.users[user] = .some(self.nodeID)
-        } else if let source = self.leaders.otherHolder(of: shard) {
-            self.interests.users[user] = .some(source)
-            self.tell(source, .watch(user))
-        }
+    func endEvents(of channel: ChannelID, at source: NodeID) {
+        guard source == self.nodeID else { return self.tell(source, .unsubscribe(channel)) }
+        self.host.unsubscribe(source, from: channel, in: self.shard(of: channel))
     }
 
-    private func tell(_ node: NodeID, _ change: InterestChange) {
-        self.interests.outgoing[node, default: []].append(change)
+    func tell(_ node: NodeID, _ change: InterestChange) {
+        self.outgoing[node, default: []].append(change)
         self.host.scheduleFlush()
     }
 
     func flush() {
-        guard !self.interests.outgoing.isEmpty else { return }
-        let outgoing = self.interests.outgoing
-        self.interests.outgoing.removeAll(keepingCapacity: true)
+        guard !self.outgoing.isEmpty else { return }
+        let outgoing = self.outgoing
+        self.outgoing.removeAll(keepingCapacity: true)
         for (node, changes) in outgoing.sorted(by: { $0.key < $1.key }) { self.links.send(changes, to: node) }
-    }
-
-    /// What lost its source, or never found one, is asked for again.
-    func retry() {
-        let channels = self.interests.channels.filter { $0.value.source == nil }.keys
-        for channel in channels.sorted() { self.findSource(of: channel, isLost: true) }
-        let users = self.interests.users.filter { $0.value == nil }.keys
-        for user in users.sorted() { self.findSource(of: user) }
     }
 
     /// Says again what is wanted of other nodes: a tenth of the shards each second, and only channels in which nothing
     /// happened since the last time. A wish or an event that found its queue full is gone, and where nothing follows no gap shows it.
     /// To a source that knows the wish and has nothing newer it changes nothing.
     func renewQuiet(turn: UInt64) {
-        func isDue(_ shard: ShardID) -> Bool { UInt64(shard.rawValue) % 10 == turn % 10 }
-        for channel in self.interests.channels.keys.filter({ isDue(self.shard(of: $0)) }).sorted() {
-            guard let state = self.interests.channels[channel] else { continue }
-            self.interests.channels[channel]?.renewedSeq = state.seq
-            guard let source = state.source, source != self.nodeID, state.renewedSeq == state.seq else { continue }
-            self.tell(source, .subscribe(channel, after: state.seq))
+        for shard in self.shards where UInt64(shard.rawValue) % 10 == turn % 10 {
+            guard let source = self[shard].source, source != self.nodeID else { continue }
+            for (channel, state) in self[shard].channels.sorted(by: { $0.key < $1.key }) {
+                self[shard].channels[channel]?.renewedSeq = state.seq
+                if state.renewedSeq == state.seq { self.tell(source, .subscribe(channel, after: state.seq)) }
+            }
+            guard self[shard].watchesUsers else { continue }
+            for user in self[shard].users.sorted() { self.tell(source, .watch(user)) }
         }
-        for user in self.interests.users.keys.filter({ isDue(self.host.shardMap.shard(of: .user($0))) }).sorted() {
-            guard let source = self.interests.users[user] ?? nil, source != self.nodeID else { continue }
-            self.tell(source, .watch(user))
-        }
-    }
-
-    /// The node has come back, perhaps as a new process: it knows nothing of what was asked before.
-    private func renew(at node: NodeID) {
-        self.interests.lost(node)
-        self.retry()
-    }
-
-    func connected(to node: NodeID) {
-        self.renew(at: node)
-        // It may have lost our connection without our noticing, and with it forgotten nothing; or the
-        // other way round: both ask again for what they want to hear.
-        self.tell(node, .renew)
-    }
-
-    func lost(_ node: NodeID) { self.interests.lost(node) }
-
-    /// This node's own replica of the shard serves no more.
-    func lostReplica(of shard: ShardID) {
-        self.interests.lostReplica(of: shard, self.nodeID, self.host.shardMap)
-        self.retry()
     }
 
     /// Any thread: another node wants to hear, or no longer.
@@ -203,21 +164,14 @@ package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
                 case .unsubscribe(let channel):
                     self.host.unsubscribe(node, from: channel, in: self.shard(of: channel))
                 case .watch(let user):
-                    if !self.host.watch(node, user, in: self.host.shardMap.shard(of: .user(user))) {
-                        self.tell(node, .absentUser(user))
-                    }
-                case .unwatch(let user):
-                    self.host.unwatch(node, user, in: self.host.shardMap.shard(of: .user(user)))
-                case .renew:
-                    self.renew(at: node)
-                case .absentChannel(let channel):
-                    guard self.interests.channels[channel]?.source == node else { continue }
-                    self.interests.channels[channel]?.source = nil
-                    self.leaders.forget(self.shard(of: channel))
-                case .absentUser(let user):
-                    guard self.interests.users[user] == .some(node) else { continue }
-                    self.interests.users[user] = .some(nil)
-                    self.leaders.forget(self.host.shardMap.shard(of: .user(user)))
+                    if !self.host.watch(node, user, in: self.shard(of: user)) { self.tell(node, .absentUser(user)) }
+                case .unwatch(let user): self.host.unwatch(node, user, in: self.shard(of: user))
+                case .notices(let shard, let position, let follows):
+                    guard self.host.shardMap.contains(shard) else { continue }
+                    self.host.sendNotices(of: shard, after: position, to: node, follows: follows)
+                case .renew: self.lost(node)
+                case .absentChannel(let channel): self.refused(self.shard(of: channel), by: node)
+                case .absentUser(let user): self.refused(self.shard(of: user), by: node)
                 }
             }
         }
@@ -234,22 +188,33 @@ package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
         for item in items {
             switch item {
             case .event(let event):
-                guard let state = self.interests.channels[event.channel], state.source == node else { continue }
-                self.interests.channels[event.channel]?.seq = max(state.seq, event.seq)
-                wanted.append(item)
+                let shard = self.shard(of: event.channel)
+                if self.interests[Int(shard.rawValue)].take(event, from: node) { wanted.append(item) }
             case .reset(let channel, let head):
-                guard let state = self.interests.channels[channel], state.source == node else { continue }
-                if head < state.seq {
-                    // The source is behind, or has no such channel any more: look for another.
-                    self.interests.channels[channel]?.source = nil
-                    self.leaders.forget(self.shard(of: channel))
-                } else {
-                    wanted.append(item)
-                }
-            case .notice:
-                wanted.append(item)
+                let shard = self.shard(of: channel)
+                guard self[shard].source == node, let seq = self[shard].channels[channel]?.seq else { continue }
+                // A source that is behind has nothing to skip.
+                if head < seq { self.askForEvents(of: channel, in: shard) } else { wanted.append(item) }
+            case .notice(let user, let notice):
+                let shard = notice.asideChannel.map { self.shard(of: $0) } ?? self.shard(of: user)
+                if self[shard].watchesUsers { wanted.append(item) }
+            case .logged(let logged):
+                if self.take(logged) { wanted.append(.notice(logged.user, logged.notice)) }
+            case .mark(let mark): self.take(mark, from: node)
+            case .ended(let shard):
+                if self.host.shardMap.contains(shard) { self.refused(shard, by: node) }
             }
         }
         if !wanted.isEmpty { self.sink?.receive(wanted) }
+    }
+}
+
+extension ShardInterest {
+    /// - Returns: Whether the event is wanted.
+    fileprivate mutating func take(_ event: DurableEvent, from node: NodeID) -> Bool {
+        guard self.source == node, let index = self.channels.index(forKey: event.channel) else { return false }
+        let seq = max(self.channels.values[index].seq, event.seq)
+        self.channels.values[index].seq = seq
+        return true
     }
 }

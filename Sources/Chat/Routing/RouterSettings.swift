@@ -50,4 +50,6 @@ package struct RouterFaults: OptionSet, Sendable {
     package static let forgetsCursors = RouterFaults(rawValue: 1)
     /// An effect counts as delivered once it is sent.
     package static let effectsDeliveredUnheard = RouterFaults(rawValue: 2)
+    /// Notices that were missed are neither asked for nor reported.
+    package static let skipsMissedNotices = RouterFaults(rawValue: 16)
 }

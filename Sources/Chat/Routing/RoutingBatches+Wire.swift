@@ -179,6 +179,11 @@ extension InterestChange: Wire {
         case .absentUser(let user):
             writer.write(tag: 7)
             writer.write(user)
+        case .notices(let shard, let position, let follows):
+            writer.write(tag: 8)
+            writer.write(shard)
+            writer.write(position)
+            writer.write(follows)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
@@ -190,6 +195,8 @@ extension InterestChange: Wire {
         case 5: self = .renew
         case 6: self = .absentChannel(try reader.read())
         case 7: self = .absentUser(try reader.read())
+        case 8:
+            self = .notices(try reader.read(), after: try reader.readOptional(), follows: try reader.read(Bool.self))
         case let kind: throw .unknownKind(UInt64(kind), of: "InterestChange")
         }
     }

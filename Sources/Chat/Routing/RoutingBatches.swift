@@ -132,6 +132,9 @@ package enum InterestChange: Sendable {
     /// The answer to a wish for what the receiver of the wish has no replica of: look elsewhere.
     case absentChannel(ChannelID)
     case absentUser(UserID)
+    /// Asks for a shard's notices after a position, and for a mark. `follows` starts or ends the flow of later ones.
+    /// Since data version 6.
+    case notices(ShardID, after: NoticePosition?, follows: Bool)
 }
 
 /// All changes of one node's interest in one turn.

@@ -72,8 +72,9 @@ extension ShardRouter: ReplicationObserver {
         self.clocks.tick(self)
         self.duties.tick(self)
         if self.isDue(every: 10) || !self.health.withLock({ $0.isReady }) { self.renewReadiness() }
+        self.subscriptions.prepareSources()
         if self.isDue(every: 20) {
-            self.subscriptions.retry()
+            self.subscriptions.checkSources(round: self.ticks / 20)
             self.subscriptions.renewQuiet(turn: self.ticks / 20)
         }
     }

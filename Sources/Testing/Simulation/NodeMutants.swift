@@ -35,6 +35,16 @@ package enum NodeMutants {
             faults: .forgetsCursors
         ) { _ in },
         Case(
+            id: "M32", name: "notices that a node has missed stay lost", profile: .delivery, faults: .skipsMissedNotices
+        ) { swarm in
+            // Sockets stay open, while their nodes lose their sources and people join channels.
+            swarm.heal()
+            (swarm.nodes, swarm.users, swarm.channels, swarm.readers) = (5, 6, 6, 16)
+            swarm.membershipPercent = 60
+            swarm.resetPerMille = 60
+            swarm.dropPerMille = 30
+        },
+        Case(
             id: "M21", name: "an effect counts as delivered once it is sent", profile: .effects,
             faults: .effectsDeliveredUnheard
         ) { swarm in

@@ -23,6 +23,8 @@ package struct NodeFaults: OptionSet, Sendable, Hashable {
     package static let cutsWithoutHold = NodeFaults(rawValue: 64)
     /// M41: a page of history leaves memory before its rows are written.
     package static let evictsUnwrittenPages = NodeFaults(rawValue: 128)
+    /// M32: notices that a node has missed are neither asked for nor reported.
+    package static let skipsMissedNotices = NodeFaults(rawValue: 1 << 10)
     /// M40: a pong through a third node counts as proof of the direct link.
     package static let trustsAnyPong = NodeFaults(rawValue: 1 << 15)
     /// M29: a recovery also forces the groups that have a majority.
@@ -159,6 +161,8 @@ package struct NodeSwarm: Sendable {
             self.clockJumpPerMille = 0
         case .rollback: self.rollbackPerMille = chance.number(100...500)
         case .delivery:
+            // Only from the fourth node on do readers lack replicas.
+            self.nodes = max(self.nodes, 4)
             self.readers = chance.number(6...16)
             self.resumePerMille = max(self.resumePerMille, 5)
             self.membershipPercent = min(self.membershipPercent, 5)
@@ -207,6 +211,7 @@ package struct NodeSwarm: Sendable {
     var router: RouterSettings {
         var settings = RouterSettings()
         settings.staleReservationMilliseconds = 2_000
+        if self.faults.contains(.skipsMissedNotices) { settings.faults.insert(.skipsMissedNotices) }
         if self.faults.contains(.forgetsCursors) { settings.faults.insert(.forgetsCursors) }
         if self.faults.contains(.effectsDeliveredUnheard) { settings.faults.insert(.effectsDeliveredUnheard) }
         return settings

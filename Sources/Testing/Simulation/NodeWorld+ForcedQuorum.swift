@@ -12,7 +12,6 @@ extension NodeWorld {
     func loseMajority() {
         self.swarm.losesMajority = false
         self.calmSince = nil
-        self.hasLookedAgain = false
         // Nobody judges this world before all of this is over.
         self.requestsOpen += 1
         self.deadline = self.scheduler.now + .seconds(20) + Self.convergenceBound

@@ -38,7 +38,6 @@ final class NodeWorld: @unchecked Sendable {
 
     var isHealed = false
     var isOver = false
-    var hasLookedAgain = false
     var calmSince: VirtualTime?
     var lastReason = ""
     /// By then everything must have come together.
@@ -88,6 +87,7 @@ final class NodeWorld: @unchecked Sendable {
                 ("requests", self.requests), ("reads", self.reads),
                 ("acknowledged", self.oracle.acknowledgements), ("deliveries", self.oracle.deliveries),
                 ("resumes", self.readers.reduce(0) { $0 + $1.resumes }), ("messages", self.network.messages),
+                ("notice gaps", self.readers.reduce(0) { $0 + $1.gaps }),
                 ("lost messages", self.network.losses), ("elections", self.oracle.elections),
                 (
                     "groups fallen quiet",

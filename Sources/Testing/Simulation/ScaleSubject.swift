@@ -42,7 +42,8 @@ private struct ScaleCheck {
         self.require("other idle messages", idle.messages - idle.heartbeats, atMost: 0)
 
         let rename = self.rename(to: "Ada", at: bystander)
-        // An append, its acknowledgement and the commit for each node, and the same in the person's shard.
+        // An append, its acknowledgement and the commit for each node, the same in the person's shard, and the
+        // notice for each node.
         self.require("messages of a rename", rename.messages - rename.heartbeats, atMost: 4 * self.nodes + 20)
         self.require("registry changes of a rename", rename.registryChanges, atMost: 0)
         self.require("rings built for a rename", rename.ringsBuilt, atMost: 0)

@@ -231,4 +231,5 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
 /// In the place of a hub whose process is gone.
 private struct DeafSink: FeedSink {
     func receive(_ batch: [FeedItem]) {}
+    func receive(gap: NoticeGap) {}
 }

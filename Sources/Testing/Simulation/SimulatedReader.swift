@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClusterModel
 import Fanout
+import Placement
 import Routing
 
 /// One user's socket, from node to node: it holds a cursor for each channel and nothing else, as the gateway does.
@@ -21,6 +22,8 @@ final class SimulatedReader: @unchecked Sendable {
     private(set) var cursors: [ChannelID: UInt64] = [:]
     private var isSlow = false
     private(set) var resumes = 0
+    /// How often its node had lost notices, and sent it away.
+    private(set) var gaps = 0
 
     private struct Place {
         let joinedSeq: UInt64
@@ -136,6 +139,11 @@ final class SimulatedReader: @unchecked Sendable {
         case .leapt(let channel, _): self.pull(channel)
         case .notice(let user, .channelJoined(let channel, _)):
             if user == self.actor.user, self.live[channel] == nil { self.enter(channel) }
+        case .gap(let gap):
+            let shards = self.live.keys.map { self.world.shardMap.shard(of: .channel($0)) }
+            guard gap.concerns(self.actor.user, in: shards) else { return }
+            self.gaps += 1
+            self.disconnect()
         case .notice, .presence, .typing, .signal: break
         }
     }
@@ -196,13 +204,6 @@ final class SimulatedReader: @unchecked Sendable {
     }
 
     // MARK: At the end
-
-    /// A channel that the user is in and the socket is not.
-    func missedChannel() -> ChannelID? {
-        self.world.channelIDs.first { channel in
-            self.live[channel] == nil && self.world.oracle.channels[channel]?.isMember(self.actor.user) == true
-        }
-    }
 
     /// What is still missing; nil when every channel of the user has been read to its end.
     func shortfall() -> String? {

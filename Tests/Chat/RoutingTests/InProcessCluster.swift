@@ -284,6 +284,7 @@ struct TableLinks: ReplicationLinks, RouterLinks {
 final class CollectingSink: FeedSink {
     private let items = Mutex<[FeedItem]>([])
     func receive(_ batch: [FeedItem]) { self.items.withLock { $0 += batch } }
+    func receive(gap: NoticeGap) {}
     var events: [DurableEvent] {
         self.items.withLock { $0.compactMap { if case .event(let event) = $0 { event } else { nil } } }
     }

@@ -184,6 +184,15 @@ extension UserNotice {
         }
     }
 
+    /// The channel whose shard emits the notice. Nil if the user's shard does.
+    package var asideChannel: ChannelID? {
+        switch self {
+        case .readUpdated(let state): state.channel
+        case .threadReadUpdated(let message, _, _), .callDeclined(let message, _): message.channel
+        default: nil
+        }
+    }
+
     /// Whether a command may carry this notice as it is. All others follow from what a shard decides.
     package var isRelayable: Bool {
         switch self {

@@ -7,6 +7,9 @@ extension FeedItem: Wire {
         case event = 1
         case reset = 2
         case notice = 3
+        case logged = 4
+        case mark = 5
+        case ended = 6
         static var wireName: StaticStringName { "FeedItem" }
     }
 
@@ -23,6 +26,15 @@ extension FeedItem: Wire {
             writer.write(Kind.notice)
             writer.write(user)
             writer.write(notice)
+        case .logged(let logged):
+            writer.write(Kind.logged)
+            writer.write(logged)
+        case .mark(let mark):
+            writer.write(Kind.mark)
+            writer.write(mark)
+        case .ended(let shard):
+            writer.write(Kind.ended)
+            writer.write(shard)
         }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
@@ -30,6 +42,9 @@ extension FeedItem: Wire {
         case .event: self = .event(try reader.read())
         case .reset: self = .reset(try reader.read(), head: try reader.readVariable())
         case .notice: self = .notice(try reader.read(), try reader.read())
+        case .logged: self = .logged(try reader.read())
+        case .mark: self = .mark(try reader.read())
+        case .ended: self = .ended(try reader.read())
         }
     }
 }

@@ -76,7 +76,7 @@ extension ClientSocket {
         self.unsubscribe(channel)
         self.memberships[channel] = nil
         self.say(ServerFrame.channelLeft(channel))
-        if rejoins { self.loop.startJoining(channel, for: self) }
+        if rejoins { self.loop.checkMembership(in: channel, of: self) }
     }
 
     /// - Returns: whether the event, just delivered, was the end of this socket's membership.
@@ -178,5 +178,7 @@ extension ClientSocket {
         }
         self.loop.room(channel)?.reset(to: head, at: place)
         self.say(ServerFrame.channelReset(channel, head: head))
+        // The user's own `member.left` may be among the skipped events.
+        self.loop.checkMembership(in: channel, of: self)
     }
 }

@@ -31,6 +31,12 @@ final class ClientSocket: ChannelInboundHandler {
         var rejoins = false
     }
 
+    enum MembershipCheck {
+        case reading
+        /// The membership may have changed since the read began.
+        case outdated
+    }
+
     let loop: SocketLoop
     private(set) var id: UInt64 = 0
     /// The socket's slot in its loop's timer wheel.
@@ -66,7 +72,9 @@ final class ClientSocket: ChannelInboundHandler {
     var announcedStops: [ChannelID] = []
     var behind: [ChannelID] = []
     var noticesWaiting: [UserNotice] = []
-    var joining: Set<ChannelID> = []
+    var membershipChecks: [ChannelID: MembershipCheck] = [:]
+    /// It may have missed a notice, and waits in `StaleSockets`.
+    var isStale = false
     /// A room may have skipped events for it. See `MemberSummary`.
     var mayOweSummaries = false
     /// Nothing but `ping` was heard for a while.

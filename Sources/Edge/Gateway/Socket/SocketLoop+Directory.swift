@@ -35,6 +35,14 @@ extension SocketLoop {
         Self.announcement(from: listed, to: directory)(socket)
     }
 
+    /// For a former guest, who was shown none.
+    func announceGroups(of directory: DirectorySnapshot, to socket: ClientSocket) {
+        guard socket.hasEntered else { return }
+        for group in directory.userGroups {
+            socket.step(.news(ServerFrame.groupUpdated(group.summary(isMember: group.contains(socket.user)))))
+        }
+    }
+
     private static func announcement(
         from before: AnnouncedDirectory, to directory: DirectorySnapshot
     ) -> (ClientSocket) -> Void {

@@ -292,15 +292,8 @@ extension SocketLoop {
         guard socket.isOpen else { return }
         guard socket.hasEntered else { return socket.noticesWaiting.append(notice) }
         switch notice.handling {
-        case .join(let channel, let seq):
-            guard let membership = socket.membership(of: channel) else {
-                return self.startJoining(channel, for: socket)
-            }
-            if membership.joinedSeq < seq { socket.noteRejoin(channel) }
-        case .leave(let channel):
-            // Who reads the channel meets its own `member.left` there, in order; only who does not must be told.
-            guard let membership = socket.membership(of: channel), membership.place == nil else { return }
-            socket.end(channel)
+        case .join(let channel, let seq): self.joined(channel, at: seq, socket)
+        case .leave(let channel): self.left(channel, socket)
         case .revoke(let session):
             socket.revoke(session)
         case .notify(let notification): self.tell(notification, to: socket)
@@ -312,33 +305,6 @@ extension SocketLoop {
                 socket.step(.news(frame))
             }
         }
-    }
-
-    func startJoining(_ channel: ChannelID, for socket: ClientSocket) {
-        guard let actor = socket.actor, socket.joining.insert(channel).inserted else { return }
-        let id = socket.id
-        let services = self.services
-        services.run {
-            var state: ChannelView?
-            // Twice, since the notice may be ahead of the shard's leader changing; a reconnect mends the rest.
-            for _ in 0..<2 where state == nil {
-                let states = try? await services.states(of: [channel], viewer: actor)
-                state = states?.first
-            }
-            let found = state
-            self.call { $0.joined(channel, found, socket: id) }
-        }
-    }
-
-    private func joined(_ channel: ChannelID, _ state: ChannelView?, socket id: UInt64) {
-        guard let socket = self.sockets[id] else { return }
-        socket.joining.remove(channel)
-        guard let state, let member = state.member, socket.membership(of: channel) == nil else { return }
-        socket.step(.news(ServerFrame.channelJoined(state, seq: member.joinedSeq)))
-        socket.take(
-            SocketEntrance.Place(
-                channel: channel, cursor: member.joinedSeq, head: state.channel.seq, joinedSeq: member.joinedSeq,
-                resetHead: nil, memberCount: Int(state.channel.memberCount)))
     }
 
     // MARK: Reading the log

@@ -144,9 +144,7 @@ extension SocketLoop {
         let settings = self.services.settings
         guard now - since >= settings.notReadyMilliseconds else { return }
         self.inSlices(self.sockets.values.filter(\.hasEntered)) { socket in
-            let delay = Int.random(in: 0...Int(settings.drainMilliseconds))
-            socket.step(.news(ServerFrame.reconnect(delayMilliseconds: delay)))
-            socket.step(.end(.tryAgainLater))
+            socket.dismiss(delayMilliseconds: Int.random(in: 0...Int(settings.drainMilliseconds)))
         }
     }
 }

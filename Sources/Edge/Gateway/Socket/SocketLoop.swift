@@ -54,6 +54,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     var presences = LanePresence()
     var calls = LaneCalls()
     var awaited = AwaitedMessages()
+    var stale = StaleSockets()
     var waiters: [ShardID: ShardWaiters] = [:]
     var stoppedShards: Set<ShardID> = []
     /// In milliseconds of uptime.
@@ -153,6 +154,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             if case .userUpdated(let record, let profile) = notice { self.tellWatchers(of: record, profile) }
             guard let ids = self.users[user]?.sockets else { return }
             for id in ids { if let socket = self.sockets[id] { self.take(notice, for: socket) } }
+        case .gap(let gap): self.take(gap)
         case .presence(let state): self.take(state)
         case .typing(let note):
             self.take(ChannelSignal(channel: note.channel, sender: note.user, frame: ServerFrame.typing(note)))
@@ -334,6 +336,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         self.probeStoppedShards()
         self.followStoppedShards()
         self.dismissIfNotReady()
+        self.dismissStaleSockets()
         self.flushDirty()
     }
 
@@ -366,6 +369,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
                 socket.give(account.role)
                 // A guest sees whom it shares a channel with; it may ask for them again.
                 if account.role == .guest { self.replaceWatched([], of: socket) }
+                if actor.role == .guest { self.announceGroups(of: directory, to: socket) }
             }
             self.checkSecondFactor(of: socket, as: socket.actor ?? actor)
         }
