@@ -52,4 +52,6 @@ package struct RouterFaults: OptionSet, Sendable {
     package static let effectsDeliveredUnheard = RouterFaults(rawValue: 2)
     /// Commands are sent again without a ticket.
     package static let sendsNoTickets = RouterFaults(rawValue: 128)
+    /// Notices that were missed are neither asked for nor reported.
+    package static let skipsMissedNotices = RouterFaults(rawValue: 16)
 }
