@@ -93,6 +93,7 @@ extension ChatService {
         let result: Result<CommandResult, ServiceError> = await withCheckedContinuation { continuation in
             self.perform(command) { continuation.resume(returning: $0) }
         }
+        RequestWrites.current?.note(result)
         return try Asked.answer(in: result)
     }
 

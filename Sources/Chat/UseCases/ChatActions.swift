@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import Identity
 import Logging
 
 /// What people and programs do with the product, each as one call: over REST and the socket, and for whoever comes by
@@ -12,6 +13,7 @@ import Logging
 package struct ChatActions: Sendable {
     package let chat: any ChatService
     package let now: @Sendable () -> Timestamp
+    package var faults: UseCaseFaults = []
 
     package init(_ chat: any ChatService, now: @escaping @Sendable () -> Timestamp) {
         self.chat = chat
@@ -45,27 +47,21 @@ package struct ChatActions: Sendable {
         }
     }
 
-    /// For commands that may be repeated: does so when nothing is known of an attempt, and at once when one was declined at
-    /// once. Where a shard was waited for in vain, waiting again would only keep the client from its answer.
+    /// Tries again if the command was declined at once. After a long wait for a shard, another would only delay the client.
+    ///
+    /// An unknown outcome is final here: that attempt could still be applied after a second one was acknowledged.
     @discardableResult
     package func performRepeatedly<Asked: Command>(_ command: Asked) async throws -> Asked.Answer {
         let began = ContinuousClock.now
-        var isUncertain = false
         for pause in [Duration.milliseconds(50), .milliseconds(200)] {
             do {
                 return try await self.perform(command)
-            } catch let error as ServiceError {
-                if case .outcomeUnknown = error { isUncertain = true }
-                guard isUncertain || ContinuousClock.now - began < .seconds(1) else { throw error }
+            } catch let error as ServiceError where error != .outcomeUnknown && error != .foreignAnswer {
+                guard ContinuousClock.now - began < .seconds(1) else { throw error }
                 try await Task.sleep(for: pause)
             }
         }
-        do {
-            return try await self.perform(command)
-        } catch is ServiceError where isUncertain {
-            // That this attempt was not applied says nothing of the one before.
-            throw ServiceError.outcomeUnknown
-        }
+        return try await self.perform(command)
     }
 
     /// For commands whose one rule for values is about `field`: the log judges by its own clock.
@@ -84,7 +80,7 @@ package struct ChatActions: Sendable {
         do throws(ServiceError) {
             _ = try await self.chat.perform(command)
         } catch {
-            logger.debug("Cleanup deferred to the directory leader", metadata: ["error": "\(error)"])
+            logger.debug("Cleanup deferred", metadata: ["error": "\(error)"])
         }
     }
 
@@ -145,6 +141,12 @@ package struct ChatActions: Sendable {
             for try await views in tasks { for view in views { found[view.channel.id] = view } }
         }
         return channels.compactMap { found[$0] }
+    }
+
+    /// The same id for every request of a user with this idempotency key. Random without a key.
+    package func newID<ID: PrefixedID>(by user: UserID, key: String?) throws -> ID {
+        guard let key else { return self.newID() }
+        return try self.secrets().lasting.derivedID(user: user, idempotencyKey: key)
     }
 
     package func newID<ID: PrefixedID>() -> ID {

@@ -60,7 +60,7 @@ package struct ChatTools: Sendable {
             case .listChannels: try await self.listChannels(fields)
             case .readMessages: try await self.readMessages(fields)
             case .searchMessages: try await self.searchMessages(fields)
-            case .postMessage: try await self.postMessage(fields)
+            case .postMessage: try await self.actions.asOneRequest { try await self.postMessage(fields) }
             }
         } catch let problem as Problem where problem.code == .notFound {
             // The same words whether the channel is missing or private.

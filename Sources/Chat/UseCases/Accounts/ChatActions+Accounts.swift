@@ -17,6 +17,8 @@ package struct NewAccount: Sendable {
     /// That of the client, for mails to an account that has not chosen one.
     package var language: MailLanguage?
     package var setupCode: String?
+    /// With it, a retry finishes or finds the account of the first request.
+    package var idempotencyKey: String?
 
     package init(username: String, displayName: String, email: String?, passwordHash: String, invite: InviteID?) {
         self.username = username
@@ -34,23 +36,62 @@ extension ChatActions {
     /// Reserves the name in the directory, creates the user in its shard, confirms the name.
     ///
     /// Where a step's outcome stays unknown the name stays reserved, and the directory's leader decides it later.
-    package func createAccount(_ new: NewAccount, _ logger: Logger) async throws -> UserRecord {
+    ///
+    /// - Parameter prove: gets the user that an earlier request with the same key has created. It must throw unless the
+    ///   client has that user's password.
+    /// - Returns: also whether an earlier request has created the user.
+    package func createAccount(
+        _ new: NewAccount, _ logger: Logger, provingRetry prove: (UserRecord) async throws -> Void
+    ) async throws -> (user: UserRecord, isRetry: Bool) {
         try self.checkSetupCode(new.setupCode)
-        let id: UserID = self.newID()
+        // A key that someone guesses must not give them the role of an invite that they do not have.
+        let key = new.idempotencyKey.map { "\(new.username) \(new.invite?.description ?? "-") \($0)" }
+        let ids = try await self.accountIDs(by: UserID(high: 0, low: 0), key: key)
         let name = UniqueName(kind: .user, name: new.username)
-        let role = try await self.performRepeatedly(
-            ReserveAccount(name, id, displayName: new.displayName, invite: try await self.checked(new.invite)))
-        // Only the directory knows who becomes an administrator, and it has said so just now.
-        if let complaint = ReservedUsername.complaint(about: new.username, of: role) {
-            try await self.performRepeatedly(ReleaseName(name, .user(id)))
-            throw Problem([FieldError(field: "username", complaint)])
+        let invite = try await self.checked(new.invite)
+        func reserve(_ id: UserID) async throws -> Role {
+            try await self.performRepeatedly(ReserveAccount(name, id, displayName: new.displayName, invite: invite))
         }
-        let record = UserRecord(
-            id: id, username: new.username, displayName: new.displayName, email: new.email, role: role,
-            passwordHash: new.passwordHash, createdAt: self.now())
-        let user = try await self.open(record, name, logger)
-        await self.awaitDefaultChannels(of: user, invite: new.invite, logger)
-        return user
+        func create(_ id: UserID, _ role: Role) async throws -> (user: UserRecord, isRetry: Bool) {
+            // Only the directory knows who becomes an administrator, and it has said so just now.
+            if let refusal = self.refusal(of: new, as: role) {
+                try await self.release(name, of: .user(id))
+                throw refusal
+            }
+            let record = UserRecord(
+                id: id, username: new.username, displayName: new.displayName, email: new.email, role: role,
+                passwordHash: new.passwordHash, createdAt: self.now())
+            do {
+                return (try await self.open(record, name, isShared: ids.isShared), false)
+            } catch let problem as Problem where problem.code == .alreadyExists && ids.isShared {
+                let earlier = try await self.answer(GetCredentials(id))
+                try await prove(earlier)
+                try await self.performRepeatedly(ConfirmName(name, .user(id)))
+                return (earlier, true)
+            }
+        }
+        let created = try await self.create(name, as: ids, owner: { .user($0) }, reserve: reserve, create: create)
+        await self.awaitDefaultChannels(of: created.user, invite: new.invite, logger)
+        return created
+    }
+
+    private func refusal(of new: NewAccount, as role: Role) -> Problem? {
+        if let complaint = ReservedUsername.complaint(about: new.username, of: role) {
+            return Problem([FieldError(field: "username", complaint)])
+        }
+        return self.chat.directory.workspace.passwordLogin.allows(role) ? nil : Problem(.passwordLoginDisabled)
+    }
+
+    /// The ids for a new account. Throws while their shard is unavailable, before a name or an invite is reserved.
+    package func accountIDs(by creator: UserID, key: String?) async throws -> CreationIDs<UserID> {
+        let ids = CreationIDs<UserID>(try self.newID(by: creator, key: key), isShared: key != nil)
+        guard !self.faults.contains(.passesOnLastError) else { return ids }
+        do {
+            _ = try await self.user(ids.first)
+        } catch let problem as Problem where problem.code == .notFound {
+            // The shard has responded.
+        }
+        return ids
     }
 
     /// Call this before reserving an account that could become the first administrator.
@@ -81,16 +122,14 @@ extension ChatActions {
         return creator.role == .admin && creator.deactivatedAt == nil ? invite : unknown
     }
 
-    /// The steps behind the reservation of the name.
-    package func open(_ record: UserRecord, _ name: UniqueName, _ logger: Logger) async throws -> UserRecord {
-        let user: UserRecord
-        do {
-            user = try await self.performRepeatedly(CreateUser(record))
-        } catch let problem as Problem {
-            await self.performBestEffort(ReleaseName(name, .user(record.id)), logger)
-            throw problem
+    /// The steps after the reservation of the name.
+    ///
+    /// - Parameter isShared: other requests may be creating a user with the same id.
+    package func open(_ record: UserRecord, _ name: UniqueName, isShared: Bool = false) async throws -> UserRecord {
+        let user = try await self.releasingOnFailure(name, of: .user(record.id), isShared: isShared) {
+            try await self.performRepeatedly(CreateUser(record))
         }
-        try await self.performRepeatedly(ConfirmName(name, .user(record.id)))
+        try await self.finishing { try await self.performRepeatedly(ConfirmName(name, .user(record.id))) }
         return user
     }
 

@@ -37,7 +37,7 @@ extension ChatActions {
             let record = UserRecord(
                 id: id, username: candidate, displayName: shown ?? candidate,
                 email: email.flatMap(ManagedProfile.address), role: granted, passwordHash: "", createdAt: self.now())
-            let user = try await self.open(record, name, logger)
+            let user = try await self.open(record, name)
             await self.awaitDefaultChannels(of: user, logger)
             return user
         }

@@ -48,12 +48,14 @@ extension ChatActions {
         patch.email = .set(address)
         try await self.performRepeatedly(UpdateProfile(user, patch, by: actor))
         let changed = Problem(.conflict, detail: "Another request changed the account at the same time.")
-        let account = try await self.answer(GetMailAccount(user))
-        guard account.address == address else { throw changed }
-        do {
-            try await self.verifyAddress(of: user, account)
-        } catch let problem as Problem where problem.code == .linkInvalid {
-            throw changed
+        try await self.finishing {
+            let account = try await self.answer(GetMailAccount(user))
+            guard account.address == address else { throw changed }
+            do {
+                try await self.verifyAddress(of: user, account)
+            } catch let problem as Problem where problem.code == .linkInvalid {
+                throw changed
+            }
         }
     }
 

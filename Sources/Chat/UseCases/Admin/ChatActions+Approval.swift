@@ -33,7 +33,11 @@ extension ChatActions {
             try await self.performRepeatedly(
                 SetIntegrationState(id, state, version: version, decision: .random(in: 1 ... .max), by: actor))
         } catch let problem as Problem where problem.code == .conflict {
-            throw Problem(.conflict, detail: "The integration has changed since that version. Review it again.")
+            // A retry meets the version that its own decision has made.
+            let current = try await self.integrations(ListIntegrations(id: id, viewer: actor)).first?.approval
+            guard current?.version == version + 1, current?.state == state else {
+                throw Problem(.conflict, detail: "The integration has changed since that version. Review it again.")
+            }
         }
         await self.clearNotifications(.approval, logger) {
             try await self.integrations(ListIntegrations(state: .waiting, viewer: actor)).isEmpty

@@ -26,7 +26,7 @@ extension ChatActions {
     }
 
     /// The channel's shard decides this too. Checking first tells someone who manages the channel which right is missing.
-    package func checkType(of patch: ChannelPatch, in channel: ChannelID, by actor: Principal) async throws {
+    func checkType(of patch: ChannelPatch, in channel: ChannelID, by actor: Principal) async throws {
         guard let type = patch.type,
             let policy = try await self.refusingPolicy({ $0.allows(actor.role, toCreate: type) })
         else { return }
@@ -43,7 +43,7 @@ extension ChatActions {
     }
 
     /// The channel's shard decides this too. Checking first names the bounds.
-    package func checkRetention(of patch: ChannelPatch) async throws {
+    func checkRetention(of patch: ChannelPatch) async throws {
         guard case .set(let days) = patch.retentionDays,
             let policy = try await self.refusingPolicy({ $0.retentionDays.contains(days) })
         else { return }

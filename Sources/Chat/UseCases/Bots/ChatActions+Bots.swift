@@ -3,15 +3,14 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
-import Logging
 
 extension ChatActions {
     /// As `createAccount`, for a program: it has no password, so that only its tokens let it in.
     ///
-    /// - Parameter id: the same for every repetition of a request, which then finds the bot made.
-    package func createBot(
-        _ id: UserID, _ request: BotRequest, by actor: Principal, _ logger: Logger
-    ) async throws -> BotRecord {
+    /// - Parameter ids: from `accountIDs`. A retry with the same ones finishes or finds the bot of the first request.
+    package func createBot(_ ids: CreationIDs<UserID>, _ request: BotRequest, by actor: Principal) async throws
+        -> BotRecord
+    {
         let name = UniqueName(kind: .user, name: request.username)
         do {
             try await self.checkBotName(request.displayName)
@@ -19,14 +18,21 @@ extension ChatActions {
             // The username stands in for a display name that was left out.
             throw Problem(.nameTaken, detail: "A person has this name, or one that looks like it.")
         }
-        try await self.performRepeatedly(
-            ReserveBot(name, id, displayName: request.displayName, request.scopes, by: actor))
-        let bot = try await self.bot(id, of: actor)
-        let record = UserRecord(
-            id: id, username: request.username, displayName: request.displayName, email: nil, role: .member,
-            passwordHash: "", createdAt: bot.createdAt)
-        _ = try await self.open(record, name, logger)
-        return bot
+        func reserve(_ id: UserID) async throws {
+            try await self.performRepeatedly(
+                ReserveBot(name, id, displayName: request.displayName, request.scopes, by: actor))
+        }
+        func create(_ id: UserID, _: Void) async throws -> BotRecord {
+            let bot = try await self.releasingOnFailure(name, of: .user(id), isShared: ids.isShared) {
+                try await self.bot(id, of: actor)
+            }
+            let record = UserRecord(
+                id: id, username: request.username, displayName: request.displayName, email: nil, role: .member,
+                passwordHash: "", createdAt: bot.createdAt)
+            _ = try await self.open(record, name, isShared: ids.isShared)
+            return bot
+        }
+        return try await self.create(name, as: ids, owner: { .user($0) }, reserve: reserve, create: create)
     }
 
     package func bots(_ query: ListBots, _ consistency: Consistency = .linearizable) async throws -> [BotRecord] {

@@ -19,30 +19,43 @@ extension ChatActions {
     ) async throws -> ChannelRecord {
         // A guest must not even occupy a name; that it may create nothing, apply decides again.
         try actor.requireNotGuest()
-        let id = key.map { ChannelID.derived(user: actor.user, idempotencyKey: $0.key) } ?? self.newID()
+        let first = key.map { ChannelID.derived(user: actor.user, idempotencyKey: $0.key) } ?? self.newID()
+        let ids = CreationIDs<ChannelID>(first, isShared: key != nil)
         let unique = UniqueName(kind: .channel, name: FoldedName.channel(name))
-        // One that was made under this key has its name, and by now perhaps another one.
-        let isThere = key == nil ? false : try await self.isThere(id, for: actor)
-        if !isThere {
-            try await self.checkRight(of: actor, toCreate: type)
-            try await self.checkInitial(rights)
-            do {
-                try await self.perform(ClaimName(unique, id, listed: type == .public, epoch: 0))
-            } catch let problem as Problem where problem.code == .nameTaken {
-                throw await self.explained(problem, unique, for: actor)
-            }
-        }
-        let new = NewChannel(id: id, name: name, folded: unique.name, type: type, topic: topic)
-        do {
+        func create(_ id: ChannelID) async throws -> ChannelRecord {
+            let new = NewChannel(id: id, name: name, folded: unique.name, type: type, topic: topic)
             let command = CreateNamedChannel(new, by: actor, key)
             return rights.initial.isDefault
                 ? try await self.performRepeatedly(command)
                 : try await self.performRepeatedly(CreateChannelWithRights(command, rights))
-        } catch let problem as Problem {
-            // A name that was claimed in vain: the channel's shard gives it back, unless a channel of this id is called
-            // so. Where it can not be asked now, the directory's leader asks later.
-            if !isThere { await self.performBestEffort(SettleChannelName(id, folded: unique.name), logger) }
-            throw problem
+        }
+        func claim(_ id: ChannelID) async throws {
+            try await self.perform(ClaimName(unique, id, listed: type == .public, epoch: 0))
+        }
+        func createClaimed(_ id: ChannelID, _: Void) async throws -> ChannelRecord {
+            do {
+                return try await self.releasingOnFailure(unique, of: .channel(id), isShared: ids.isShared) {
+                    try await create(id)
+                }
+            } catch let problem as Problem where ids.isShared && problem.isRefusal && problem.code != .aborted {
+                // The channel's shard frees the name, unless another attempt has created the channel.
+                await self.performBestEffort(SettleChannelName(id, folded: unique.name), logger)
+                throw problem
+            }
+        }
+        // One that was made under this key has its name, and by now perhaps another one.
+        if ids.isShared,
+            let earlier = try await self.channels(ids.all(in: self.chat), viewer: actor, .linearizable).first
+        {
+            return try await create(earlier.channel.id)
+        }
+        try await self.checkRight(of: actor, toCreate: type)
+        try await self.checkInitial(rights)
+        do {
+            return try await self.create(
+                unique, as: ids, owner: { .channel($0) }, reserve: claim, create: createClaimed)
+        } catch let problem as Problem where problem.code == .nameTaken {
+            throw await self.explained(problem, unique, for: actor)
         }
     }
 
@@ -103,21 +116,50 @@ extension ChatActions {
 
     // MARK: Changing
 
+    /// Changes a channel's name and its settings. They are two commands, so everything is checked before the first.
+    package func changeChannel(
+        _ channel: ChannelID, _ request: ChangeChannelRequest, by actor: Principal, _ logger: Logger
+    ) async throws -> ChannelView {
+        try await self.checkRetention(of: request.patch)
+        try await self.checkType(of: request.patch, in: channel, by: actor)
+        try self.requireVersion(for: request.rights)
+        guard request.changesMore else {
+            guard let name = request.name else { return try await self.channel(channel, viewer: actor) }
+            return try await self.rename(channel, to: name, by: actor, logger).view
+        }
+        var isRenamed = false
+        if let name = request.name {
+            if !self.faults.contains(.passesOnLastError) {
+                try await self.checkConfiguring(channel, rights: request.rights, by: actor)
+            }
+            // The name first, so that one that is taken leaves the rest undone.
+            isRenamed = try await self.rename(channel, to: name, by: actor, logger).isChanged
+        }
+        return try await self.finishing(if: isRenamed) {
+            try await self.updateChannel(channel, request.patch, rights: request.rights, by: actor)
+        }
+    }
+
     /// How often a rename begins again that met another one.
     private static let renamesMax = 5
 
     /// Claims the new name and renames; the channel's shard tells the directory what came of it.
     ///
-    /// A name that was reserved in vain is not given back from here, since another rename of the same channel may
-    /// be using it: the directory's leader finds it, and the channel's shard decides.
-    package func rename(_ channel: ChannelID, to name: String, by actor: Principal) async throws {
+    /// Only that shard can free a name that was claimed in vain, since another rename of the channel may be using it.
+    @discardableResult
+    package func rename(_ channel: ChannelID, to name: String, by actor: Principal, _ logger: Logger) async throws -> (
+        view: ChannelView, isChanged: Bool
+    ) {
         let folded = FoldedName.channel(name)
-        for attempt in 1...Self.renamesMax {
+        var attempt = 1
+        while true {
             let view = try await self.channel(channel, viewer: actor)
             // Apply decides this; but who may not rename must not occupy a name.
             guard view.access(of: actor).allows(.manage) else { throw Problem(.forbidden) }
             guard view.channel.archivedAt == nil || self.renamesArchived else { throw Problem(.channelArchived) }
-            if folded != view.extra.folded {
+            let needsClaim = folded != view.extra.folded
+            guard needsClaim || !name.utf8.elementsEqual(view.channel.name.utf8) else { return (view, false) }
+            if needsClaim {
                 let unique = UniqueName(kind: .channel, name: folded)
                 let claim = ClaimName(
                     unique, channel, listed: view.channel.type == .public, epoch: view.extra.nameEpoch)
@@ -130,10 +172,13 @@ extension ChatActions {
             let command = RenameChannel(
                 channel, name: name, folded: folded, epoch: view.extra.nameEpoch, by: actor, nil)
             do {
-                _ = try await self.performRepeatedly(command)
-                return
+                return (try await self.performRepeatedly(command), true)
             } catch let problem as Problem where problem.code == .conflict && attempt < Self.renamesMax {
                 try await Task.sleep(for: .milliseconds(20 * attempt))
+                attempt += 1
+            } catch let problem as Problem where needsClaim && problem.isRefusal {
+                await self.performBestEffort(SettleChannelName(channel, folded: folded), logger)
+                throw problem
             }
         }
     }

@@ -37,11 +37,13 @@ extension ChatActions {
         guard managesChannel || role != .owner else {
             throw Problem(.forbidden, detail: "Only those who manage the channel can appoint an owner.")
         }
-        try await self.add(candidate, to: channel, by: actor)
-        let member = try await self.answer(GetMember(channel, user, viewer: actor))
-        guard let role, managesChannel || role != member.role else { return member }
-        try await self.setRole(role, of: user, in: channel, by: actor)
-        return try await self.answer(GetMember(channel, user, viewer: actor))
+        let joinedSeq = try await self.performRepeatedly(AddMember(channel, candidate.user, by: actor)).seq
+        return try await self.finishing(if: joinedSeq > view.channel.seq) {
+            let member = try await self.answer(GetMember(channel, user, viewer: actor))
+            guard let role, managesChannel || role != member.role else { return member }
+            try await self.setRole(role, of: user, in: channel, by: actor)
+            return try await self.answer(GetMember(channel, user, viewer: actor))
+        }
     }
 
     /// A private channel is not found once it has been left, so a command that reaches the log twice succeeds anyway.
@@ -62,12 +64,19 @@ extension ChatActions {
     package func joining<Result>(
         _ channel: ChannelID, by actor: Principal, _ work: () async throws -> Result
     ) async throws -> Result {
+        func lacksMembership(_ problem: Problem) -> Bool {
+            problem.code == .forbidden || problem.code == .notFound && actor.isConfined
+        }
         do {
             return try await work()
-        } catch let problem as Problem where problem.code == .forbidden || problem.code == .notFound && actor.isConfined
-        {
+        } catch let problem as Problem where lacksMembership(problem) {
             try await self.performRepeatedly(JoinChannel(channel, by: actor))
+        }
+        do {
             return try await work()
+        } catch let problem as Problem where !lacksMembership(problem) {
+            // The actor has joined. A retry gets this refusal at its first attempt.
+            return try await self.finishing { throw problem }
         }
     }
 

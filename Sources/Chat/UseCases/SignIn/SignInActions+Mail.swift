@@ -55,28 +55,4 @@ extension SignInActions {
             self.attempts.unlock(account.username, for: client)
         }
     }
-
-    /// Creates an account. With a mailed invite it gets the invite's address, verified if an administrator
-    /// invited and no other account has it.
-    func createAccount(_ new: NewAccount, from client: SignInClient) async throws -> UserRecord {
-        guard let address = try await self.actions.address(of: new.invite) else {
-            return try await self.actions.createAccount(new, client.logger)
-        }
-        var new = new
-        new.email = address
-        let isVerified = try await self.actions.verifiesAddress(new.invite)
-        let user = try await self.actions.createAccount(new, client.logger)
-        guard isVerified else { return user }
-        do {
-            let account = try await self.actions.answer(GetMailAccount(user.id))
-            // The account can be signed in to already, so its address may no longer be the invite's.
-            guard account.address == address else { return user }
-            try await self.actions.verifyAddress(of: user.id, account, language: new.language)
-        } catch {
-            // The account exists, so the sign-up must not fail. The user can verify the address in the settings.
-            client.logger.notice(
-                "The address of an invite was not verified", metadata: ["user": "\(user.id)", "error": "\(error)"])
-        }
-        return user
-    }
 }

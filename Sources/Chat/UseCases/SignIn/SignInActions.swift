@@ -96,22 +96,6 @@ package struct SignInActions: Sendable {
         throw Problem(.invalidCredentials)
     }
 
-    /// Creates an account and signs it in.
-    package func signUp(_ account: NewAccount, from client: SignInClient) async throws -> SessionGrant {
-        let workspace = self.actions.chat.directory.workspace
-        if workspace.passwordLogin != .everyone {
-            if let invite = account.invite {
-                _ = try await self.actions.checkInvite(invite)
-            } else if !workspace.passwordLogin.allows(workspace.defaultRole) {
-                throw Problem(.passwordLoginDisabled)
-            }
-        }
-        let user = try await self.createAccount(account, from: client)
-        let (_, profile) = try await self.actions.answer(GetProfile(user.id))
-        return try await self.grant(
-            try await self.recordSession(of: user.id, from: client), to: user, profile, hasSecondFactor: false)
-    }
-
     /// Exchanges a refresh token for new tokens.
     ///
     /// The session's shard decides. It rotates the current generation, gives the previous one the same successor for ten

@@ -11,7 +11,7 @@ import RouteKit
 import SlackApps
 import UseCases
 
-/// Slack apps as their owners see them. Responses with secrets are never stored, so these routes ignore idempotency keys.
+/// Slack apps as their owners see them. Responses with secrets are never stored for an idempotency key.
 struct AppRoutes: Sendable {
     let actions: ChatActions
     let posts: (any OutgoingPosts)?
@@ -20,7 +20,7 @@ struct AppRoutes: Sendable {
     var routes: [RestRoute] {
         let path = "/v1/bots/:id/app"
         return [
-            RestRoute(.post, "/v1/apps", .bearer(.account), keying: .ignored, doc: .createApp) {
+            RestRoute(.post, "/v1/apps", .bearer(.account), keying: .byCommand, doc: .createApp) {
                 try await self.createApp($0)
             },
             RestRoute(.post, "/v1/apps/manifest", .bearer(.account), keying: .idempotent, doc: .readAppManifest) {
@@ -53,7 +53,7 @@ struct AppRoutes: Sendable {
         let imported = try Self.importedBot(in: &object)
         let request = try AppRequest(object, botScopes: nil, by: actor, posts: self.posts)
         let (bot, secrets) = try await self.actions.createApp(
-            request, with: try request.bot(object), imported: imported, by: actor, call.context.logger)
+            request, with: try request.bot(object), imported: imported, by: actor, key: try call.idempotencyKey())
         return try await self.shownApp(bot, to: call, .created, secrets: secrets, manifest: request.manifest)
     }
 

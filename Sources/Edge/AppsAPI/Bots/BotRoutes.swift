@@ -38,8 +38,8 @@ struct BotRoutes: Sendable {
         let actor = try call.actor
         try actor.requireNotGuest()
         let request = try BotRequest(try await call.object())
-        let bot = try await self.actions.createBot(
-            try self.actions.newID(for: call), request, by: actor, call.context.logger)
+        let ids = try await self.actions.accountIDs(by: actor.user, key: try call.idempotencyKey())
+        let bot = try await self.actions.createBot(ids, request, by: actor)
         return try await self.shown(bot, .created)
     }
 

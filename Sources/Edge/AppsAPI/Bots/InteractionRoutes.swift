@@ -134,7 +134,8 @@ struct InteractionRoutes: Sendable {
             call.context.caller?.identify(as: responder.bot)
             try self.limits.requests.spend(responder.bot, call.context)
             let arguments = try await call.slackArguments()
-            try await responder.respond(with: try arguments.json("payload")?.asObject ?? arguments.object)
+            let payload = try arguments.json("payload")?.asObject ?? arguments.object
+            try await self.actions.asOneRequest { try await responder.respond(with: payload) }
             return .slack(JSONObject())
         } catch let problem as Problem where problem.code == .tooLarge || problem.code == .timeout {
             throw problem

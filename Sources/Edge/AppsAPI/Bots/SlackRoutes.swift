@@ -70,7 +70,7 @@ struct SlackRoutes: Sendable {
             let request = SlackCall(arguments, slack, readsEmail: readsEmail, logger: call.context.logger) {
                 try self.storage.addresses(call).post(upload: $0, for: actor).url
             }
-            var fields = try await method.handler(request)
+            var fields = try await self.actions.asOneRequest { try await method.handler(request) }
             if !authenticated.scopes.contains(.read) { fields = method.withholdingStoredData(fields, asked: arguments) }
             // A long list is not written on the connection's event loop.
             let isLong = fields.members.contains { $0.value.asArray?.count ?? 0 > 20 }

@@ -21,7 +21,9 @@ struct SessionRoutes: Sendable {
 
     var routes: [RestRoute] {
         [
-            RestRoute(.post, "/auth/register", .open, doc: .register) { try await self.register($0) },
+            RestRoute(.post, "/auth/register", .open, keying: .byCommand, doc: .register) {
+                try await self.register($0)
+            },
             RestRoute(.post, "/auth/login", .open, doc: .login) { try await self.login($0) },
             RestRoute(.post, "/auth/refresh", .open, doc: .refresh) { try await self.refresh($0) },
             RestRoute(
@@ -41,6 +43,7 @@ struct SessionRoutes: Sendable {
     private func register(_ call: RestCall) async throws -> RestAnswer {
         let cookie = try self.sessionCookie(call)
         let request = try RegisterRequest(try await call.object())
+        let key = try call.idempotencyKey()
         try self.limits.registrations.spend(call.client.address.limitKey, call.context)
         var account = NewAccount(
             username: request.username, displayName: request.displayName, email: request.email,
@@ -49,7 +52,9 @@ struct SessionRoutes: Sendable {
             invite: request.invite.map { InviteID($0) ?? InviteID(high: 0, low: 0) })
         account.language = call.language
         account.setupCode = request.setupCode
-        return Self.response(try await self.signIn.signUp(account, from: call.client), cookie, status: .created)
+        account.idempotencyKey = key
+        let grant = try await self.signIn.signUp(account, password: request.password, from: call.client)
+        return Self.response(grant, cookie, status: .created)
     }
 
     // MARK: Login

@@ -4,6 +4,7 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
+import Hummingbird
 import RouteKit
 import UseCases
 
@@ -29,20 +30,11 @@ struct ChannelChangeRoutes: Sendable {
         ]
     }
 
-    /// The name first, so that one that is taken leaves the rest undone.
     private func changeChannel(_ call: RestCall) async throws -> RestAnswer {
         let channel: ChannelID = try call.pathID()
         let actor = try call.actor
         let request = try ChangeChannelRequest(try await call.object())
-        try await self.actions.checkRetention(of: request.patch)
-        try await self.actions.checkType(of: request.patch, in: channel, by: actor)
-        try self.actions.requireVersion(for: request.rights)
-        if let name = request.name { try await self.actions.rename(channel, to: name, by: actor) }
-        guard request.changesMore else {
-            let view = try await self.actions.channel(channel, viewer: actor)
-            return .json { $0.channel(view) }
-        }
-        let view = try await self.actions.updateChannel(channel, request.patch, rights: request.rights, by: actor)
+        let view = try await self.actions.changeChannel(channel, request, by: actor, call.context.logger)
         return .json { $0.channel(view) }
     }
 }

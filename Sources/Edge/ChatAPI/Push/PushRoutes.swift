@@ -67,19 +67,8 @@ struct PushRoutes: Sendable {
                 throw Problem([FieldError(field: DeviceRequest.publicKeyField, violation)])
             }
         }
-        try await self.actions.performRepeatedly(
-            RegisterDevice(
-                actor.user, session: actor.session, id: self.actions.newID(), address: address,
-                error: push.missingCredentials(for: address.platform)))
-        let devices = try await self.actions.answer(ListDevices(actor.user))
-        // Its session may have ended meanwhile.
-        guard let device = devices.first(where: { $0.address.isSameDevice(as: address) }) else {
-            throw Problem(.notFound)
-        }
-        // Until the upgrade is finalized the directory has no claims. It collects them then.
-        if self.actions.hasFifthVersion {
-            try await self.actions.performRepeatedly(ClaimPushAddress(PushClaim(device, of: actor.user)))
-        }
+        let device = try await self.actions.registerDevice(
+            at: address, error: push.missingCredentials(for: address.platform), by: actor)
         return .json(.created) { $0.device(device) }
     }
 

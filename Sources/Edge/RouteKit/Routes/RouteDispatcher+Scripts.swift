@@ -32,6 +32,8 @@ extension RouteDispatcher {
         }
         var call = try RestCall(request: request, context: context, actor: nil, mayRead: true)
         call.script = token
-        return try await route.operation.explaining { try await route.handler(call) }.response
+        return try await route.operation.explaining {
+            try await self.actions.asOneRequest { try await route.handler(call) }
+        }.response
     }
 }

@@ -51,7 +51,7 @@ extension APIClient {
         var body = ["username": user, "password": password]
         if let invite { body["invite"] = invite }
         do {
-            return try await self.post("/auth/register", token: nil, body: body, isRepeatable: true)
+            return try await self.post("/auth/register", token: nil, body: body, idempotencyKey: UUID().uuidString)
         } catch ClientFailure.refused(409, _, _) {
             return try await self.signIn(user: user, password: password, code: code)
         }

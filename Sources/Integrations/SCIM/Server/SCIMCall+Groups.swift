@@ -44,6 +44,7 @@ extension SCIMCall {
         var (added, removed) = (members.subtracting(old).sorted()[...], old.subtracting(members).sorted()[...])
         let step = SCIMResource.memberChangesMax
         let roles = try self.roles()
+        try await self.checkUsers(added.dropFirst(step))
         let (oldRole, role) = (roles.role(of: entry.resource.key), roles.role(of: group.key))
         repeat {
             let (joining, leaving) = (Array(added.prefix(step)), Array(removed.prefix(step)))
@@ -57,7 +58,7 @@ extension SCIMCall {
                     try await self.store(command, .group)
                 }
             } catch let problem as Problem where problem.code == .invalid {
-                throw SCIMError(.invalidValue, "Each member must be a user that was provisioned through SCIM.")
+                throw Self.unknownMember
             }
             let candidates = reviewed.compactMap { before[$0.user] }.filter { account in
                 role.map { account.role < $0 } == true
@@ -66,6 +67,24 @@ extension SCIMCall {
             (changed, added, removed) = (nil, added.dropFirst(step), removed.dropFirst(step))
         } while !added.isEmpty || !removed.isEmpty
         return members.count
+    }
+
+    private static var unknownMember: SCIMError {
+        SCIMError(.invalidValue, "Each member must be a user that was provisioned through SCIM.")
+    }
+
+    /// For the members of later commands, whose refusal would leave the first command applied.
+    private func checkUsers(_ ids: ArraySlice<SCIMID>) async throws {
+        for start in stride(from: 0, to: ids.count, by: ShardMachine.pageMax) {
+            var reads = ReadSet()
+            let pending = ids.dropFirst(start).prefix(ShardMachine.pageMax).map {
+                reads.add(FindSCIMResources(.user, id: $0, withLinks: false))
+            }
+            let results = await self.actions.chat.results(of: reads)
+            for read in pending {
+                guard try !results[read].get().entries.isEmpty else { throw Self.unknownMember }
+            }
+        }
     }
 
     private func logRaisedRoles(of accounts: [AccountRecord], in group: SCIMResource) async throws {

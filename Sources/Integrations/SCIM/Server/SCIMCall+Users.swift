@@ -139,7 +139,7 @@ extension SCIMCall {
             let record = UserRecord(
                 id: resource.id.user, username: username, displayName: resource.title, email: profile.email,
                 role: role, passwordHash: "", createdAt: resource.createdAt)
-            _ = try await self.actions.open(record, UniqueName(kind: .user, name: username), self.logger)
+            _ = try await self.actions.open(record, UniqueName(kind: .user, name: username))
             return
         }
         throw Problem(.overloaded, detail: "No free username was found. Repeat the request.")

@@ -37,7 +37,9 @@ package struct SCIMServer: SCIMService {
                 actions: self.actions, token: token, provider: self.providers.first { $0.name == token.provider },
                 baseURL: request.baseURL, logger: self.logger)
             // A large group takes long to write, which must not delay the other connections of an event loop.
-            return try await withTaskExecutorPreference(globalConcurrentExecutor) { try await call.route(request) }
+            return try await withTaskExecutorPreference(globalConcurrentExecutor) {
+                try await self.actions.asOneRequest { try await call.route(request) }
+            }
         } catch let error as SCIMError {
             return error.response
         } catch {

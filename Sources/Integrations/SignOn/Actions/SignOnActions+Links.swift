@@ -75,6 +75,9 @@ extension SignOnActions {
                     "Your organization manages your account through this provider. Only an administrator can unlink it."
             )
         }
+        // Before, because a retry finds no link once it is removed. After, for a sign-in in between.
+        let handle = SessionHandle.provider(name, of: actor.user)
+        try await self.endSessions(of: actor.user, with: handle, keeping: actor.session)
         try await self.endAssumedRole(of: actor.user, at: name, logger)
         do {
             try await self.actions.restrictingBots(of: [actor.user]) {
@@ -84,7 +87,6 @@ extension SignOnActions {
         } catch let problem as Problem where problem.code == .conflict {
             throw Problem(.lastSignInMethod)
         }
-        try await self.endSessions(
-            of: actor.user, with: SessionHandle.provider(name, of: actor.user), keeping: actor.session)
+        try await self.endSessions(of: actor.user, with: handle, keeping: actor.session)
     }
 }

@@ -71,6 +71,10 @@ extension SlackActions {
     ) async throws -> MessageView {
         var content = await self.content(of: draft, in: channel, thread: thread, isAlsoInChannel: isAlsoInChannel)
         content.files = files.map { AttachedFile($0) }
+        if thread == nil, !draft.post.continuations.isEmpty {
+            // The rest goes into the thread, where the right may differ. Refuse before the first part is posted.
+            try await self.actions.checkRight(of: self.actor, to: .reply, in: channel)
+        }
         let event: DurableEvent
         do {
             event = try await self.actions.postJoining(MessageDraft(channel: channel, content: content), by: self.actor)

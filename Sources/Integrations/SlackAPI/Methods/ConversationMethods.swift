@@ -21,10 +21,10 @@ enum ConversationMethods {
         },
         SlackMethod("conversations.rename", .manage) { call in
             let channel = try await call.namedChannel().channel.id
-            try await SlackRefusal.translating([.forbidden: "not_authorized"]) {
-                try await call.slack.actions.rename(channel, to: try Self.name(call), by: call.actor)
+            let renamed = try await SlackRefusal.translating([.forbidden: "not_authorized"]) {
+                try await call.slack.actions.rename(channel, to: try Self.name(call), by: call.actor, call.logger).view
             }
-            return try await call.answer(with: channel)
+            return try await call.answer(with: renamed)
         },
         SlackMethod("conversations.archive", .manage) { call in
             let channel = try await call.namedChannel().channel

@@ -73,7 +73,10 @@ package struct UploadMethods: Sendable {
         }
         let message = try await call.slack.post(
             draft, to: place.channel.id, thread: place.thread, files: files.map(\.id))
-        for (file, _) in arrived { try await self.actions.performRepeatedly(RemoveFile(file.id, by: call.actor)) }
+        // The message is posted, so this must not fail the call. What is left expires after a day.
+        for (file, _) in arrived {
+            await self.actions.performBestEffort(RemoveFile(file.id, by: call.actor), call.logger)
+        }
         let described = files.map { file in
             guard call.isApp else { return JSONObject(fields: ["id": file.id.description, "title": file.name]) }
             var file = file

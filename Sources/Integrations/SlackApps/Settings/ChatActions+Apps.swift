@@ -4,7 +4,6 @@ import ChatService
 import ClientProtocol
 import ClusterModel
 import Identity
-import Logging
 import UseCases
 
 // Creating and changing apps, for the bot's owner and administrators.
@@ -35,19 +34,37 @@ extension ChatActions {
 
     /// Creates a bot with its app. A deleted bot keeps its username, so whatever could refuse the app is checked first.
     ///
-    /// - Parameter imported: a bot of an import to use instead of a new one. It keeps its names.
+    /// - Parameters:
+    ///   - imported: a bot of an import to use instead of a new one. It keeps its names.
+    ///   - key: a retry with it finishes the app. It gets `already_exists` once the app exists: secrets are shown once.
     package func createApp(
-        _ request: AppRequest, with bot: BotRequest, imported: UserID? = nil, by actor: Principal, _ logger: Logger
+        _ request: AppRequest, with bot: BotRequest, imported: UserID? = nil, by actor: Principal, key: String?
     ) async throws -> (bot: UserID, secrets: IssuedAppSecrets) {
         try self.requireApps()
-        guard self.chat.directory.accounts.apps.count < BotApp.countMax else { throw Self.tooManyApps }
-        try await self.checkCommands(request.commands, of: nil, actor)
+        let id: UserID
         if let imported {
+            try await self.checkRoom(for: request, of: nil, actor)
             try await self.adoptImportedBot(imported, scopes: bot.scopes, by: actor)
-            return (imported, try await self.createApp(request, of: imported, by: actor))
+            id = imported
+        } else {
+            // Apart from the keys of `POST /v1/bots`, whose bot this request must not take over.
+            let ids = try await self.accountIDs(by: actor.user, key: key.map { "app \($0)" })
+            try await self.checkRoom(for: request, of: ids.first, actor)
+            id = try await self.createBot(ids, bot, by: actor).id
         }
-        let id = try await self.createBot(self.newID(), bot, by: actor, logger).id
-        return (id, try await self.createApp(request, of: id, by: actor))
+        do {
+            return (id, try await self.createApp(request, of: id, by: actor))
+        } catch let problem as Problem where problem.code == .nameTaken || problem.code == .quota {
+            // Another request has taken a command or the last place since the check.
+            try await self.finishing { try await self.checkRoom(for: request, of: id, actor) }
+            throw problem
+        }
+    }
+
+    private func checkRoom(for request: AppRequest, of bot: UserID?, _ actor: Principal) async throws {
+        let others = self.chat.directory.accounts.apps.filter { $0.bot != bot }
+        guard others.count < BotApp.countMax else { throw Self.tooManyApps }
+        try await self.checkCommands(request.commands, of: bot, actor)
     }
 
     package func createApp(_ request: AppRequest, of bot: UserID, by actor: Principal) async throws -> IssuedAppSecrets
