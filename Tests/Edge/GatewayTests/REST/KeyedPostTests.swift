@@ -248,10 +248,11 @@ import Testing
     @Test func `the table names every route that takes a key`() {
         // Commands need a bot that is connected: Tests/System/integrations/test_slash_commands.py repeats them.
         // Clicks and shortcuts need an app: test_slack_interactions.py repeats those.
+        // A sign-up and a new app respond with secrets: `InterruptedRequestTests` repeats them.
         let keyed = RestNode().routes.filter {
             $0.operation.takesKey
                 && !$0.path.hasPrefix("/v1/commands") && !$0.path.hasSuffix("/actions")
-                && !$0.path.hasSuffix("/shortcuts")
+                && !$0.path.hasSuffix("/shortcuts") && !["/auth/register", "/v1/apps"].contains($0.path)
         }
         #expect(Set(keyed.map(\.path)) == Set(Self.posts.map(\.route)))
     }

@@ -17,6 +17,8 @@ final class MachineService: ChatService, FeedSource {
         var failures: [ServiceError] = []
         /// How many commands are answered until the node that asks is cut off; nil: all of them.
         var untilCutOff: Int?
+        var stepFault: StepFault?
+        var rival: (kind: CommandKind, command: any Command)?
         var rebuilds = 0
         var staleDirectory: DirectorySnapshot?
         var index: (@Sendable (SearchRequest) -> QueryAnswer)?
@@ -56,6 +58,32 @@ final class MachineService: ChatService, FeedSource {
     /// Whether the cut has come to pass.
     var isCutOff: Bool { self.state.withLock { $0.untilCutOff.map { $0 < 0 } ?? false } }
     func heal() { self.state.withLock { $0.untilCutOff = nil } }
+
+    /// nil ends the fault.
+    func inject(_ fault: StepFault?) { self.state.withLock { $0.stepFault = fault } }
+
+    var hasStruck: Bool { self.state.withLock { $0.stepFault?.hasStruck ?? false } }
+
+    /// Another request's command is applied just before the next command of this kind.
+    func interleave(_ command: any Command, before kind: CommandKind) {
+        self.state.withLock { $0.rival = (kind, command) }
+    }
+
+    var reservedNames: [(UniqueName, NameOwner)] {
+        self.state.withLock { $0.machines[.directory]?.stalePendingNames(olderThan: Timestamp(milliseconds: .max)) }
+            ?? []
+    }
+
+    /// What the directory's leader does with names that stay reserved.
+    func resolveReservations() {
+        for (name, owner) in self.reservedNames {
+            switch owner {
+            case .channel(let channel): self.apply(SettleChannelName(channel, folded: name.name))
+            case .user(let user) where self.apply(AbortUser(user)) == .done: self.apply(ReleaseName(name, owner))
+            case .user: self.apply(ConfirmName(name, owner))
+            }
+        }
+    }
 
     /// The node's own copy of the directory stays at `snapshot`, while leaders answer as before. nil: it catches up.
     func lag(at snapshot: DirectorySnapshot?) { self.state.withLock { $0.staleDirectory = snapshot } }
@@ -133,6 +161,16 @@ final class MachineService: ChatService, FeedSource {
     {
         let failure: ServiceError? = self.state.withLock { $0.failures.isEmpty ? nil : $0.failures.removeFirst() }
         if let failure { return completion(.failure(failure)) }
+        let rival: (any Command)? = self.state.withLock { state in
+            guard let rival = state.rival, rival.kind == command.kind else { return nil }
+            state.rival = nil
+            return rival.command
+        }
+        if let rival { _ = self.performNow(rival) }
+        if let fault = self.fault(at: command.shardKey, isCommand: true) {
+            if fault == .lostResult { _ = self.performNow(command) }
+            return completion(.failure(fault == .stoppedShard ? .unavailable(retryAfterSeconds: 1) : .outcomeUnknown))
+        }
         let left: Int? = self.state.withLock { state in
             guard let left = state.untilCutOff else { return nil }
             state.untilCutOff = left - 1
@@ -144,7 +182,8 @@ final class MachineService: ChatService, FeedSource {
     }
 
     func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer {
-        self.state.withLock { state in
+        if self.fault(at: query.shardKey, isCommand: false) != nil { throw .unavailable(retryAfterSeconds: 1) }
+        return self.state.withLock { state in
             if let search = query as? SearchMessages, search.shard == .directory, let index = state.index {
                 return index(search.request)
             }
@@ -168,6 +207,11 @@ final class MachineService: ChatService, FeedSource {
     func setSink(_ sink: any FeedSink) {}
 
     // MARK: The logs
+
+    private func fault(at key: ShardKey, isCommand: Bool) -> StepFault.Kind? {
+        let shard = self.shard(key)
+        return self.state.withLock { $0.stepFault?.step(in: shard, isCommand: isCommand) }
+    }
 
     private func performNow(_ command: any Command) -> CommandResult {
         self.state.withLock { state in

@@ -208,15 +208,13 @@ import Testing
         #expect(try await node.send(.post, "/v1/messages", body, token: ada.access).code == "overloaded")
     }
 
-    @Test func `a command is repeated while it may have been applied, and its last no does not hide that`() async throws
-    {
+    @Test func `a command is repeated only while it was declined`() async throws {
         let node = RestNode()
         let ada = try await node.register("ada")
-        // Nothing is known of the first, and the second is the answer.
-        node.service.fail(.outcomeUnknown)
+        node.service.fail(.overloaded)
         #expect(try await node.send(.post, "/v1/admin/invites", "{}", token: ada.access).status == 201)
-        // The first may stand in a log, whatever the others were told.
-        node.service.fail(.outcomeUnknown, .unavailable(retryAfterSeconds: 1), .unavailable(retryAfterSeconds: 1))
+        // It could still be applied after a second attempt was acknowledged.
+        node.service.fail(.outcomeUnknown)
         let unknown = try await node.send(.post, "/v1/admin/invites", "{}", token: ada.access)
         #expect(unknown.status == 503)
         #expect(unknown.code == "outcome_unknown")
