@@ -56,6 +56,11 @@ package protocol ChatService: Sendable {
 
     /// What every node's own copy of the directory says now; cheap, no wait.
     var directory: DirectorySnapshot { get }
+    /// Whether `directory` may decide who has access. Cheap; ask it before you take the snapshot.
+    var directoryCopy: DirectoryCopy { get }
+    /// Completes with true once `directory` has caught up with all that this node knew of at the call, and with false if
+    /// the copy is `behind`. Completions run once, on any thread, in the order of the calls.
+    func whenDirectoryIsCurrent(_ completion: @escaping @Sendable (Bool) -> Void)
 
     /// Liveness of the cluster side, for /ready.
     var readiness: Readiness { get }

@@ -16,7 +16,7 @@ package enum AuthFailure: Error, Sendable, Hashable, CaseIterable {
     case revoked
     /// The bot waits for approval or is blocked: 403.
     case approvalRequired
-    /// This node has no keys yet, or may have missed a rotation: 503.
+    /// This node has no keys yet, may have missed a rotation, or knows that its copy of the directory is behind: 503.
     case notReady
     /// The keys of the token's sign-on provider cannot be fetched: 503.
     case providerUnavailable
@@ -37,7 +37,8 @@ package enum AuthFailure: Error, Sendable, Hashable, CaseIterable {
 /// Tells who a token belongs to, and makes new tokens. Thread-safe; one a node.
 ///
 /// A token is proven once and then remembered by its hash; that it has expired or that its session was
-/// revoked is asked at every use, against the node's own copy of the directory.
+/// revoked is asked at every use, against the node's own copy of the directory. No token is accepted while the node
+/// knows that this copy is behind.
 package final class Authenticator: Sendable {
     private struct State {
         var tokens: AccessTokens?
@@ -47,25 +48,27 @@ package final class Authenticator: Sendable {
     }
 
     private let directory: @Sendable () -> DirectorySnapshot
+    /// nil if `directory` always counts as current.
+    private let service: (any ChatService)?
     private let now: @Sendable () -> Timestamp
     private let state: Mutex<State>
     package let keyWatch: KeyWatch
 
     package convenience init(_ service: any ChatService, now: @escaping @Sendable () -> Timestamp) {
-        self.init(
-            directory: { service.directory }, now: now, newestKeyID: { try? await service.currentKeyIDs().newest })
+        self.init(directory: { service.directory }, now: now, service: service)
     }
 
-    /// - Parameter newestKeyID: asks the directory's leader. Without it, `directory` counts as current.
+    /// - Parameter service: finds out whether `directory` is behind. Without it, `directory` counts as current.
     package init(
         directory: @escaping @Sendable () -> DirectorySnapshot, now: @escaping @Sendable () -> Timestamp,
-        cachedTokensMax: Int = 20_000, newestKeyID: (@Sendable () async -> String?)? = nil
+        cachedTokensMax: Int = 20_000, service: (any ChatService)? = nil
     ) {
         let known: @Sendable () -> String = { directory().keyIDs.newest }
         self.keyWatch = KeyWatch(known: known) {
-            guard let newestKeyID else { return known() }
-            return await newestKeyID()
+            guard let service else { return known() }
+            return try? await service.currentKeyIDs().newest
         }
+        self.service = service
         self.directory = directory
         self.now = now
         self.state = Mutex(State(verified: VerifiedTokens(generationCountMax: max(cachedTokensMax / 2, 1))))
@@ -78,11 +81,17 @@ package final class Authenticator: Sendable {
 
     // MARK: Who asks
 
-    /// Never suspends: nil when the token was not proven lately and `authenticate` must be awaited.
-    /// For event loops, before they start a task.
+    /// Never suspends: nil when `authenticate` must be awaited, because the token was not proven lately or the copy of the
+    /// directory is not current. For event loops, before they start a task.
     package func authenticateIfKnown(token: String, at resource: GrantResource? = nil) -> Result<
         Authenticated, AuthFailure
     >? {
+        guard (self.service?.directoryCopy ?? .current) == .current else { return nil }
+        return self.recognize(token, at: resource)
+    }
+
+    /// By the copy of the directory as it is.
+    private func recognize(_ token: String, at resource: GrantResource?) -> Result<Authenticated, AuthFailure>? {
         guard token.utf8.count <= AccessTokens.tokenBytesMax else { return .failure(.invalid) }
         let directory = self.directory()
         guard let keys = directory.signingKeys(at: self.now()) else { return .failure(.notReady) }
@@ -117,10 +126,13 @@ package final class Authenticator: Sendable {
         return self.current(known, in: directory)
     }
 
-    package func authenticate(token: String, at resource: GrantResource? = nil) async -> Result<
-        Authenticated, AuthFailure
-    > {
-        if let known = self.authenticateIfKnown(token: token, at: resource), known != .failure(.invalid) {
+    /// - Parameter evenIfBehind: a copy of the directory that cannot catch up counts too. Only for reading the cluster's
+    ///   status.
+    package func authenticate(
+        token: String, at resource: GrantResource? = nil, evenIfBehind: Bool = false
+    ) async -> Result<Authenticated, AuthFailure> {
+        guard await self.awaitCurrentDirectory() || evenIfBehind else { return .failure(.notReady) }
+        if let known = self.recognize(token, at: resource), known != .failure(.invalid) {
             return known
         }
         do {
@@ -134,11 +146,16 @@ package final class Authenticator: Sendable {
         }
     }
 
+    private func awaitCurrentDirectory() async -> Bool {
+        guard let service = self.service else { return true }
+        return await service.awaitCurrentDirectory()
+    }
+
     /// With the keys that this node has now.
     private func verify(_ token: String, at resource: GrantResource?) async -> Result<Authenticated, AuthFailure> {
-        if let known = self.authenticateIfKnown(token: token, at: resource) { return known }
+        if let known = self.recognize(token, at: resource) { return known }
         if GrantTokens.mayBeOne(token) {
-            return await self.waiting { self.authenticateIfKnown(token: token, at: resource) } ?? .failure(.notReady)
+            return await self.waiting { self.recognize(token, at: resource) } ?? .failure(.notReady)
         }
         if let token = AppToken(token, .bot) { return await self.authenticate(token) }
         let directory = self.directory()
@@ -167,6 +184,7 @@ package final class Authenticator: Sendable {
     /// For the token that opens an app's sockets. It is valid nowhere else.
     package func authenticate(appToken: String) async -> Result<Authenticated, AuthFailure> {
         guard let token = AppToken(appToken, .socket) else { return .failure(.invalid) }
+        guard await self.awaitCurrentDirectory() else { return .failure(.notReady) }
         return await self.authenticate(token)
     }
 
@@ -194,12 +212,12 @@ package final class Authenticator: Sendable {
     }
 
     /// Takes the value of an `Authorization` header; the scheme is `Bearer`, in any case (RFC 6750).
-    package func authenticate(authorization header: String?, at resource: GrantResource? = nil) async -> Result<
-        Authenticated, AuthFailure
-    > {
+    package func authenticate(
+        authorization header: String?, at resource: GrantResource? = nil, evenIfBehind: Bool = false
+    ) async -> Result<Authenticated, AuthFailure> {
         guard let header else { return .failure(.missing) }
         guard let token = Self.bearerToken(header) else { return .failure(.invalid) }
-        return await self.authenticate(token: token, at: resource)
+        return await self.authenticate(token: token, at: resource, evenIfBehind: evenIfBehind)
     }
 
     package static func bearerToken(_ header: String) -> String? {

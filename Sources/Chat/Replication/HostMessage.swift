@@ -78,6 +78,9 @@ package struct HostMessage: Sendable, Hashable {
         case scrubReport(at: LogIndex, ScrubReport)
         /// A follower's state hash differs from the one in its leader's heartbeat.
         case stateDiffers
+        /// A replica that has no leader asks another for the committed entries that it lacks. Since data version 6.
+        case entriesWanted(after: LogIndex)
+        case entries([Entry], GroupIncarnation)
     }
 
     /// A chunk's bytes; the transport's frame holds one with room to spare.
@@ -136,6 +139,8 @@ extension HostMessage.Body: Wire {
         case scrubAsked = 10
         case scrubReport = 11
         case stateDiffers = 12
+        case entriesWanted = 13
+        case entries = 14
         static var wireName: StaticStringName { "host message" }
     }
 
@@ -178,6 +183,13 @@ extension HostMessage.Body: Wire {
             writer.write(index)
             writer.write(report)
         case .stateDiffers: writer.write(Kind.stateDiffers)
+        case .entriesWanted(let index):
+            writer.write(Kind.entriesWanted)
+            writer.write(index)
+        case .entries(let entries, let incarnation):
+            writer.write(Kind.entries)
+            writer.write(entries)
+            writer.write(incarnation)
         }
     }
 
@@ -199,6 +211,8 @@ extension HostMessage.Body: Wire {
         case .scrubAsked: self = .scrubAsked(at: try reader.read())
         case .scrubReport: self = .scrubReport(at: try reader.read(), try reader.read())
         case .stateDiffers: self = .stateDiffers
+        case .entriesWanted: self = .entriesWanted(after: try reader.read())
+        case .entries: self = .entries(try reader.readArray(bytesEach: 3), try reader.read())
         }
     }
 }

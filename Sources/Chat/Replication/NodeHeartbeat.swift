@@ -1,3 +1,4 @@
+import ChatMachine
 import ClusterModel
 import Raft
 
@@ -5,7 +6,8 @@ import Raft
 ///
 ///     cluster │ from node │ to node │ count │ (shard │ leader's id │ term │ incarnation │ index) … │ count │ shard …
 ///
-/// From data version 5 on, the state hashes of the quiet groups follow, eight bytes each.
+/// From data version 5 on, the state hashes of the quiet groups follow, eight bytes each. From version 6 on, the
+/// position of the sender's directory follows them.
 package struct NodeHeartbeat: Sendable, Hashable {
     /// Foreign heartbeats are refused.
     package let cluster: ClusterID
@@ -17,12 +19,15 @@ package struct NodeHeartbeat: Sendable, Hashable {
     package let disputed: [ShardID]
     /// Empty, or one for each quiet group: the leader's at the group's index, or zero if it has applied another one.
     package let stateHashes: [UInt64]
+    /// Only if every quiet group has its hash.
+    package let directory: DirectoryPosition?
 
     package init(
         cluster: ClusterID, from: NodeID, to: NodeID, quiet: [QuietGroup], disputed: [ShardID],
-        stateHashes: [UInt64] = []
+        stateHashes: [UInt64] = [], directory: DirectoryPosition? = nil
     ) {
         self.stateHashes = stateHashes
+        self.directory = directory
         self.cluster = cluster
         self.from = from
         self.to = to
@@ -49,6 +54,7 @@ extension NodeHeartbeat: Wire {
         writer.write(self.quiet)
         writer.write(self.disputed)
         for hash in self.stateHashes { writer.write(hash) }
+        self.directory?.encode(into: &writer)
     }
     package init(from reader: inout ByteReader) throws(WireError) {
         (self.cluster, self.from, self.to) = (try reader.read(), try reader.read(), try reader.read())
@@ -57,6 +63,7 @@ extension NodeHeartbeat: Wire {
         var hashes: [UInt64] = []
         if !reader.isAtEnd { for _ in self.quiet { hashes.append(try reader.read()) } }
         self.stateHashes = hashes
+        self.directory = reader.isAtEnd ? nil : try DirectoryPosition(from: &reader)
     }
 }
 

@@ -119,7 +119,8 @@ final class Quiescence {
         self.host.links.send(
             NodeHeartbeat(
                 cluster: self.host.cluster, from: self.host.node, to: peer.node, quiet: quiet, disputed: peer.disputed,
-                stateHashes: self.host.hasFifthVersion ? hashes : []),
+                stateHashes: self.host.hasFifthVersion ? hashes : [],
+                directory: self.host.hasSixthVersion ? self.host.directoryPosition : nil),
             to: peer.node)
     }
 
@@ -294,7 +295,8 @@ extension RaftInput {
         case .propose, .persisted, .read: true
         case .received(let message): message.term == term && message.body.isRoutine
         case .tick, .changeConfiguration, .transferLeadership, .peerUnreachable, .peerRestarted, .nodeWasSilent,
-            .fetched, .compacted, .snapshotReady, .snapshotDelivered, .snapshotFailed, .forceQuorum:
+            .fetched, .committedElsewhere, .compacted, .snapshotReady, .snapshotDelivered, .snapshotFailed,
+            .forceQuorum:
             false
         }
     }

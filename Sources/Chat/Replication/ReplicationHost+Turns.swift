@@ -140,6 +140,7 @@ extension ReplicationHost {
         self.loop.execute {
             guard self.isRunning, !self.isStopped else { return }
             self.quiescence.received(heartbeat)
+            if let position = heartbeat.directory { self.observer?.directoryReported(at: position, by: heartbeat.from) }
         }
     }
 
@@ -166,6 +167,10 @@ extension ReplicationHost {
         case .scrubAsked(let index): self.scrubbing.asked(about: index, by: message)
         case .scrubReport(let index, let report): self.scrubbing.received(report, on: index, by: message)
         case .stateDiffers: self.replicas[Int(shard.rawValue)]?.wantsScrub = true
+        case .entriesWanted(let index): self.sendCommitted(after: index, askedBy: message)
+        case .entries(let entries, let incarnation):
+            guard let replica = self.replicas[Int(shard.rawValue)], !replica.isLeaving else { return }
+            replica.step(.committedElsewhere(entries, incarnation))
         }
     }
 

@@ -70,6 +70,7 @@ extension ShardRouter: ReplicationObserver {
         self.sweep(now)
         if self.isDue(every: 2) { self.presences.tick(isSecond: self.isDue(every: 20)) }
         self.clocks.tick(self)
+        self.directoryWatch.renew(self)
         self.duties.tick(self)
         if self.isDue(every: 10) || !self.health.withLock({ $0.isReady }) { self.renewReadiness() }
         if self.isDue(every: 20) {
@@ -115,7 +116,7 @@ extension ShardRouter: ReplicationObserver {
         }
     }
 
-    private func renewDirectory() {
+    func renewDirectory() {
         self.isDirectoryStale = false
         guard let machine = self.host.directoryMachine else { return }
         let snapshot = DirectorySnapshot(

@@ -38,6 +38,7 @@ extension ShardRouter {
             self.start = .over
         }
         reasons += self.reasonsOfReach()
+        if directory.secrets != nil, let fault = self.directoryWatch.fault { reasons.append(fault) }
         if let fault = self.clocks.fault { reasons.append(fault) }
         if self.isDraining { reasons.append("this node is draining") }
         let readiness = Readiness(isReady: reasons.isEmpty, reasons: reasons, condition: self.condition())

@@ -47,6 +47,7 @@ package final class ShardRouter: @unchecked Sendable {
     var outgoingResults: [NodeID: [ResultBatch.Item]] = [:]
     let duties = LeaderDuties()
     let clocks = ClockWatch()
+    let directoryWatch = DirectoryWatch()
     private let meter = CommitMeter(.shared)
     /// No command above it is proposed by this node.
     var activeVersion = FeatureVersion.first

@@ -236,6 +236,24 @@ extension RaftReplica {
         self.commitAsFollower(min(commit, match), &effects)
     }
 
+    /// Every log that has a committed entry has the same entries before it, so these continue this replica's committed
+    /// prefix whoever sends them. An entry that conflicts with one of them can never be committed.
+    mutating func takeCommitted(_ entries: [Entry], of incarnation: GroupIncarnation, _ effects: inout [RaftEffect]) {
+        guard incarnation == self.incarnation, self.role != .leader, !self.isDamaged else { return }
+        let committed = self.commitIndex
+        let new = entries.drop { $0.index <= committed }
+        guard let last = new.last, new.first?.index == committed.next(),
+            let committedTerm = self.log.term(at: committed)
+        else { return }
+        if self.role != .follower || last.term > self.term {
+            self.becomeFollower(max(self.term, last.term), leader: nil, &effects)
+        }
+        guard self.isSensible(Array(new), after: committed, committedTerm) else { return }
+        let known = new.firstIndex { self.log.term(at: $0.index) != $0.term } ?? new.endIndex
+        guard self.take(new[known...], &effects) else { return }
+        self.commitAsFollower(last.index, &effects)
+    }
+
     /// The entries that follow the log's base, if the append agrees with this log at all: at its previous entry,
     /// or, when that lies before the base, at the base. That all before an agreeing place agrees is log matching.
     private func beyondBase(

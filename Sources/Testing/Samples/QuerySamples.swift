@@ -78,6 +78,8 @@ extension ValueGenerator {
         case .backupLease: return GetBackupLease()
         case .botApp: return BotAppSamples.get
         case .keyIDs: return GetKeyIDs()
+        case .directoryPosition: return GetDirectoryPosition()
+        case .pendingRevocations: return ListPendingRevocations(self.id())
         case .scriptTokens: return ScriptTokenSamples.list
         case .scimToken: return GetSCIMToken()
         case .scimResources: return SCIMSamples.find

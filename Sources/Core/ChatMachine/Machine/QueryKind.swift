@@ -26,6 +26,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case namedUserGroups = 149
     case userGroupMembers = 150
     case keyIDs = 19
+    case directoryPosition = 54
+    case pendingRevocations = 55
     case scriptTokens = 31
     case scimToken = 249
     case scimResources = 250
@@ -137,6 +139,8 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .namedUserGroups: FindUserGroups.self
         case .userGroupMembers: ListUserGroupMembers.self
         case .keyIDs: GetKeyIDs.self
+        case .directoryPosition: GetDirectoryPosition.self
+        case .pendingRevocations: ListPendingRevocations.self
         case .scriptTokens: ListScriptTokens.self
         case .scimToken: GetSCIMToken.self
         case .scimResources: FindSCIMResources.self

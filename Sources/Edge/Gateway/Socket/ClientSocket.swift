@@ -78,6 +78,8 @@ final class ClientSocket: ChannelInboundHandler {
     /// Whether it is told of their profiles, too.
     var watchesProfiles = false
     var watchTurn: UInt64 = 0
+    /// Requests that wait for this node's copy of the directory.
+    var postponedCount: Int = 0
 
     /// Unsent bytes beyond which no client is waited for.
     private static let unsentMax = 4 * 1024 * 1024
@@ -204,7 +206,7 @@ final class ClientSocket: ChannelInboundHandler {
         while done < self.effects.count {
             let effect = self.effects[done]
             done += 1
-            self.perform(effect)
+            if !self.postpones(effect) { self.perform(effect) }
         }
         self.effects.removeAll(keepingCapacity: self.effects.capacity <= 8)
         self.isPerforming = false
@@ -234,7 +236,7 @@ final class ClientSocket: ChannelInboundHandler {
     var hasEntered: Bool { self.state.session != nil }
     var isOpen: Bool { self.context != nil && self.state.isOpen }
 
-    private func perform(_ effect: ConnectionState.Effect) {
+    func perform(_ effect: ConnectionState.Effect) {
         switch effect {
         case .verify(let token):
             self.keyID = self.keyID ?? self.loop.services.service.directory.secrets?.tokenKeyID

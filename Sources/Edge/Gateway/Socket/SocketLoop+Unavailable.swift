@@ -142,7 +142,9 @@ extension SocketLoop {
         let since = self.notReadySince ?? now
         self.notReadySince = since
         let settings = self.services.settings
-        guard now - since >= settings.notReadyMilliseconds else { return }
+        // A node whose directory is behind cannot tell who may still listen.
+        let isBehind: Bool = self.services.service.directoryCopy == .behind
+        guard isBehind || now - since >= settings.notReadyMilliseconds else { return }
         self.inSlices(self.sockets.values.filter(\.hasEntered)) { socket in
             let delay = Int.random(in: 0...Int(settings.drainMilliseconds))
             socket.step(.news(ServerFrame.reconnect(delayMilliseconds: delay)))

@@ -25,6 +25,7 @@ package struct RouteDoc: Sendable, Hashable {
         package enum Place: String, Sendable, Hashable {
             case path
             case query
+            case header
         }
         package let name: String
         package let place: Place
@@ -128,6 +129,9 @@ extension RouteDoc.Parameter {
     }
     package static func query(_ name: String, _ schema: Schema, _ summary: String) -> Self {
         .init(name: name, place: .query, schema: schema, isRequired: false, summary: summary)
+    }
+    package static func header(_ name: String, _ schema: Schema, _ summary: String) -> Self {
+        .init(name: name, place: .header, schema: schema, isRequired: false, summary: summary)
     }
     package static func required(_ name: String, _ schema: Schema, _ summary: String) -> Self {
         .init(name: name, place: .query, schema: schema, isRequired: true, summary: summary)

@@ -86,7 +86,8 @@ package struct RouteDispatcher: Sendable {
     ) async throws -> (Principal, Scopes) {
         let header = request.headers[.authorization]
         let resource: GrantResource = operation.traits.contains(.acceptsMCPTokens) ? .mcp : .api
-        switch await self.authenticator.authenticate(authorization: header, at: resource) {
+        let isStatus: Bool = operation.method == .get && operation.traits.contains(.worksWithoutDirectory)
+        switch await self.authenticator.authenticate(authorization: header, at: resource, evenIfBehind: isStatus) {
         case .failure(.invalid) where header.flatMap(Authenticator.bearerToken) == nil:
             throw Problem(.invalidToken, detail: "The Authorization header must have the form 'Bearer <access token>'.")
         case .failure(let failure):

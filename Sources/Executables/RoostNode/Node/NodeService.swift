@@ -107,6 +107,13 @@ final class NodeService: ChatService, FeedSource {
             ?? DirectorySnapshot(secrets: nil, registration: .closed, revokedSessions: [], registry: .empty)
     }
 
+    var directoryCopy: DirectoryCopy { self.router?.directoryCopy ?? .behind }
+
+    func whenDirectoryIsCurrent(_ completion: @escaping @Sendable (Bool) -> Void) {
+        guard let router = self.router else { return completion(false) }
+        router.whenDirectoryIsCurrent(completion)
+    }
+
     var isReady: Bool { self.router?.readiness.isReady ?? false }
     var stoppedShards: Set<ShardID> { self.router?.readiness.condition.stoppedShards ?? [] }
 

@@ -54,6 +54,8 @@ package final class AppConnection: @unchecked Sendable {
     private let node: NodeID
     private let isAllowed: () -> Bool
     private let isNodeReady: () -> Bool
+    /// The node then cannot tell whether the app still has its rights.
+    private let isNodeBehind: () -> Bool
     private var output: (any AppSocketOutput)?
     private var onClose: ((AppConnection) -> Void)?
     private var phase = Phase.open
@@ -75,7 +77,8 @@ package final class AppConnection: @unchecked Sendable {
     init(
         actor: Principal, node: NodeID, loop: any EventLoop, output: any AppSocketOutput,
         isAllowed: @escaping () -> Bool,
-        isNodeReady: @escaping () -> Bool, onClose: @escaping (AppConnection) -> Void
+        isNodeReady: @escaping () -> Bool, isNodeBehind: @escaping () -> Bool = { false },
+        onClose: @escaping (AppConnection) -> Void
     ) {
         self.actor = actor
         self.node = node
@@ -83,6 +86,7 @@ package final class AppConnection: @unchecked Sendable {
         self.output = output
         self.isAllowed = isAllowed
         self.isNodeReady = isNodeReady
+        self.isNodeBehind = isNodeBehind
         self.onClose = onClose
         self.readyAt = loop.now
         self.pingedAt = loop.now
@@ -210,7 +214,7 @@ package final class AppConnection: @unchecked Sendable {
         if self.probe == nil && self.read < self.written || now - self.pingedAt >= Self.pingInterval { self.ping() }
         if self.isNodeReady() { self.readyAt = now }
         switch self.phase {
-        case .open where now - self.readyAt >= Self.unreadyMax: self.leave()
+        case .open where now - self.readyAt >= Self.unreadyMax || self.isNodeBehind(): self.leave()
         case .leaving(let until) where self.pending.isEmpty || now >= until:
             self.phase = .askedToReconnect(until: now + .seconds(2))
             self.output?.send(text: ControlFrame.disconnect(.refreshRequested, node: self.node))

@@ -43,7 +43,8 @@ final class LocalConnections: Sendable {
     func add(_ output: any AppSocketOutput, of actor: Principal, on loop: any EventLoop) -> AppConnection {
         let connection = AppConnection(
             actor: actor, node: self.chat.nodeID, loop: loop, output: output, isAllowed: { self.allows(actor) },
-            isNodeReady: { self.chat.readiness.isReady }, onClose: { self.remove($0) })
+            isNodeReady: { self.chat.readiness.isReady }, isNodeBehind: { self.chat.directoryCopy == .behind },
+            onClose: { self.remove($0) })
         let (all, isDraining) = self.state.withLock { state in
             state.byBot[actor.user, default: []].append(connection)
             // Under the lock, so that reports arrive in the order of the changes.

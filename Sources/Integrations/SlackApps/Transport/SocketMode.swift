@@ -54,9 +54,10 @@ package final class SocketMode: Sendable {
     /// Uses up the ticket.
     ///
     /// - Returns: whose it is; nil if it is not valid or its app has lost the right to connect.
-    /// - Throws: if the node that issued it does not respond.
+    /// - Throws: if the node that issued it does not respond, or this node's copy of the directory is behind.
     package func redeem(_ text: String) async throws -> Principal? {
         guard let ticket = SocketTicket(text) else { return nil }
+        guard await self.chat.awaitCurrentDirectory() else { throw ServiceError.unavailable(retryAfterSeconds: 1) }
         let session: SessionID?
         if ticket.issuer == self.chat.nodeID {
             session = self.tickets.redeem(ticket)
