@@ -1,7 +1,7 @@
 // Who is signed in here. An access token lasts 15 minutes; the refresh token is exchanged at each use, so all tabs of
 // the browser share one copy and take turns.
 
-import { exchange } from "./http.js"
+import { exchange, newKey } from "./http.js"
 import { here } from "./nodes.js"
 import { forgetSession, storedSession, storeSession } from "./store.js"
 
@@ -42,7 +42,7 @@ export async function signIn(fields) {
  * The node keeps the end of the refresh token in a cookie that no script can read, where it can: the part that is stored here
  * opens nothing without it. The cookie is for `/auth`, so a page below another path has the whole token.
  */
-const grant = (way, body, timeout) => exchange("POST", `/auth/${way}${cookieWish()}`, { body, timeout })
+const grant = (way, body, options) => exchange("POST", `/auth/${way}${cookieWish()}`, { body, ...options })
 const cookieWish = () => (here().startsWith("/") ? "" : "?cookie=true")
 
 const endNote = "roost.sessionEnded"
@@ -81,32 +81,41 @@ export function renew() {
 async function exchangeFor(old) {
   const session = read()
   if (!session || session.access_token !== old) return session?.access_token // Another tab was faster.
+  // The key is stored with its token before it is sent, so every tab and every later page load repeats it.
+  const { refresh_token, refresh_key = newKey() } = session
+  storeSession({ ...session, refresh_key })
+  // A late response must not undo what another tab has done since: a further refresh, a sign-out or a sign-in.
+  const isStillStored = () => read()?.refresh_token === refresh_token
   try {
-    return keep(await refresh({ refresh_token: session.refresh_token }))
+    const response = await refresh({ refresh_token }, refresh_key)
+    if (isStillStored()) keep(response)
   } catch (problem) {
-    if (endsSession.has(problem.code)) forget()
-    throw problem
+    if (isStillStored()) {
+      if (endsSession.has(problem.code)) forget()
+      throw problem
+    }
   }
+  return read()?.access_token
 }
 
 /** The errors that reject the token or the account. After any other, the session may still be good. */
 const endsSession = new Set(["invalid_refresh_token", "invalid", "session_ended", "user_deactivated"])
 
 /**
- * If the response to a refresh is lost, the server accepts the same token again for ten seconds only. So the first two attempts
- * give up early, and the third starts within seven seconds. It has the usual timeout, for slow networks.
+ * Until its upgrade is finalized, a cluster ignores the key and accepts a used token for ten seconds only. So the first two
+ * attempts give up early, and the third starts within seven seconds. It has the usual timeout, for slow networks.
  */
-async function refresh(body) {
+async function refresh(body, key) {
   for (const pause of [0, 1_000]) {
     try {
-      return await grant("refresh", body, 3_000)
+      return await grant("refresh", body, { key, timeout: 3_000 })
     } catch (problem) {
       if (!problem.passes && problem.code !== "internal") throw problem
       await new Promise((resolve) => setTimeout(resolve, pause))
     }
   }
-  return grant("refresh", body)
+  return grant("refresh", body, { key })
 }
 
-// Locks exist over HTTPS only. Without them the server's ten seconds of grace for a used token must do.
+// Locks exist over HTTPS only. Without them, tabs share the stored key, or the server's ten seconds of grace.
 const inTurn = (work) => (navigator.locks ? navigator.locks.request(turn, work) : work())
