@@ -41,7 +41,8 @@ package struct SlackActions: Sendable {
         if let user = try await self.userID(text) { return ChannelID.direct(of: [user, self.actor.user]) }
         let name = FoldedName.channel(text.hasPrefix("#") ? String(text.dropFirst()) : text)
         guard TextRule.channelName.complaint(about: name) == nil,
-            case .channel(let id) = try await self.actions.answer(GetNameOwner(UniqueName(kind: .channel, name: name)))
+            case .channel(let id) = try await self.actions.chat.answerOrUseCopy(
+                GetNameOwner(UniqueName(kind: .channel, name: name)))
         else { return nil }
         return id
     }
@@ -53,7 +54,8 @@ package struct SlackActions: Sendable {
         let name = text.dropFirst().lowercased()
         if let account = self.encoder.directory.accounts.account(mentionedAs: name) { return account.id }
         guard TextRule.username.complaint(about: name) == nil,
-            case .user(let id) = try await self.actions.answer(GetNameOwner(UniqueName(kind: .user, name: name)))
+            case .user(let id) = try await self.actions.chat.answerOrUseCopy(
+                GetNameOwner(UniqueName(kind: .user, name: name)))
         else { return nil }
         return id
     }

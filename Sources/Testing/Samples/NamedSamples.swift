@@ -7,7 +7,19 @@ import ClusterModel
 extension ValueGenerator {
     /// New commands, queries and workspace settings need no line here. Add any other new value or field to `values`.
     func namedSamples() -> [Sample] {
-        let values: [Sample] = []
+        let values: [Sample] = [
+            self.sample("key") { values -> RotateSession in
+                var command = RotateSession(values.id(), values.id(), generation: values.number())
+                command.key = values.number()
+                return command
+            },
+            self.sample("refreshKeys") { values -> SessionRecord in
+                var (session, keys) = (values.session(), RefreshKeys())
+                keys.noteRefresh(with: values.number())
+                session.refreshKeys = keys
+                return session
+            },
+        ]
         let commands: [Sample] = CommandKind.allCases.filter(\.isNamed).map { kind in
             Sample("\(kind)", self.value(named: "Command.\(kind)") { $0.command(kind) })
         }

@@ -31,9 +31,8 @@ import UseCases
         var openMost: Int { self.state.withLock { $0.openMost } }
 
         func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer {
-            guard let name = (query as? GetNameOwner)?.name, consistency == .linearizable else {
-                return .refused(.invalid)
-            }
+            guard let name = (query as? GetNameOwner)?.name else { return .refused(.invalid) }
+            guard consistency == .linearizable else { return .nameOwner(nil) }
             let fails = self.state.withLock { state in
                 state.asked.append(name.name)
                 state.open += 1
@@ -110,12 +109,11 @@ import UseCases
         #expect(try await named("thanks @ada- and @ada") == [3])
     }
 
-    @Test func `a directory that does not answer fails the message`() async throws {
+    @Test func `a directory that does not answer does not fail the message`() async throws {
         let directory = SlowDirectory()
         directory.fail(after: 3)
         let text = (0..<40).map { "@nobody\($0)" }.joined(separator: " ")
-        await #expect(throws: ServiceError.unavailable(retryAfterSeconds: 1)) {
-            try await MessageChanges(directory).addressed(self.draft(text), by: self.ada)
-        }
+        let draft = try await MessageChanges(directory).addressed(self.draft(text), by: self.ada)
+        #expect(draft.content.mentions.isEmpty && directory.asked.count == 40)
     }
 }

@@ -102,17 +102,6 @@ extension ChatActions {
         return try await self.performRepeatedly(StartVerifiedSession(start, proof: proof))
     }
 
-    /// Its sockets close, and no node accepts its tokens once this returns.
-    package func endSession(_ session: SessionID, of user: UserID) async throws {
-        do throws(ServiceError) {
-            _ = try await self.chat.answer(GetSession(user, session))
-        } catch .refused(.sessionEnded) {
-            // It has ended, is another user's, or never existed.
-            throw Problem(.notFound)
-        }
-        try await self.performRepeatedly(EndSession(user, session))
-    }
-
     func newSession(of user: UserID) -> SessionRecord {
         let now = self.now()
         return SessionRecord(

@@ -117,6 +117,7 @@ extension ChatActions {
         guard let link = MailLinks(try self.secrets()).link(of: token, for: purpose, at: self.now()) else {
             throw Problem(.linkInvalid)
         }
+        try await self.requireCurrentDirectory()
         let account = try await self.answer(GetMailAccount(link.user))
         // The user's shard learns of a deactivation shortly after the directory.
         guard account.isActive, self.chat.directory.accounts[link.user]?.deactivatedAt == nil,

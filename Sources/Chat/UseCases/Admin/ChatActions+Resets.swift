@@ -22,6 +22,7 @@ extension ChatActions {
         let hash = try await hash()
         try await self.audit("user.reset_password", of: account.id, by: actor)
         try await self.performRepeatedly(ChangePassword(account.id, to: hash, replacing: nil, keeping: nil))
+        try await self.awaitRevocations(of: account.id)
     }
 
     package func resetSecondFactors(of user: UserID, by actor: Principal) async throws {

@@ -65,7 +65,7 @@ extension ChatActions {
             }
         }
         // Both must still see the channel: the response may quote it.
-        let asker = try await self.account(claim.user)
+        let asker = try await self.chat.answerOrUseCopy(GetAccount(claim.user))
         for viewer in [bot, Principal(asker.id, as: asker.role)] {
             _ = try await self.usableChannel(claim.channel, by: viewer)
         }

@@ -46,7 +46,7 @@ extension ChatActions {
         to viewer: Principal, _ consistency: Consistency = .linearizable
     ) async throws -> [BotRecord] {
         guard self.chat.directory.registry.activeVersion >= .third else { throw Problem(.unsupportedVersion) }
-        return try await self.answer(ListOffers(viewer: viewer), consistency)
+        return try await self.chat.answerOrUseCopy(ListOffers(viewer: viewer), consistency: consistency)
     }
 
     /// Ends the tokens that the bot has. The answer's generation is that of its next one.

@@ -10,8 +10,7 @@ extension ChatActions {
     package func callPolicy() async throws -> CallPolicy {
         try self.requireFifthVersion(to: "use calls")
         // Calls go on without the directory, by this node's copy of it.
-        let newest = self.chat.stoppedShards.contains(.directory) ? nil : try? await self.chat.answer(GetWorkspace())
-        let policy = (newest ?? self.chat.directory.workspace).calls
+        let policy = try await self.chat.answerOrUseCopy(GetWorkspace()).calls
         guard policy.isEnabled else { throw Problem(ProblemCode.callsOff) }
         return policy
     }

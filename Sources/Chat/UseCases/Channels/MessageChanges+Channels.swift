@@ -48,7 +48,7 @@ extension MessageChanges {
         do throws(ServiceError) {
             // This node's copy of the directory knows most of them at once.
             var owner = try await self.chat.answer(GetNameOwner(name), consistency: .local)
-            if owner == nil { owner = try await self.chat.answer(GetNameOwner(name)) }
+            if owner == nil { owner = try await self.chat.answerOrUseCopy(GetNameOwner(name)) }
             guard case .channel(let channel) = owner else { return nil }
             let view = try await self.chat.answer(GetChannel(channel, viewer: author.browsing))
             return view.channel.type == .public ? channel : nil

@@ -43,7 +43,8 @@ extension ChatActions {
         if case .channel(let id) = self.chat.directory.accounts.slackAliases[text] { return id }
         for form in FoldedName.channelForms(text) {
             let name = UniqueName(kind: .channel, name: form)
-            if case .channel(let id) = try await self.answer(GetNameOwner(name), consistency) { return id }
+            let owner = try await self.chat.answerOrUseCopy(GetNameOwner(name), consistency: consistency)
+            if case .channel(let id) = owner { return id }
         }
         return nil
     }

@@ -243,7 +243,7 @@ package struct MessageChanges: Sendable {
         UserGroupID]
     {
         guard !handles.isEmpty, self.chat.directory.registry.activeVersion >= .fourth else { return [:] }
-        let groups = try await self.chat.answer(FindUserGroups(handles: handles, viewer: actor))
+        let groups = try await self.chat.answerOrUseCopy(FindUserGroups(handles: handles, viewer: actor))
         return Dictionary(groups.map { ($0.handle, $0.id) }, uniquingKeysWith: { first, _ in first })
     }
 
@@ -261,7 +261,7 @@ package struct MessageChanges: Sendable {
         return names.sorted()
     }
 
-    /// Whose these names are. The directory itself is asked, since this node's copy may be a moment old, and nothing is
+    /// Whose these names are. The directory's leader is asked if there is one, since this node's copy may be a moment old, and nothing is
     /// remembered of what it does not know: whoever registers can be named at once, on every node. Many at a time, which
     /// the directory proves with one round of its quorum.
     private func registered(_ names: [String]) async throws(ServiceError) -> [String: UserID] {
@@ -289,7 +289,7 @@ package struct MessageChanges: Sendable {
 
     private static func registered(_ name: String, _ chat: any ChatService) async -> Result<UserID?, ServiceError> {
         do throws(ServiceError) {
-            let owner = try await chat.answer(GetNameOwner(UniqueName(kind: .user, name: name)))
+            let owner = try await chat.answerOrUseCopy(GetNameOwner(UniqueName(kind: .user, name: name)))
             return if case .user(let user) = owner { .success(user) } else { .success(nil) }
         } catch {
             if case .refused = error { return .success(nil) }

@@ -64,7 +64,8 @@ struct SearchNames {
         let name = UniqueName(kind: .user, name: FoldedName.username(text))
         var owner = self.actions.chat.directory.accounts.account(mentionedAs: name.name)?.id
         if owner == nil, name.name.utf8.count <= FormLimits.displayNameBytesMax,
-            case .user(let id) = try await self.actions.answer(GetNameOwner(name), self.consistency)
+            case .user(let id) = try await self.actions.chat.answerOrUseCopy(
+                GetNameOwner(name), consistency: self.consistency)
         {
             owner = id
         }

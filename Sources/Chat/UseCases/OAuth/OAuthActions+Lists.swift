@@ -50,6 +50,8 @@ extension OAuthActions {
             (client, secret) = try self.newClient(&fields)
         }
         try await self.actions.performRepeatedly(AddOAuthClient(client, by: actor))
+        // Only a published client may have been listed before. A new secret must not be lost to a read that fails.
+        guard client.metadataURL != nil else { return (client, secret) }
         guard let listed = try await self.actions.answer(ListOAuthClients()).first(where: { $0.hasKey(client.key) })
         else { throw Problem(.conflict, detail: "Another administrator has just removed this client.") }
         return (listed, secret)

@@ -93,7 +93,7 @@ extension OAuthActions {
             _ = try await self.actions.answer(GetSession(session.user, session.id))
             try await Task.sleep(for: .milliseconds(100))
         }
-        throw ServiceError.unavailable(retryAfterSeconds: 1)
+        throw ServiceError.outcomeUnknown
     }
 
     private func refresh(_ form: OAuthParameters, client: String) async throws -> OAuthTokens {
@@ -121,6 +121,7 @@ extension OAuthActions {
             try await self.grant(key)?.client.key == client
         else { return }
         try await self.actions.performRepeatedly(EndSession(key.user, key.session))
+        try await self.actions.awaitRevocations(of: key.user)
     }
 
     private func grant(_ key: UserSession) async throws -> OAuthGrant? {

@@ -44,6 +44,8 @@ extension SignInActions {
     package func resetPassword(token: String, to password: String, from client: SignInClient) async throws {
         // Checked before hashing, which is expensive.
         let (link, _) = try await self.actions.open(token, for: .reset)
+        // The old sessions cannot end without the directory, so the link must not be used up then.
+        let account = try await self.actions.account(link.user)
         let command = ResetPasswordByLink(link.user, to: try await self.hash(password), stamp: link.stamp)
         do {
             try await self.actions.performRepeatedly(command)
@@ -51,9 +53,8 @@ extension SignInActions {
             throw Problem(.linkInvalid)
         }
         // People ask for a link after guessing wrong a few times, and must not stay locked out by those guesses.
-        if let account = self.actions.chat.directory.accounts[link.user] {
-            self.attempts.unlock(account.username, for: client)
-        }
+        self.attempts.unlock(account.username, for: client)
+        try await self.actions.awaitRevocations(of: link.user)
     }
 
     /// Creates an account. With a mailed invite it gets the invite's address, verified if an administrator

@@ -34,9 +34,16 @@ extension SignInActions {
     {
         let name = try await self.actions.user(actor.user).username
         // Failures count as they do at sign-in, so that a stolen session does not help to guess the password.
-        guard let user = try await self.user(named: name, withPassword: request.currentPassword, from: client) else {
-            throw Problem([FieldError(field: "current_password", .wrongPassword)])
+        let proven: UserRecord? = try await self.attempts.attempt(on: name, from: client) {
+            () async throws -> UserRecord? in
+            // The retry of a change that was applied knows the present password as its new one.
+            for password in [request.currentPassword, request.newPassword] {
+                let (user, isRight) = try await self.checkLocalPassword(password, of: name)
+                if isRight { return user }
+            }
+            return nil
         }
+        guard let user = proven else { throw Problem([FieldError(field: "current_password", .wrongPassword)]) }
         let command = ChangePassword(
             actor.user, to: try await self.hash(request.newPassword), replacing: user.passwordHash,
             keeping: actor.session)
@@ -45,6 +52,7 @@ extension SignInActions {
         } catch let problem as Problem where problem.code == .conflict {
             throw Problem(.conflict, detail: "Another request changed the password at the same time.")
         }
+        try await self.actions.awaitRevocations(of: actor.user)
     }
 
     package func hash(_ password: String) async throws(Problem) -> String {

@@ -17,6 +17,8 @@ extension SignInActions {
         guard self.actions.chat.directory.accounts[id]?.deactivatedAt == nil else {
             throw Problem(ProblemCode.userDeactivated)
         }
+        // Read first, so that nothing fails once the ticket is used.
+        let (user, profile) = try await self.actions.answer(GetProfile(id))
         let start = StartProviderSession(
             StartSessionOn(self.actions.newSession(of: id), client.sessionDetail), flow: flow, ticket: ticket,
             handles: handles)
@@ -31,7 +33,6 @@ extension SignInActions {
         } catch let problem as Problem where problem.code == .sessionEnded {
             throw Problem(.signOnInvalid, detail: "The session at your provider has ended. Sign in again.")
         }
-        let (user, profile) = try await self.actions.answer(GetProfile(id))
         let hasSecondFactor = self.actions.chat.directory.accounts.hasSecondFactor(id)
         return try await self.grant(session, to: user, profile, hasSecondFactor: hasSecondFactor)
     }

@@ -115,13 +115,16 @@ package struct SignInActions: Sendable {
     /// Exchanges a refresh token for new tokens.
     ///
     /// The session's shard decides. It rotates the current generation, gives the previous one the same successor for ten
-    /// seconds, and ends the session for anything older.
-    package func refresh(_ claim: RefreshClaim) async throws -> SessionGrant {
+    /// seconds, and ends the session for anything older, unless `key` marks the request as a retry.
+    package func refresh(_ claim: RefreshClaim, key: String? = nil) async throws -> SessionGrant {
+        var rotation = RotateSession(claim.user, claim.session, generation: claim.generation)
+        if let key, self.actions.chat.directory.registry.activeVersion >= .sixth {
+            rotation.key = DigestHash.digest(of: Array(key.utf8)).first
+        }
         do {
-            let session = try await self.actions.perform(
-                RotateSession(claim.user, claim.session, generation: claim.generation))
+            // Read first, so that nothing fails once the token is used.
             let (user, profile) = try await self.actions.answer(GetProfile(claim.user))
-            guard user.deactivatedAt == nil else { throw Problem(.userDeactivated) }
+            let session = try await self.actions.perform(rotation)
             let hasSecondFactor = self.actions.chat.directory.accounts.hasSecondFactor(user.id)
             return try await self.grant(session, to: user, profile, hasSecondFactor: hasSecondFactor)
         } catch let problem as Problem
@@ -131,17 +134,22 @@ package struct SignInActions: Sendable {
         }
     }
 
-    /// Ends the actor's session, and that of the refresh token if it is the same user's.
+    /// Ends the actor's session, and that of the refresh token if it is the same user's. When this returns, the directory
+    /// has revoked both.
     package func signOut(_ actor: Principal, refresh claim: RefreshClaim?) async throws {
-        var sessions: Set<SessionID> = [actor.session]
-        if let claim, claim.user == actor.user { sessions.insert(claim.session) }
+        // The actor's session ends last, because a retry needs it. Revocations reach the directory in their order.
+        if let claim, claim.user == actor.user, claim.session != actor.session {
+            try await self.signOut(claim.session, of: actor.user)
+        }
         if actor.session.isOfProviderToken {
             try await self.actions.performRepeatedly(EndTokenSession(actor.user, actor.session))
+        } else {
+            try await self.signOut(actor.session, of: actor.user)
         }
-        for session in sessions { try await self.signOut(session, of: actor.user) }
+        try await self.actions.awaitRevocation(of: actor.session)
     }
 
-    /// Ends a session. When this returns, every node refuses its tokens.
+    /// Ends a session in its shard, which is enough if its tokens were never handed out.
     package func signOut(_ session: SessionID, of user: UserID) async throws {
         do {
             try await self.actions.performRepeatedly(EndSession(user, session))

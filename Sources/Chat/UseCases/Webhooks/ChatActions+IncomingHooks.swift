@@ -25,6 +25,7 @@ extension ChatActions {
     /// - Throws: 404 for an unknown secret, and `IncomingHook.Disabled`.
     package func incomingHook(of channel: ChannelID, secret: Digest) async throws -> IncomingHook {
         let record = try await self.answer(GetHook(channel, secret: secret))
+        try await self.requireCurrentDirectory()
         if let lost = try await self.lostRight(of: record, in: channel) {
             throw IncomingHook.Disabled(reason: lost.reason)
         }

@@ -10,6 +10,10 @@ package struct RotateSession: UserCommand {
     package let user: UserID
     package let session: SessionID
     package let generation: UInt64
+    /// The hash of the request's idempotency key.
+    package var key: UInt64?
+
+    package static let taggedFields: [TaggedField<Self>] = [TaggedField(1, \.key, since: .sixth)]
 
     package init(_ user: UserID, _ session: SessionID, generation: UInt64) {
         self.user = user
@@ -32,6 +36,6 @@ package struct RotateSession: UserCommand {
 
     package func decide(on machine: inout ShardMachine, _ effects: inout ApplyEffects) throws(Refusal) -> SessionRecord
     {
-        try machine.rotate(self.user, self.session, self.generation, &effects)
+        try machine.rotate(self.user, self.session, self.generation, key: self.key, &effects)
     }
 }

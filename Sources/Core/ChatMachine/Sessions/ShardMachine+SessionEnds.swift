@@ -41,6 +41,7 @@ extension ShardMachine {
     /// The session as others see it: it expires at its end at the latest. The stored record keeps its idle lifetime.
     func limited(_ session: SessionRecord) -> SessionRecord {
         var session = session
+        session.refreshKeys = nil
         if let end = self.sessionEnds.due[session.key] { session.expiresAt = min(session.expiresAt, end) }
         return session
     }

@@ -52,7 +52,7 @@ extension ShardMachine {
     }
 
     mutating func rotate(
-        _ user: UserID, _ session: SessionID, _ generation: UInt64, _ effects: inout ApplyEffects
+        _ user: UserID, _ session: SessionID, _ generation: UInt64, key: UInt64?, _ effects: inout ApplyEffects
     ) throws(Refusal) -> SessionRecord {
         guard let index = self.users.index(forKey: user) else { throw .sessionEnded }
         let (place, isPresent) = self.users.values[index].sessions.place(of: session, by: \.id)
@@ -71,6 +71,10 @@ extension ShardMachine {
             let kept =
                 life.overflow ? Self.lifeMillisecondsMax : min(max(life.partialValue, 0), Self.lifeMillisecondsMax)
             known.generation += 1
+            var keys = known.refreshKeys ?? RefreshKeys()
+            // A grant's used tokens have their own rule.
+            keys.noteRefresh(with: session.isOfGrant ? nil : key)
+            known.refreshKeys = keys.isEmpty ? nil : keys
             // Rotated by a leader that was ahead: the end that it gave is no promise.
             let wasAhead = self.rules >= .second && known.rotatedAt > self.clock
             known.rotatedAt = self.clock
@@ -80,6 +84,11 @@ extension ShardMachine {
             self.put(known, &effects)
             self.limitInherited(known, &effects)
             self.noteRefresh(of: known, &effects)
+            return self.limited(known)
+        }
+        if let key, known.refreshKeys?.wasUsed(key, age: known.generation - generation) == true {
+            // A retry, however late. Once its successor is used, nobody waits for its response.
+            guard generation + 1 == known.generation else { throw .sessionEnded }
             return self.limited(known)
         }
         let graceEnd = known.rotatedAt.advanced(byMilliseconds: Self.rotationGraceMilliseconds)

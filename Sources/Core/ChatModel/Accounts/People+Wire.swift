@@ -58,15 +58,19 @@ extension SessionRecord: Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.id)
         writer.write(self.user)
-        writer.writeVariable(self.generation)
+        writer.write(fieldsOf: self, beforeVariable: self.generation)
         writer.write(self.rotatedAt)
         writer.write(self.createdAt)
         writer.write(self.expiresAt)
     }
     package init(from reader: inout ByteReader) throws(WireError) {
+        let id: SessionID = try reader.read()
+        let user: UserID = try reader.read()
+        let fields = try reader.readFields()
         self.init(
-            id: try reader.read(), user: try reader.read(), generation: try reader.readVariable(),
+            id: id, user: user, generation: try reader.readVariable(),
             rotatedAt: try reader.read(), createdAt: try reader.read(), expiresAt: try reader.read())
+        try fields.assign(to: &self)
     }
 }
 

@@ -63,7 +63,7 @@ package struct UserRecord: Hashable, Sendable {
 
 /// A signed-in device. Refresh tokens are `(session, generation)` under a MAC, so an authentic old one is
 /// recognised without remembering it.
-package struct SessionRecord: Hashable, Sendable {
+package struct SessionRecord: Hashable, Sendable, Extensible {
     package let id: SessionID
     package let user: UserID
     /// How often the refresh token was rotated; only the token of this generation is good, and that of
@@ -72,6 +72,10 @@ package struct SessionRecord: Hashable, Sendable {
     package var rotatedAt: Timestamp
     package let createdAt: Timestamp
     package var expiresAt: Timestamp
+    /// Only the session's shard has them.
+    package var refreshKeys: RefreshKeys?
+
+    package static let taggedFields: [TaggedField<Self>] = [TaggedField(1, \.refreshKeys, since: .sixth)]
 
     package init(
         id: SessionID, user: UserID, generation: UInt64, rotatedAt: Timestamp, createdAt: Timestamp,

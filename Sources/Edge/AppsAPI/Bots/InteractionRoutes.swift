@@ -129,6 +129,7 @@ struct InteractionRoutes: Sendable {
     /// Unlike the Web API, a `response_url` reports errors by its status.
     private func respondAsApp(_ call: RestCall) async throws -> RestAnswer {
         do {
+            try await self.actions.requireCurrentDirectory()
             let responder = try AppResponder(
                 token: call.context.parameters.get("token") ?? "", self.actions, baseURL: self.baseURLForApps(call))
             call.context.caller?.identify(as: responder.bot)

@@ -97,6 +97,6 @@ extension RouteDoc {
                 word(401, "`invalid_signature`"), word(404, "`no_service`"), word(410, "`channel_is_archived`"),
                 word(429, "`rate_limited`"),
             ],
-            refusals: [.unavailable, .overloaded, .outcomeUnknown, .diskFull, .quota])
+            refusals: [.notReady, .unavailable, .overloaded, .outcomeUnknown, .diskFull, .quota])
     }
 }

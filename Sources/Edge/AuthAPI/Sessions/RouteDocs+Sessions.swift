@@ -8,6 +8,12 @@ extension RouteDoc.Parameter {
     fileprivate static let cookie = Self.query(
         "cookie", .bool,
         "Store part of the refresh token in an HttpOnly cookie. For web clients served by this node.")
+    fileprivate static let refreshKey = Self.header(
+        "Idempotency-Key", TextRule.idempotencyKey.schema,
+        """
+        A new random value for each refresh token, stored before the request is sent. A retry with the same token and \
+        key gets the same successor until that is used, and never ends the session.
+        """)
 }
 
 extension RouteDoc {
@@ -86,7 +92,8 @@ extension RouteDoc {
         ])
 
     static let refresh = RouteDoc(
-        "refresh", .sessions, "Exchange a refresh token for new tokens. Each refresh token works once.", [.cookie],
+        "refresh", .sessions, "Exchange a refresh token for new tokens. Each refresh token works once.",
+        [.cookie, .refreshKey],
         body: .json([.init("refresh_token", .text)]),
         answers: [.ok(.ref(.grant), "The session with its new tokens.")],
         refusals: [

@@ -55,8 +55,11 @@ struct SessionCookie: Sendable {
 
     /// A `Set-Cookie` value that keeps the end of the previous token. If a page reloads before it reads the response,
     /// the browser has the new cookie while the page still stores the previous token's first part.
-    func keeping(used token: String) -> String {
-        self.field(String(token.suffix(Self.length)), seconds: Self.previousSeconds, name: self.previousName)
+    ///
+    /// - Parameter hasKey: a refresh with an idempotency key may be retried for as long as the session lasts.
+    func keeping(used token: String, hasKey: Bool = false) -> String {
+        let seconds: Int64 = hasKey ? ChatActions.sessionMilliseconds / 1_000 : Self.previousSeconds
+        return self.field(String(token.suffix(Self.length)), seconds: seconds, name: self.previousName)
     }
 
     private var previousName: String { "\(self.names[0])-previous" }

@@ -19,8 +19,7 @@ struct SessionListRoutes: Sendable {
                 try await self.listSessions($0)
             },
             RestRoute(.delete, "/auth/sessions", .bearer(.account), doc: .endOtherSessions) { call in
-                let actor = try call.actor
-                try await self.actions.performRepeatedly(EndSessions(actor.user, keeping: actor.session))
+                try await self.actions.endOtherSessions(of: try call.actor)
                 return .noContent
             },
             RestRoute(.delete, "/auth/sessions/:id", .bearer(.account), doc: .endSession) { call in

@@ -144,8 +144,9 @@ struct SessionRoutes: Sendable {
             try self.whole(request.refreshToken, call)
         }
         guard let used else { throw Problem(.invalidRefreshToken) }
-        var answer = Self.response(try await self.signIn.refresh(used.claim), cookie, status: .ok)
-        if let cookie { answer.headers[values: .setCookie].append(cookie.keeping(used: used.text)) }
+        let key: String? = try call.idempotencyKey()
+        var answer = Self.response(try await self.signIn.refresh(used.claim, key: key), cookie, status: .ok)
+        if let cookie { answer.headers[values: .setCookie].append(cookie.keeping(used: used.text, hasKey: key != nil)) }
         return answer
     }
 

@@ -67,6 +67,6 @@ extension APIClient {
         var client = self
         client.timeout = .seconds(4)
         return try await client.post(
-            "/auth/refresh", token: nil, body: ["refresh_token": token], isRepeatable: true)
+            "/auth/refresh", token: nil, body: ["refresh_token": token], idempotencyKey: UUID().uuidString)
     }
 }

@@ -6,6 +6,7 @@ import Logging
 import Membership
 import Routing
 import SCIM
+import UseCases
 
 extension ClusterNode {
     /// Carries out the pending order of `roost node reset-password`, if there is one.
@@ -93,6 +94,7 @@ extension ClusterNode {
         try await self.unlinkIdentities(of: id, &progress)
         // A passkey or a provider needs no password, so it may have started a session since the password changed.
         _ = try await self.router.perform(EndSessions(id, keeping: nil))
+        try await ChatActions(self.router, now: { .wallClock }).awaitRevocations(of: id)
     }
 
     /// Whoever knew the old password may have linked an identity, which needs neither password nor second factor.

@@ -48,6 +48,7 @@ extension SignOnActions {
             try await self.actions.performRepeatedly(RemoveIdentity(name, from: user, by: actor))
         }
         try await self.endSessions(of: user, through: name)
+        try await self.actions.awaitRevocations(of: user)
     }
 
     /// A session does not record whether LDAP or Roost checked its password, so unlinking LDAP ends both kinds.

@@ -33,6 +33,7 @@ extension SignOnActions {
                 try await self.revokeAccessTokens(of: user, sid: handle, at: name)
                 try await self.endSessions(of: user, with: handle, keeping: nil)
             }
+            try await self.actions.awaitRevocations(of: user)
         }
     }
 

@@ -19,6 +19,7 @@ final class MachineService: ChatService, FeedSource {
         var untilCutOff: Int?
         var rebuilds = 0
         var staleDirectory: DirectorySnapshot?
+        var directoryCopy = DirectoryCopy.current
         var index: (@Sendable (SearchRequest) -> QueryAnswer)?
     }
 
@@ -59,6 +60,18 @@ final class MachineService: ChatService, FeedSource {
 
     /// The node's own copy of the directory stays at `snapshot`, while leaders answer as before. nil: it catches up.
     func lag(at snapshot: DirectorySnapshot?) { self.state.withLock { $0.staleDirectory = snapshot } }
+
+    /// What the node knows of its copy. One that is `catchingUp` has done so when somebody has waited for it.
+    var directoryCopy: DirectoryCopy {
+        get { self.state.withLock { $0.directoryCopy } }
+        set { self.state.withLock { $0.directoryCopy = newValue } }
+    }
+
+    func whenDirectoryIsCurrent(_ completion: @escaping @Sendable (Bool) -> Void) {
+        self.lag(at: nil)
+        self.directoryCopy = .current
+        completion(true)
+    }
 
     /// How many rows of each kind there are, but those of keys, clocks and marks: what requests have made is in them.
     var rowCounts: [String: Int] {

@@ -1,0 +1,34 @@
+import ChatService
+import HTTPTypes
+import Testing
+
+/// A node whose copy of the directory is behind.
+@Suite struct RestStaleDirectoryTests {
+    private let node = RestNode()
+
+    @Test func `a node that is behind accepts a token only for the status`() async throws {
+        let ada = try await self.node.register("ada")
+        #expect(try await self.node.send(.get, "/v1/users/me", token: ada.access).status == 200)
+        self.node.service.directoryCopy = .behind
+        #expect(try await self.node.send(.get, "/v1/users/me", token: ada.access).code == "not_ready")
+        #expect(try await self.node.send(.get, "/v1/cluster", token: ada.access).status == 200)
+        #expect(try await self.node.send(.get, "/v1/cluster", token: "nonsense").status == 401)
+    }
+
+    @Test func `a request waits for the copy, and is judged by what it then says`() async throws {
+        let ada = try await self.node.register("ada")
+        let before = self.node.service.directory
+        #expect(try await self.node.send(.post, "/auth/logout", "{}", token: ada.access).status == 204)
+        self.node.service.lag(at: before)
+        self.node.service.directoryCopy = .catchingUp
+        #expect(try await self.node.send(.get, "/v1/users/me", token: ada.access).code == "session_ended")
+    }
+
+    @Test func `a change of password can be repeated`() async throws {
+        let ada = try await self.node.register("ada")
+        let body = #"{"current_password":"correct horse","new_password":"another long one"}"#
+        for _ in 0..<2 {
+            #expect(try await self.node.send(.put, "/v1/users/me/password", body, token: ada.access).status == 204)
+        }
+    }
+}
