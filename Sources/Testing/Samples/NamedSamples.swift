@@ -12,6 +12,17 @@ extension ValueGenerator {
         let values: [Sample] = [
             Sample("setSuspension", ShardEffect.setSuspension([person], .redacted)),
             Sample("relayErasure", ShardEffect.relayErasure(erasure, username: "a", shard: ShardID(7))),
+            self.sample("key") { values -> RotateSession in
+                var command = RotateSession(values.id(), values.id(), generation: values.number())
+                command.key = values.number()
+                return command
+            },
+            self.sample("refreshKeys") { values -> SessionRecord in
+                var (session, keys) = (values.session(), RefreshKeys())
+                keys.noteRefresh(with: values.number())
+                session.refreshKeys = keys
+                return session
+            },
         ]
         let commands: [Sample] = CommandKind.allCases.filter(\.isNamed).map { kind in
             Sample("\(kind)", self.value(named: "Command.\(kind)") { $0.command(kind) })
