@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClusterModel
+import NIOCore
 import Placement
 import Testing
 
