@@ -216,7 +216,7 @@ extension HoldRig {
 
     @Test func `a webhook stops with its creator, and works again with them`() {
         var rig = HoldRig.withGrace()
-        let digest = Digest(words: (1, 2, 3, 4))
+        let digest = Digest(words: (11, 12, 13, 14))
         rig.apply(SetChannelRole(room, person, .owner, by: HoldRig.admin))
         rig.apply(PutHook(room, HookID(high: 7, low: 1), name: "ci", secret: digest, by: actor(grace)))
         rig.apply(deactivation(.keep))

@@ -109,11 +109,12 @@ extension ShardMachine {
     /// The deactivation has come before, and has taken the sessions, devices, drafts and all else that waits.
     mutating func erasePerson(_ order: ErasureOrder, username: String, _ effects: inout ApplyEffects) {
         if self.erasures.people[order.user] == nil { self.wipe(order.user, username: username, &effects) }
-        self.sendFormerChannels(order, to: self.map.shards, &effects)
+        let left = self.users[order.user]?.memberships.filter { !$0.isMember } ?? []
+        self.send(order, former: left, to: self.map.shards, &effects)
     }
 
     /// Only the user's shard knows the channels that the person has left, and its copy may be behind. So each shard asks for
-    /// its own, after it has suspended the person: the request then arrives after all of its changes of membership.
+    /// its own, after it has suspended the person: the request then arrives after all of its joins.
     mutating func relayErasure(
         _ order: ErasureOrder, username: String, for shard: ShardID, _ effects: inout ApplyEffects
     ) {
@@ -125,14 +126,15 @@ extension ShardMachine {
             }
             if self.erasures.people[user] == nil { self.wipe(user, username: username, &effects) }
         }
-        self.sendFormerChannels(order, to: [shard], &effects)
+        // A suspended person can still leave a channel, so the present ones are listed too.
+        self.send(order, former: self.users[user]?.memberships ?? [], to: [shard], &effects)
     }
 
-    private mutating func sendFormerChannels(_ order: ErasureOrder, to shards: [ShardID], _ effects: inout ApplyEffects)
-    {
-        let user = order.user
+    private mutating func send(
+        _ order: ErasureOrder, former memberships: [MembershipCopy], to shards: [ShardID], _ effects: inout ApplyEffects
+    ) {
         var former: [ShardID: [ChannelID]] = [:]
-        for membership in self.users[user]?.memberships ?? [] where !membership.isMember {
+        for membership in memberships {
             former[self.map.owner(of: .channel(membership.channel)), default: []].append(membership.channel)
         }
         for shard in shards {
