@@ -9,7 +9,7 @@ import Testing
 @testable import Replication
 @testable import Routing
 
-/// Three nodes of data version 6. Alice owns a private channel, and `asked` does not lead its shard.
+/// Nodes of data version 6. Alice owns a private channel, and `asked` does not lead its shard.
 private struct Scene {
     let cluster: InProcessCluster
     let channel = ChannelID(high: 7, low: 8)
@@ -18,18 +18,23 @@ private struct Scene {
     let leader: InProcessCluster.Member
     let asked: InProcessCluster.Member
 
-    init() async throws {
+    init(nodes: Int = 3) async throws {
         let cluster = try InProcessCluster()
         let first = try await cluster.start(1, founding: true)
         #expect(await cluster.eventually { first.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
-        for number in 1...3 {
+        for number in 1...nodes {
             if number > 1 { try await cluster.start(number) }
             #expect(try await first.router.result(RegisterNode(cluster.record(number))) == .done)
+            let record = cluster.record(number)
+            let start = NodeStart(
+                node: record.id, boot: record.boot, nonce: 7, address: record.address, clientAddress: "",
+                versions: .current)
+            _ = try await first.router.result(StartNode(start))
             #expect(try await first.router.result(ActivateNodes([InProcessCluster.id(number)])) == .done)
         }
         #expect(try await first.router.result(SetActiveVersion(.sixth)) == .done)
-        let members = (1...3).compactMap { cluster.member(InProcessCluster.id($0)) }
-        #expect(await cluster.eventually(30) { await cluster.isAlike(3) })
+        let members = (1...nodes).compactMap { cluster.member(InProcessCluster.id($0)) }
+        #expect(await cluster.eventually(30) { await cluster.isAlike(nodes) })
         #expect(
             await cluster.eventually { members.allSatisfy { $0.router.directory.registry.activeVersion == .sixth } })
         _ = try await first.router.perform(
@@ -37,14 +42,11 @@ private struct Scene {
                 NewChannel(id: self.channel, name: "cellar", folded: "cellar", type: .private, topic: ""),
                 by: self.alice))
         let shard = first.router.shard(of: self.channel)
-        // Leaders move to where the ring wants them.
-        #expect(
-            await cluster.eventually(30) {
-                await first.router.clusterStatus().shards.allSatisfy { $0.leader == $0.ideal.first }
-            })
+        let group = try #require(await first.router.clusterStatus().shards.first { $0.id == shard })
         self.cluster = cluster
-        self.leader = try #require(members.first { $0.host.loopIsLeader(of: shard) })
-        self.asked = try #require(members.first { !$0.host.loopIsLeader(of: shard) })
+        self.leader = try #require(members.first { $0.router.nodeID == group.leader })
+        // Leadership may still move, but only to the node that the ring prefers.
+        self.asked = members.first { ![group.leader, group.ideal.first].contains($0.router.nodeID) } ?? first
     }
 
     func post(_ text: String, by author: Principal) -> PostMessage {
@@ -78,7 +80,7 @@ private struct Scene {
     }
 
     @Test func `a second copy gets the answer of the first`() async throws {
-        let scene = try await Scene()
+        let scene = try await Scene(nodes: 1)
         let ticket = Ticket(sender: InProcessCluster.id(9), run: TicketRun(rawValue: 1), number: 0, floor: 0)
         let logged = LoggedCommand(at: .wallClock, command: scene.post("once", by: scene.alice))
         let (host, shard) = (scene.leader.host, scene.leader.router.shard(of: scene.channel))

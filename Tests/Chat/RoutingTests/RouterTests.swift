@@ -359,7 +359,7 @@ extension RouterTests {
         try await cluster.finish()
     }
 
-    @Test func `an aside reaches the nodes that hear the channel, and no others`() async throws {
+    @Test func `an aside reaches every node once`() async throws {
         let cluster = try await self.grown()
         let channel = ChannelID(high: 23, low: 1)
         let members = (1...3).map { cluster.member(InProcessCluster.id($0))! }
@@ -377,8 +377,8 @@ extension RouterTests {
             }.get()
         }
         let notice = UserNotice.readUpdated(state)
-        #expect(await cluster.eventually { members[0...1].allSatisfy { $0.sink.notices.contains(notice) } })
-        #expect(!members[2].sink.notices.contains(notice))
+        #expect(await cluster.eventually { members.allSatisfy { $0.sink.notices.contains(notice) } })
+        #expect(members.map { $0.sink.notices.count { $0 == notice } } == [1, 1, 1])
         try await cluster.finish()
     }
 }

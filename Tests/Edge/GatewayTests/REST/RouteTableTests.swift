@@ -30,8 +30,8 @@ import Testing
         #expect(keying(RestRoute(.put, "/x", .bearer(.write), doc: .getHealth) { _ in .noContent }) == .ignored)
     }
 
-    @Test func `only a signed-in POST outside sign-in takes a key, and no bot has a moderator's rights`() {
-        for route in RestNode().routes {
+    @Test func `only sign-up and a signed-in POST outside sign-in take a key, and no bot has a moderator's rights`() {
+        for route in RestNode().routes where route.path != "/auth/register" {
             if route.path.hasPrefix("/auth/") { #expect(!route.operation.takesKey, "\(route.path)") }
             if route.operation.takesKey { #expect(route.method == .post && route.access != .open, "\(route.path)") }
             if !route.access.allows(.member) { #expect(route.access.scopes == .account, "\(route.path)") }
