@@ -38,14 +38,20 @@ extension ChatActions {
     package func createUserGroup(_ patch: UserGroupPatch, by actor: Principal, isRetry: Bool) async throws
         -> UserGroupSummary
     {
-        if isRetry, self.hasFourthVersion, let handle = patch.handle,
-            let group = try await self.answer(FindUserGroups(handles: [handle], viewer: actor)).first
-        {
+        func earlier() async throws -> UserGroupSummary? {
+            guard isRetry, self.hasFourthVersion, let handle = patch.handle else { return nil }
+            return try await self.answer(FindUserGroups(handles: [handle], viewer: actor)).first
+        }
+        if let group = try await earlier() { return group }
+        let id: UserGroupID = self.newID()
+        do {
+            try await self.performRepeatedly(
+                CreateUserGroup(id, patch, by: actor), onInvalid: Self.unfitMembers("user_ids"))
+        } catch let problem as Problem where problem.code == .nameTaken {
+            // The earlier request may have arrived just now.
+            guard let group = try await earlier() else { throw problem }
             return group
         }
-        let id: UserGroupID = self.newID()
-        try await self.performRepeatedly(
-            CreateUserGroup(id, patch, by: actor), onInvalid: Self.unfitMembers("user_ids"))
         return try await self.userGroup(id, viewer: actor)
     }
 
