@@ -86,9 +86,12 @@ package protocol ChatService: Sendable {
 
     /// Who is here and who types; see `PresenceSource`.
     var presence: any PresenceSource { get }
+    /// Use cases take their clock and their randomness from it.
+    var runtime: any Runtime { get }
 }
 
 extension ChatService {
+    package var runtime: any Runtime { SystemRuntime() }
     package var isReady: Bool { self.readiness.isReady }
     package var stoppedShards: Set<ShardID> { self.readiness.condition.stoppedShards }
     package func isBot(_ user: UserID) -> Bool { self.directory.accounts.bot(user) != nil }

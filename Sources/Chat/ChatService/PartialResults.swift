@@ -61,7 +61,7 @@ extension ChatService {
     }
 
     package func groupedByShard(_ channels: [ChannelID]) -> [[ChannelID]] {
-        Array(Dictionary(grouping: channels) { self.shard(of: $0) }.values)
+        channels.sortedGroups { self.shard(of: $0) }.map(\.value)
     }
 
     /// For services without shards that can stop.

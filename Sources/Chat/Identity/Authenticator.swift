@@ -51,6 +51,7 @@ package final class Authenticator: Sendable {
     /// nil if `directory` always counts as current.
     private let service: (any ChatService)?
     private let now: @Sendable () -> Timestamp
+    private let runtime: any Runtime
     private let state: Mutex<State>
     package let keyWatch: KeyWatch
 
@@ -64,7 +65,8 @@ package final class Authenticator: Sendable {
         cachedTokensMax: Int = 20_000, service: (any ChatService)? = nil
     ) {
         let known: @Sendable () -> String = { directory().keyIDs.newest }
-        self.keyWatch = KeyWatch(known: known) {
+        self.runtime = service?.runtime ?? SystemRuntime()
+        self.keyWatch = KeyWatch(runtime: self.runtime, known: known) {
             guard let service else { return known() }
             return try? await service.currentKeyIDs().newest
         }
@@ -198,7 +200,7 @@ package final class Authenticator: Sendable {
     ) async -> Result<Authenticated, AuthFailure>? {
         for _ in 0..<20 {
             if let known = check() { return known }
-            do { try await Task.sleep(for: .milliseconds(50)) } catch { return .failure(.notReady) }
+            do { try await self.runtime.sleep(for: .milliseconds(50)) } catch { return .failure(.notReady) }
         }
         return nil
     }
@@ -262,7 +264,7 @@ package final class Authenticator: Sendable {
             throw .notReady
         }
         let now = self.now()
-        var generator = SystemRandomNumberGenerator()
+        var generator: RuntimeGenerator = self.runtime.generator
         let id = TokenID(now: now, using: &generator)
         do {
             return try await tokens.sign(actor, id: id, at: now, seconds: seconds)

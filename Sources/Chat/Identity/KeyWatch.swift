@@ -1,3 +1,4 @@
+import ChatService
 import ClientProtocol
 import Synchronization
 
@@ -7,7 +8,7 @@ import Synchronization
 package final class KeyWatch: Sendable {
     private struct Question {
         let known: String
-        let askedAt: ContinuousClock.Instant
+        let askedAt: Duration
         let answer: Task<String?, Never>
     }
 
@@ -15,6 +16,7 @@ package final class KeyWatch: Sendable {
     private static let sharedTime = Duration.milliseconds(250)
     private static let catchUpTime = Duration.seconds(2)
 
+    private let runtime: any Runtime
     private let known: @Sendable () -> String
     private let newest: @Sendable () async -> String?
     private let last = Mutex<Question?>(nil)
@@ -22,7 +24,9 @@ package final class KeyWatch: Sendable {
     /// - Parameters:
     ///   - known: the id of this node's newest keys.
     ///   - newest: that of the directory's leader; nil if it cannot be asked.
-    init(known: @escaping @Sendable () -> String, newest: @escaping @Sendable () async -> String?) {
+    init(runtime: any Runtime, known: @escaping @Sendable () -> String, newest: @escaping @Sendable () async -> String?)
+    {
+        self.runtime = runtime
         self.known = known
         self.newest = newest
     }
@@ -30,24 +34,25 @@ package final class KeyWatch: Sendable {
     /// - Parameter verify: returns nil for a signature that this node's keys do not accept.
     /// - Returns: nil only if the cluster's newest keys do not accept it either.
     package func verifying<Value>(_ verify: () async throws -> Value?) async throws -> Value? {
-        let deadline: ContinuousClock.Instant = .now + Self.catchUpTime
+        let deadline: Duration = self.runtime.uptime + Self.catchUpTime
         while true {
             let known: String = self.known()
             if let value = try await verify() { return value }
             guard let newest = await self.question(knowing: known).value else { throw Problem(ProblemCode.notReady) }
             guard newest != known else { return nil }
             repeat {
-                guard .now < deadline else { throw Problem(ProblemCode.notReady) }
-                try await Task.sleep(for: .milliseconds(20))
+                guard self.runtime.uptime < deadline else { throw Problem(ProblemCode.notReady) }
+                try await self.runtime.sleep(for: .milliseconds(20))
             } while self.known() == known
         }
     }
 
     private func question(knowing known: String) -> Task<String?, Never> {
-        self.last.withLock { last in
-            if let last, last.known == known, last.askedAt + Self.sharedTime > .now { return last.answer }
-            let answer = Task<String?, Never> { await self.newest() }
-            last = Question(known: known, askedAt: .now, answer: answer)
+        let now: Duration = self.runtime.uptime
+        return self.last.withLock { last in
+            if let last, last.known == known, last.askedAt + Self.sharedTime > now { return last.answer }
+            let answer = Task<String?, Never>(executorPreference: self.runtime.executor) { await self.newest() }
+            last = Question(known: known, askedAt: now, answer: answer)
             return answer
         }
     }

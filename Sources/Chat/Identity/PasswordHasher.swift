@@ -13,9 +13,15 @@ package enum PasswordError: Error, Sendable, Hashable {
     case failed
 }
 
+/// `PasswordHasher`, or the simulator's substitute, which needs neither threads nor time.
+package protocol PasswordHashing: Sendable {
+    func hash(_ password: String) async throws(PasswordError) -> String
+    func verify(_ password: String, against text: String?) async throws(PasswordError) -> Bool
+}
+
 /// Hashes and checks passwords on threads of its own, one fewer than there are cores, so that a rush of
 /// sign-ins leaves the event loops and the cooperative pool alone.
-package final class PasswordHasher: Sendable {
+package final class PasswordHasher: PasswordHashing {
     /// At 150 ms each, the last in the queue waits as long as a client is patient.
     package static let waitingMaxDefault = 128
     static let passwordBytesMax = 1_024

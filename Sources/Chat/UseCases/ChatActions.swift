@@ -20,6 +20,8 @@ package struct ChatActions: Sendable {
         self.now = now
     }
 
+    var runtime: any Runtime { self.chat.runtime }
+
     package func secrets() throws(Problem) -> SigningKeys {
         guard let keys = self.chat.directory.signingKeys(at: self.now()) else { throw Problem(.notReady) }
         return keys
@@ -52,13 +54,13 @@ package struct ChatActions: Sendable {
     /// An unknown outcome is final here: that attempt could still be applied after a second one was acknowledged.
     @discardableResult
     package func performRepeatedly<Asked: Command>(_ command: Asked) async throws -> Asked.Answer {
-        let began = ContinuousClock.now
+        let began: Duration = self.runtime.uptime
         for pause in [Duration.milliseconds(50), .milliseconds(200)] {
             do {
                 return try await self.perform(command)
             } catch let error as ServiceError where error != .outcomeUnknown && error != .foreignAnswer {
-                guard ContinuousClock.now - began < .seconds(1) else { throw error }
-                try await Task.sleep(for: pause)
+                guard self.runtime.uptime - began < .seconds(1) else { throw error }
+                try await self.runtime.sleep(for: pause)
             }
         }
         return try await self.perform(command)
@@ -134,10 +136,10 @@ package struct ChatActions: Sendable {
     private func gather(
         _ channels: [ChannelID], _ ask: @escaping @Sendable ([ChannelID]) async throws -> [ChannelView]
     ) async throws -> [ChannelView] {
-        let groups = Dictionary(grouping: channels) { self.chat.shard(of: $0) }
+        let groups: [[ChannelID]] = self.chat.groupedByShard(channels)
         var found: [ChannelID: ChannelView] = [:]
         try await withThrowingTaskGroup(of: [ChannelView].self) { tasks in
-            for group in groups.values { tasks.addTask { try await ask(group) } }
+            for group in groups { tasks.addTask { try await ask(group) } }
             for try await views in tasks { for view in views { found[view.channel.id] = view } }
         }
         return channels.compactMap { found[$0] }
@@ -150,7 +152,7 @@ package struct ChatActions: Sendable {
     }
 
     package func newID<ID: PrefixedID>() -> ID {
-        var generator = SystemRandomNumberGenerator()
+        var generator: RuntimeGenerator = self.runtime.generator
         return ID(now: self.now(), using: &generator)
     }
 }

@@ -34,7 +34,9 @@ extension ChatActions {
     /// completes it or learns that it is void, so a request that was cut off between the two blocks nobody.
     package func verifyAddress(of user: UserID, _ account: MailAccount, language: MailLanguage? = nil) async throws {
         guard let address = account.address.map({ AddressKey($0) }) else { throw Problem(.linkInvalid) }
-        let claim = AddressClaim(user: user, epoch: account.epoch, stamp: account.stamp, nonce: .random(in: 1 ... .max))
+        let claim = AddressClaim(
+            user: user, epoch: account.epoch, stamp: account.stamp, nonce: self.runtime.randomNumber(in: 1...UInt64.max)
+        )
         for _ in 0..<Self.claimAttempts {
             let other = try await self.answer(GetAddressClaim(address)).flatMap { $0.user == user ? nil : $0 }
             if let other, try await self.holds(other, address) { throw Problem(.emailTaken) }
@@ -75,7 +77,9 @@ extension ChatActions {
         }
         do {
             try await self.performRepeatedly(
-                RequestMail(user, .reset, stamp: account.stamp, nonce: .random(in: 1 ... .max), language: ""))
+                RequestMail(
+                    user, .reset, stamp: account.stamp, nonce: self.runtime.randomNumber(in: 1...UInt64.max),
+                    language: ""))
         } catch let problem as Problem where [.conflict, .quota].contains(problem.code) {
             // Another request reached the limit, or changed the account, first.
         }

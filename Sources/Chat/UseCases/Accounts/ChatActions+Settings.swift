@@ -24,7 +24,7 @@ extension ChatActions {
                     ? try await self.performRepeatedly(PutExtendedSettings(user, new, replacing: old))
                     : try await self.performRepeatedly(ChangeSettings(user, new, replacing: old))
             } catch let problem as Problem where problem.code == .conflict {
-                try await Task.sleep(for: .milliseconds(Int.random(in: 0...20)))
+                try await self.runtime.sleep(for: .milliseconds(self.runtime.randomNumber(in: 0...20)))
             }
         }
         throw Problem(.conflict, detail: "The settings were changed concurrently by other requests. Try again.")

@@ -82,7 +82,7 @@ extension ChatActions {
             do {
                 return try await self.performRepeatedly(command)
             } catch let problem as Problem where problem.code == .overloaded {
-                try await Task.sleep(for: .milliseconds(200))
+                try await self.runtime.sleep(for: .milliseconds(200))
             }
         }
         throw Problem(

@@ -31,7 +31,8 @@ extension ChatActions {
         guard self.hasFifthVersion else { throw Problem(.unsupportedVersion) }
         do {
             try await self.performRepeatedly(
-                SetIntegrationState(id, state, version: version, decision: .random(in: 1 ... .max), by: actor))
+                SetIntegrationState(
+                    id, state, version: version, decision: self.runtime.randomNumber(in: 1...UInt64.max), by: actor))
         } catch let problem as Problem where problem.code == .conflict {
             // A retry meets the version that its own decision has made.
             let current = try await self.integrations(ListIntegrations(id: id, viewer: actor)).first?.approval

@@ -31,9 +31,11 @@ extension ChatActions {
 
     /// A node that is seconds behind the directory must not hold up a rotation. It follows when it has caught up.
     private func awaitNodes(toHold isHeld: (NodeKeys) -> Bool) async throws {
-        let deadline: ContinuousClock.Instant = .now + .seconds(3)
-        while await !self.chat.clusterStatus().nodes.compactMap(\.keys).allSatisfy(isHeld), .now < deadline {
-            try await Task.sleep(for: .milliseconds(100))
+        let deadline: Duration = self.runtime.uptime + .seconds(3)
+        while await !self.chat.clusterStatus().nodes.compactMap(\.keys).allSatisfy(isHeld),
+            self.runtime.uptime < deadline
+        {
+            try await self.runtime.sleep(for: .milliseconds(100))
         }
     }
 }

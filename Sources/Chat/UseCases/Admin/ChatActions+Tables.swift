@@ -53,8 +53,8 @@ extension ChatActions {
     /// For each webhook, what keeps it from posting.
     package func lostRights(of rows: [HookRow]) async throws -> [HookID: LostRight] {
         try await withThrowingTaskGroup(of: (hooks: [HookID], lost: LostRight?).self) { tasks in
-            for (channel, ofChannel) in Dictionary(grouping: rows, by: \.channel.id) {
-                for alike in Dictionary(grouping: ofChannel.map(\.hook), by: \.createdBy).values {
+            for (channel, ofChannel) in rows.sortedGroups(by: \.channel.id) {
+                for (_, alike) in ofChannel.map(\.hook).sortedGroups(by: \.createdBy) {
                     tasks.addTask { (alike.map(\.id), try await self.lostRight(of: alike[0], in: channel, .local)) }
                 }
             }

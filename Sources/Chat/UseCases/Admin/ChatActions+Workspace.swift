@@ -70,7 +70,7 @@ extension ChatActions {
                     logger.debug("Stopped waiting for default channels", metadata: ["error": "\(error)"])
                 }
             }
-            group.addTask { try? await Task.sleep(for: Self.defaultChannelsTimeout) }
+            group.addTask { try? await self.runtime.sleep(for: Self.defaultChannelsTimeout) }
             await group.next()
             group.cancelAll()
         }
@@ -82,11 +82,11 @@ extension ChatActions {
         let invited = try await self.terms(of: invite.map { [$0] } ?? []).flatMap(\.channels)
         let viewer = Principal(user.id, as: user.role)
         // A channel may have refused the invite.
-        let expected = try await self.channels(Array(Set(defaults + invited)), viewer: viewer, .linearizable)
+        let expected = try await self.channels(Set(defaults + invited).sorted(), viewer: viewer, .linearizable)
             .filter { $0.channel.archivedAt == nil && ($0.member != nil || defaults.contains($0.channel.id)) }
             .map(\.channel.id)
         while try await !Set(self.answer(ListMemberships(user.id))).isSuperset(of: expected) {
-            try await Task.sleep(for: .milliseconds(10))
+            try await self.runtime.sleep(for: .milliseconds(10))
         }
     }
 }

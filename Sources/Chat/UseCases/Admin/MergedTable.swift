@@ -25,7 +25,7 @@ package struct MergedTable<Row: Wire & Sendable>: Sendable {
                 let pages = try await read(round, asked)
                 for shard in round { parts[shard] = pages[shard] }
             }
-            return parts.values.reduce(into: .empty) { $0.merge($1, in: range) }
+            return parts.sorted { $0.key < $1.key }.reduce(into: .empty) { $0.merge($1.value, in: range) }
         }
 
         let page = try await ask(shards, for: share)

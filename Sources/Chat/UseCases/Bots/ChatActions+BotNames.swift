@@ -9,7 +9,7 @@ extension ChatActions {
         let (wanted, accounts) = (Appearance(displayName), self.chat.directory.accounts)
         guard !wanted.letters.isEmpty else { return }
         // Folding every name of a large workspace is too slow for an event loop.
-        let isTaken = await withTaskExecutorPreference(globalConcurrentExecutor) {
+        let isTaken = await withTaskExecutorPreference(self.runtime.executor) {
             accounts.activePeople.contains { Appearance($0.displayName) == wanted || Appearance($0.username) == wanted }
         }
         guard isTaken else { return }

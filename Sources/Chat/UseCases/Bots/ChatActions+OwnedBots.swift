@@ -75,7 +75,7 @@ extension ChatActions {
 
     private func restrictBots(of users: [UserID], since accounts: AccountTable) async throws {
         guard !users.isEmpty else { return }
-        let owners = Set(accounts.activeBots.map(\.owner)).intersection(users).compactMap { accounts[$0] }
+        let owners = Set(accounts.activeBots.map(\.owner)).intersection(users).sorted().compactMap { accounts[$0] }
         for before in owners {
             let account = try await self.answer(GetAccount(before.id))
             try await self.demoteBots(of: before, becoming: account.role)
@@ -99,7 +99,7 @@ extension ChatActions {
             let actor = Principal(bot, as: .member)
             try await self.ignoring([.notFound]) {
                 let channels = try await self.answer(ListMemberships(bot))
-                let owned = Array(try await self.managed(channels, by: actor))
+                let owned = try await self.managed(channels, by: actor).sorted()
                 for view in try await self.channels(owned, viewer: Principal(owner.id, as: .member), .linearizable) {
                     let (channel, member) = (view.channel, view.member?.role)
                     guard !bots.contains(channel.createdBy), owner.role.manages(channel.type, as: member),
@@ -130,7 +130,7 @@ extension ChatActions {
     /// Before a bot passes to a new owner: the old owner knows the URLs of its incoming webhooks.
     func removeIncomingHooks(of bot: UserID) async throws {
         let actor = Principal(bot, as: .member)
-        for channel in try await self.managed(try await self.answer(ListMemberships(bot)), by: actor) {
+        for channel in try await self.managed(try await self.answer(ListMemberships(bot)), by: actor).sorted() {
             for hook in try await self.answer(ListHooks(channel, viewer: actor)) where hook.createdBy == bot {
                 try await self.ignoring([.notFound]) { try await self.perform(RemoveHook(channel, hook.id, by: actor)) }
             }
@@ -191,7 +191,7 @@ extension ChatActions {
         // Listed first: a moderator outside the channel cannot see it afterwards.
         let members = try await self.members(of: channel, viewer: actor)
         let view = try await self.perform(command, with: rights)
-        for bot in self.chat.directory.accounts.activeBots
+        for bot in self.chat.directory.accounts.activeBots.sorted(by: { $0.id < $1.id })
         where members.contains(bot.id) && !members.contains(bot.owner) && bot.id != actor.user {
             try await self.dismiss(bot: bot.id, from: channel)
         }

@@ -24,7 +24,7 @@ extension ChatActions {
             guard let template = policy.meetingURL else {
                 throw Problem(.conflict, detail: "No meeting service is set. An administrator can set meeting_url.")
             }
-            url = CallPolicy.url(from: template, room: Self.randomRoom())
+            url = CallPolicy.url(from: template, room: self.randomRoom())
         }
         let key = key.map { IdempotencyKey(user: actor.user, key: $0, fingerprint: UInt64(kind.rawValue)) }
         let text = kind == .link ? "Started a meeting." : "Started a call."
@@ -32,8 +32,8 @@ extension ChatActions {
     }
 
     /// 128 bits. Some meeting services ignore the case of a room's name.
-    private static func randomRoom() -> String {
-        (0..<32).map { _ in String(Int.random(in: 0..<16), radix: 16) }.joined()
+    private func randomRoom() -> String {
+        (0..<32).map { _ in String(self.runtime.randomNumber(in: 0...15), radix: 16) }.joined()
     }
 
     package func call(_ id: MessageID, viewer: Principal, _ consistency: Consistency = .linearizable) async throws

@@ -174,7 +174,7 @@ extension ChatActions {
             do {
                 return (try await self.performRepeatedly(command), true)
             } catch let problem as Problem where problem.code == .conflict && attempt < Self.renamesMax {
-                try await Task.sleep(for: .milliseconds(20 * attempt))
+                try await self.runtime.sleep(for: .milliseconds(20 * attempt))
                 attempt += 1
             } catch let problem as Problem where needsClaim && problem.isRefusal {
                 await self.performBestEffort(SettleChannelName(channel, folded: folded), logger)

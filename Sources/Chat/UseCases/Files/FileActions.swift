@@ -104,14 +104,14 @@ package struct FileActions: Sendable {
         let chunks = pieces.flatMap(\.chunks)
         let first = if let chunk = chunks.first { try await store.get(chunk, of: file.id.shard) } else { [UInt8]() }
         if let expected = file.sha256 {
-            let found = try await Self.sha256(of: chunks, file.id.shard, store)
+            let found = try await self.sha256(of: chunks, file.id.shard, store)
             guard found == expected else {
                 let violation = Violation.mismatch("was declared as \(expected), but the received bytes have \(found)")
                 throw Problem([FieldError(field: "sha256", violation)])
             }
         }
         let kind = self.detectType(first, file.name)
-        let picture = try await withTaskExecutorPreference(globalConcurrentExecutor) {
+        let picture = try await withTaskExecutorPreference(self.actions.runtime.executor) {
             try await self.measure?(kind.contentType, chunks, file.id.shard, store) ?? kind.picture
         }
         return try await self.actions.performRepeatedly(
@@ -127,11 +127,11 @@ package struct FileActions: Sendable {
     }
 
     /// Reads all bytes again, because they may have been uploaded through several nodes.
-    private static func sha256(
+    private func sha256(
         of chunks: [FileChunk], _ shard: ShardID, _ store: any ChunkStore
     ) async throws -> ClusterModel.Digest {
         // Hashing must not hold up the caller's event loop.
-        try await withTaskExecutorPreference(globalConcurrentExecutor) {
+        try await withTaskExecutorPreference(self.actions.runtime.executor) {
             var hash = SHA256()
             try await store.read(chunks, of: shard) { _, bytes in hash.update(data: bytes) }
             return ClusterModel.Digest(sha256: hash.finalize())

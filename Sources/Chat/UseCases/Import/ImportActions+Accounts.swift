@@ -76,7 +76,7 @@ extension ImportActions {
     package func strangers(among users: Set<UserID>) async throws -> Set<UserID> {
         let accounts = self.actions.chat.directory.accounts
         // This node's copy may not have the newest accounts yet.
-        let unknown = try await self.gather(users.filter { accounts[$0] == nil }) { user -> UserID? in
+        let unknown = try await self.gather(users.sorted().filter { accounts[$0] == nil }) { user -> UserID? in
             do {
                 _ = try await self.actions.answer(GetAccount(user))
                 return nil

@@ -34,14 +34,14 @@ package struct ImportActions: Sendable {
 
     /// - Throws: `overloaded` if `attempt` still fails with `code` after ten seconds.
     func waiting<Answer>(while code: ProblemCode, _ attempt: () async throws -> Answer) async throws -> Answer {
-        let deadline = ContinuousClock.now + Self.pause * Self.pausesMax
+        let deadline = self.actions.runtime.uptime + Self.pause * Self.pausesMax
         repeat {
             do {
                 return try await attempt()
             } catch let problem as Problem where problem.code == code {
-                try await Task.sleep(for: Self.pause)
+                try await self.actions.runtime.sleep(for: Self.pause)
             }
-        } while ContinuousClock.now < deadline
+        } while self.actions.runtime.uptime < deadline
         throw Problem(.overloaded, detail: "The cluster is still busy with earlier batches. Repeat the request.")
     }
 

@@ -80,9 +80,9 @@ extension ChatActions {
     package func unsettled(
         _ entries: [NotificationView], of reader: Principal, isOptional: Bool = false, adding reads: inout ReadSet
     ) -> PendingResult<UnreadEntries> {
-        let messages = Set(entries.compactMap(\.record.settlingMessage))
-        let parts = Dictionary(grouping: messages) { self.chat.shard(of: $0.channel) }.values
-            .map { reads.add(FindSettled($0, viewer: reader), isOptional: isOptional) }
+        let messages = Set(entries.compactMap(\.record.settlingMessage)).sorted()
+        let parts = messages.sortedGroups { self.chat.shard(of: $0.channel) }
+            .map { reads.add(FindSettled($0.value, viewer: reader), isOptional: isOptional) }
         return PendingResult { results in
             let found = parts.compactMap { try? results[$0].get() }
             let settled = Set(found.joined())

@@ -59,7 +59,7 @@ extension ChatActions {
 
     package func visible(_ drafts: [Draft], of actor: Principal, adding reads: inout ReadSet) -> PendingResult<[Draft]>
     {
-        let groups = self.chat.groupedByShard(Array(Set(drafts.map(\.channel))))
+        let groups = self.chat.groupedByShard(Set(drafts.map(\.channel)).sorted())
         return reads.addAvailable(groups) { $0.add(GetChannels($1, viewer: actor)) }.map { found in
             // The text is the user's own, and a client would take a missing draft for a deleted one.
             let visible = Set(found.available.joined().map(\.channel.id) + found.unavailable)

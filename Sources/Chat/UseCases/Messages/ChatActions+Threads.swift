@@ -44,7 +44,7 @@ extension ChatActions {
     ) async throws -> Partial<[MessageID: MessageView]> {
         guard self.chat.directory.registry.activeVersion >= .second else { return Partial([:], unavailable: []) }
         let byChannel = Dictionary(grouping: messages, by: \.channel)
-        let found = try await self.chat.askAvailable(byChannel.keys.map { [$0] }, consistency: consistency) {
+        let found = try await self.chat.askAvailable(byChannel.keys.sorted().map { [$0] }, consistency: consistency) {
             reads, group in
             let query = GetMessages(group[0], seqs: byChannel[group[0], default: []].map(\.seq), viewer: viewer)
             return reads.add(query, isOptional: isOptional).map { $0.messages }.replacingRefusal(with: [])

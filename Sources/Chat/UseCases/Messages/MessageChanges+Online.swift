@@ -11,7 +11,7 @@ extension MessageChanges {
     func online(in channel: ChannelID, by actor: Principal) async throws(ServiceError) -> [UserID] {
         // The shard drops a guest's `@here`.
         guard actor.role > .guest else { return [] }
-        let deadline = ContinuousClock.now + Self.onlineTimeout
+        let deadline = self.chat.runtime.uptime + Self.onlineTimeout
         var found: [UserID] = []
         var last: UserID?
         repeat {
@@ -28,7 +28,7 @@ extension MessageChanges {
             }
             found += await self.chat.presence.states(of: members).filter { $0.status == .online }.map(\.user)
             last = members.count == ShardMachine.pageMax ? members.last : nil
-        } while last != nil && found.count < MessageContent.onlineMax && ContinuousClock.now < deadline
+        } while last != nil && found.count < MessageContent.onlineMax && self.chat.runtime.uptime < deadline
         return Array(found.prefix(MessageContent.onlineMax))
     }
 }

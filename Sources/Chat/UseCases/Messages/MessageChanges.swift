@@ -37,7 +37,7 @@ package struct MessageChanges: Sendable {
     ) async throws -> (view: MessageView, absent: [UserID]) {
         if text.isEmpty { try await self.checkCarriesFile(message, actor) }
         let named = try await self.addressees(in: text, of: message.channel, by: actor)
-        let key = Self.key("edit", actor, message, text)
+        let key = self.key("edit", actor, message, text)
         let via = try Posting(self.chat).marked(MessageContent(plain: text, clientID: nil, thread: nil), by: actor).via
         let view = try await self.change(message, by: actor) { snapshot in
             // The edited message gets `via` from the snapshot.
@@ -75,7 +75,7 @@ package struct MessageChanges: Sendable {
         _ message: MessageID, by new: MessageContent, actor: Principal, ifVersion version: UInt64? = nil,
         for member: Principal? = nil, attachments: (@Sendable (_ old: MessageContent) -> String)? = nil
     ) async throws -> MessageView {
-        let key = Self.key("edit", actor, message, new.text)
+        let key = self.key("edit", actor, message, new.text)
         return try await self.change(message, by: member ?? actor) { snapshot in
             guard snapshot.version == version ?? snapshot.version else { throw Self.contested }
             // The edited message gets its attachments from the snapshot.
@@ -97,7 +97,7 @@ package struct MessageChanges: Sendable {
     }
 
     package func setPinned(_ isPinned: Bool, _ message: MessageID, by actor: Principal) async throws -> MessageView {
-        let key = Self.key(isPinned ? "pin" : "unpin", actor, message, "")
+        let key = self.key(isPinned ? "pin" : "unpin", actor, message, "")
         return isPinned
             ? try await self.change(message, by: actor) { Pin(message, $0, by: actor, key) }
             : try await self.change(message, by: actor) { Unpin(message, $0, by: actor, key) }
@@ -111,12 +111,11 @@ package struct MessageChanges: Sendable {
     }
 
     /// One key for all attempts: the first may have been carried out though nobody heard of it.
-    private static func key(_ what: String, _ actor: Principal, _ message: MessageID, _ text: String) -> IdempotencyKey
-    {
+    private func key(_ what: String, _ actor: Principal, _ message: MessageID, _ text: String) -> IdempotencyKey {
         var fingerprint = RequestFingerprint()
         fingerprint.combine(message.description)
         fingerprint.combine(text)
-        let chance = UInt64.random(in: .min ... .max)
+        let chance = self.chat.runtime.randomBits()
         return IdempotencyKey(user: actor.user, key: "\(what):\(chance)", fingerprint: fingerprint.value)
     }
 
@@ -126,7 +125,7 @@ package struct MessageChanges: Sendable {
         _ message: MessageID, by actor: Principal,
         _ command: @Sendable (MessageSnapshot) throws -> any Command<MessageView>
     ) async throws -> MessageView {
-        let end = ContinuousClock.now + Self.patience
+        let end = self.chat.runtime.uptime + Self.patience
         var pause = Self.pauseFirst
         while true {
             let view = try await self.view(message, by: actor)
@@ -139,8 +138,8 @@ package struct MessageChanges: Sendable {
             } catch .refused(.conflict) {
                 // Somebody came in between.
             }
-            guard ContinuousClock.now < end else { throw Self.contested }
-            try await Task.sleep(for: .milliseconds(Int.random(in: 0...pause)))
+            guard self.chat.runtime.uptime < end else { throw Self.contested }
+            try await self.chat.runtime.sleep(for: .milliseconds(self.chat.runtime.randomNumber(in: 0...pause)))
             pause = min(2 * pause, Self.pauseMax)
         }
     }

@@ -84,7 +84,8 @@ extension OAuthActions {
         }
         let now = self.actions.now()
         let grant = OAuthGrant(
-            id: SessionID(grantAt: now, random: .random(in: .min ... .max)), user: actor.user, client: request.client,
+            id: SessionID(grantAt: now, random: self.actions.runtime.randomBits()), user: actor.user,
+            client: request.client,
             redirectHost: request.redirect.destination, scopes: request.scopes, isForMCPOnly: request.isForMCPOnly)
         let deadline = now.advanced(byMilliseconds: AuthorizationCode.lifetimeMilliseconds)
         let code = AuthorizationCode(

@@ -13,7 +13,7 @@ extension OAuthActions {
     package func lastUses(of grants: [OAuthGrant], _ consistency: Consistency) async throws -> [SessionID: Timestamp] {
         let chat = self.actions.chat
         return try await withThrowingTaskGroup(of: [SessionView].self) { group in
-            for user in Set(grants.map(\.user)) {
+            for user in Set(grants.map(\.user)).sorted() {
                 group.addTask {
                     do throws(ServiceError) {
                         return try await chat.answer(ListSessions(user), consistency: consistency)
@@ -83,7 +83,7 @@ extension OAuthActions {
             fields.refuse("redirect_uris", .invalidFormat("each \(RedirectURI.rule)"))
         }
         guard fields.problem == nil, let name else { throw fields.problem ?? Problem(.invalid) }
-        let random = (0..<32).map { _ in UInt8.random(in: .min ... .max) }
+        let random = (0..<32).map { _ in self.actions.runtime.randomNumber(in: 0...UInt8.max) }
         let secret = isConfidential ? "ocs_" + Base64.encode(random, .url) : nil
         let client = OAuthClient(
             id: self.actions.newID(), name: name.prefix(bytes: OAuthClient.nameBytesMax), metadataURL: nil,

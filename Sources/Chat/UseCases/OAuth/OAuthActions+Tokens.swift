@@ -91,7 +91,7 @@ extension OAuthActions {
         for _ in 0..<30 {
             if let grant = try await self.grant(UserSession(session.user, session.id)) { return grant }
             _ = try await self.actions.answer(GetSession(session.user, session.id))
-            try await Task.sleep(for: .milliseconds(100))
+            try await self.actions.runtime.sleep(for: .milliseconds(100))
         }
         throw ServiceError.outcomeUnknown
     }

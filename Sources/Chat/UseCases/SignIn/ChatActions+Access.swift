@@ -65,7 +65,7 @@ extension ChatActions {
         for attempt in 1...60 {
             if try await isDone() { return }
             guard !self.chat.stoppedShards.contains(.directory) else { break }
-            try await Task.sleep(for: .milliseconds(min(5 * attempt, 100)))
+            try await self.runtime.sleep(for: .milliseconds(min(5 * attempt, 100)))
         }
         throw ServiceError.outcomeUnknown
     }

@@ -29,7 +29,8 @@ extension SignInActions {
         do {
             try await self.actions.performRepeatedly(
                 RequestMail(
-                    actor.user, .verify, stamp: account.stamp, nonce: .random(in: 1 ... .max),
+                    actor.user, .verify, stamp: account.stamp,
+                    nonce: self.actions.runtime.randomNumber(in: 1...UInt64.max),
                     language: language?.rawValue ?? ""))
         } catch let problem as Problem where problem.code == .quota {
             throw Problem(

@@ -121,6 +121,6 @@ extension SignInActions {
         try await self.actions.performRepeatedly(
             ChangeSecondFactors(
                 change, by: actor, isRequired: self.requiresSecondFactor(of: actor.role),
-                request: .random(in: .min ... .max)))
+                request: self.actions.runtime.randomBits()))
     }
 }

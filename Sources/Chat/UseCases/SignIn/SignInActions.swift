@@ -43,14 +43,14 @@ package struct SessionGrant: Sendable {
 /// and issues the tokens.
 package struct SignInActions: Sendable {
     let actions: ChatActions
-    let passwords: PasswordHasher
+    let passwords: any PasswordHashing
     let attempts: SignInAttempts
     let directories: (any DirectoryPasswords)?
     private let authenticator: Authenticator
 
     /// - Parameter limitsAttempts: false turns the lockout off.
     package init(
-        _ actions: ChatActions, authenticator: Authenticator, passwords: PasswordHasher, limitsAttempts: Bool,
+        _ actions: ChatActions, authenticator: Authenticator, passwords: any PasswordHashing, limitsAttempts: Bool,
         directories: (any DirectoryPasswords)? = nil
     ) {
         self.actions = actions

@@ -90,7 +90,7 @@ extension ChatActions {
             hook.channels.map { Set($0.map { self.chat.shard(of: $0) }) }
             ?? Set(self.chat.channelShards)
         return try await withThrowingTaskGroup(of: [HookDelivery].self) { tasks in
-            for shard in shards {
+            for shard in shards.sorted() {
                 tasks.addTask {
                     try await self.answer(
                         ListDeliveries(

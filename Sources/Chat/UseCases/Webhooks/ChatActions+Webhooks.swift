@@ -81,7 +81,7 @@ extension ChatActions {
         views.removeAll { !$0.hook.isManaged(by: viewer) && $0.managedChannels.isEmpty }
         let states = try await self.states(of: views.map { .webhook($0.hook.id) }, consistency)
         for (place, state) in zip(views.indices, states) { views[place].state = state }
-        for (user, places) in Dictionary(grouping: views.indices, by: { views[$0].hook.createdBy }) {
+        for (user, places) in views.indices.sortedGroups(by: { views[$0].hook.createdBy }) {
             let creator = try await self.creator(user)
             let channels = places.flatMap { views[$0].hook.channels ?? [] }
             let kept = user == viewer.user ? managed : try await self.managed(channels, by: creator.actor, consistency)
@@ -109,7 +109,7 @@ extension ChatActions {
         _ channels: [ChannelID], by actor: Principal, _ consistency: Consistency = .linearizable
     ) async throws -> Set<ChannelID> {
         guard actor.role > .guest else { return [] }
-        let views = try await self.channels(Array(Set(channels)), viewer: actor, consistency)
+        let views = try await self.channels(Set(channels).sorted(), viewer: actor, consistency)
         return Set(views.filter { actor.role.manages($0.channel.type, as: $0.member?.role) }.map(\.channel.id))
     }
 
