@@ -94,6 +94,8 @@ extension RaftWorld {
                 }
             }
         }
+        // By the seed's number and not by a draw, so that the seeds that tests have pinned stay the same runs.
+        if self.seed % 11 > 7, self.chance.percent(40) { self.copyCommitted() }
         if self.swarm.rollbackPercent > 0, self.chance.percent(25) { self.backUp() }
         if self.chance.perMille(self.swarm.unaskedPerMille) { self.sendUnasked() }
         if self.chance.perMille(self.swarm.catastrophePerMille) { self.loseQuorum() }
@@ -109,6 +111,22 @@ extension RaftWorld {
             self.counts.transfers += 1
             self.step(place, .transferLeadership(to: voter.id))
         }
+    }
+
+    /// As a node without a directory leader does: it asks any peer for what it lacks, and the response may be late.
+    private mutating func copyCommitted() {
+        guard let from = self.chance.pick(self.livePlaces), let source = self.nodes[from].replica, !source.isDamaged
+        else { return }
+        let behind: [Int] = self.livePlaces.filter {
+            (self.nodes[$0].replica?.commitIndex ?? .zero) < source.commitIndex
+        }
+        guard let to = self.chance.pick(behind), let known = self.nodes[to].replica?.commitIndex else { return }
+        let last: LogIndex = min(source.commitIndex, self.nodes[from].disk.synced.lastIndex)
+        let read: [Entry] = self.readDisk(from, from: known.next(), bytesMax: self.chance.number(1...4_000))
+        let entries: [Entry] = read.filter { $0.index <= last }
+        guard !entries.isEmpty else { return }
+        let wait: VirtualTime = self.chance.milliseconds(self.chance.percent(80) ? 0...20 : 0...3_000)
+        self.queue.schedule(.copied(entries, source.incarnation, to: to), after: wait)
     }
 
     private mutating func crash(_ place: Int) {

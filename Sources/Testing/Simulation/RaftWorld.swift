@@ -24,6 +24,8 @@ struct RaftWorld {
         case force(GroupIncarnation)
         /// A read that another node has passed on.
         case passedRead(PassedRead, to: Int)
+        /// Committed entries from a peer that need not lead.
+        case copied([Entry], GroupIncarnation, to: Int)
         case client
         case chaos
         case restart(Int)
@@ -228,6 +230,10 @@ struct RaftWorld {
         case .passedRead(let read, let place):
             guard self.isReady(place, for: event) else { return }
             self.deliver(read, to: place)
+        case .copied(let entries, let incarnation, let place):
+            guard self.isReady(place, for: event) else { return }
+            self.counts.copies += 1
+            self.step(place, .committedElsewhere(entries, incarnation))
         case .client: self.client()
         case .chaos: self.chaos()
         case .restart(let place): self.restart(place)
@@ -251,7 +257,7 @@ struct RaftWorld {
         return !self.nodes[place].isPaused
     }
 
-    private func readDisk(_ place: Int, from: LogIndex, bytesMax: Int) -> [Entry] {
+    func readDisk(_ place: Int, from: LogIndex, bytesMax: Int) -> [Entry] {
         var entries: [Entry] = []
         var bytes = 0
         var index = from
@@ -301,6 +307,7 @@ struct RaftCounts {
     var rollbacks = 0
     var forced = 0
     var superseded = 0
+    var copies = 0
 
     var named: [(name: String, count: Int)] {
         [
@@ -310,6 +317,7 @@ struct RaftCounts {
             ("fetches", self.fetches), ("compactions", self.compactions), ("snapshots", self.snapshots),
             ("installs", self.installs), ("damages", self.damages), ("repairs", self.repairs), ("wipes", self.wipes),
             ("rollbacks", self.rollbacks), ("forced", self.forced), ("superseded", self.superseded),
+            ("copies", self.copies),
         ]
     }
 }
