@@ -412,7 +412,8 @@ let package = Package(
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "MemoryProjection", "ChatService", "Placement", "Raft",
                 "SWIM", "Samples",
-                "WriteAheadLog", "Projections", "Replication", "Routing", "Fanout", nioCore, log, deque, heap,
+                "WriteAheadLog", "Projections", "Replication", "Routing", "Fanout", "ClientProtocol", "Identity",
+                "JSON", "UseCases", nioCore, log, deque, hashTrees, heap,
             ]),
         module("Testing", "HistoryChecker"),
         module("Testing", "ChaosReport", ["HistoryChecker"]),
@@ -504,7 +505,10 @@ let package = Package(
         tests("Testing", "HistoryChecker", ["ChaosReport"]),
         .testTarget(
             name: "SimulationTests",
-            dependencies: ["Simulation", "ChatMachine", "ClusterModel", "Raft", "SWIM", nioCore],
+            dependencies: [
+                "Simulation", "ChatMachine", "ChatModel", "ChatService", "ClientProtocol", "ClusterModel", "Placement",
+                "Raft", "Routing", "SWIM", "UseCases", nioCore,
+            ],
             path: "Tests/SimulationTests", swiftSettings: swiftSettings),
     ],
     swiftLanguageModes: [.v6]

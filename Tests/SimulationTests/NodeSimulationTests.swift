@@ -6,14 +6,17 @@ import Testing
 
 /// A few seeds of whole nodes in the build that is at hand; `scripts/simulate` runs thousands, optimised.
 @Suite struct NodeSimulationTests {
-    @Test(arguments: NodeProfile.allCases, 1...6 as ClosedRange<UInt64>)
+    /// The use cases take longer, and have `UseCaseSimulationTests`.
+    private static let profiles: [NodeProfile] = NodeProfile.allCases.filter { $0 != .useCases }
+
+    @Test(arguments: Self.profiles, 1...6 as ClosedRange<UInt64>)
     func `whole nodes keep every promise under faults`(profile: NodeProfile, seed: UInt64) {
         let report = NodeSimulation.run(profile, seed: seed)
         #expect(report.violation == nil, "replay: roost-simulate --subject \(profile.rawValue) --seed \(seed)")
         #expect(report.events > 1_000)
     }
 
-    @Test(arguments: NodeProfile.allCases)
+    @Test(arguments: Self.profiles)
     func `a seed is the same run twice`(profile: NodeProfile) {
         let first = NodeSimulation.run(profile, seed: 11)
         let second = NodeSimulation.run(profile, seed: 11)
@@ -142,7 +145,7 @@ import Testing
         let report = NodeSimulation.run(.effects, seed: seed) { swarm in
             swarm.heal()
             swarm.clockJumpPerMille = 100
-            swarm.sagaPercent = 20
+            swarm.creationPercent = 20
         }
         #expect(report.violation == nil)
     }

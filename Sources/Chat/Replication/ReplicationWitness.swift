@@ -42,6 +42,7 @@ extension ReplicationHost {
     func emptyMachine(of shard: ShardID) -> ShardMachine {
         var machine = ShardMachine(shard: shard, map: self.shardMap, paging: self.settings.paging.history)
         machine.followsDictionaryOrder = self.settings.faults.contains(.unorderedApply)
+        machine.withholdsSuspensions = self.settings.faults.contains(.withholdsSuspensions)
         return machine
     }
 
@@ -71,4 +72,6 @@ package struct ReplicationFaults: OptionSet, Sendable {
     package static let cutsWithoutHold = ReplicationFaults(rawValue: 4)
     /// A page of history leaves memory before the projection has its rows.
     package static let evictsUnwrittenPages = ReplicationFaults(rawValue: 8)
+    /// The directory tells only the user's own shard of a deactivation, redaction or erasure.
+    package static let withholdsSuspensions = ReplicationFaults(rawValue: 16)
 }

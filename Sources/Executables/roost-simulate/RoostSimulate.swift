@@ -23,13 +23,16 @@ enum Subjects {
         RaftSimulation.self, LogSubject.self, SWIMSubject.self, NodeSubject.self, DeliverySubject.self,
         EffectsSubject.self, RollbackSubject.self, BackupSubject.self, ClusterSubject.self, RaftExhaustionSubject.self,
         CommandsSubject.self, ScaleSubject.self, RecoverySubject.self, HistorySubject.self,
+        UseCasesSubject.self,
     ]
 
-    /// What a seed of `--subject all` runs: the dear subjects less often than the cheap ones.
+    /// What a seed of `--subject all` runs: the dear subjects less often than the cheap ones. Its length is prime,
+    /// because some subjects choose a variant by the seed's remainder.
     private static let mix: [Subject] = [
         RaftSimulation.self, NodeSubject.self, RaftSimulation.self, DeliverySubject.self, RaftSimulation.self,
         EffectsSubject.self, LogSubject.self, RollbackSubject.self, LogSubject.self, SWIMSubject.self,
         ClusterSubject.self, BackupSubject.self, CommandsSubject.self, RecoverySubject.self, HistorySubject.self,
+        UseCasesSubject.self, UseCasesSubject.self,
     ]
 
     static func named(_ name: String) throws -> @Sendable (UInt64) -> Subject {

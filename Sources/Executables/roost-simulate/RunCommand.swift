@@ -8,9 +8,7 @@ struct RunCommand: AsyncParsableCommand {
         commandName: "run", abstract: "Replay one seed event by event, or run a range of seeds (the default).")
 
     @Option(
-        help:
-            "The subject to simulate: raft, log, swim, node, delivery, effects, rollback, backup, recovery, cluster, or all for a mix."
-    )
+        help: "The subject to simulate: \(Subjects.all.map { $0.name }.joined(separator: ", ")), or all for a mix.")
     var subject = RaftSimulation.name
 
     @Option(help: "Replay one seed and print every event.")

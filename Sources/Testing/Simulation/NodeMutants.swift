@@ -45,6 +45,28 @@ package enum NodeMutants {
             swarm.dropPerMille = 30
         },
         Case(
+            id: "M33", name: "commands are sent again without tickets", profile: .useCases, faults: .sendsNoTickets
+        ) { swarm in
+            swarm.heal()
+            (swarm.nodes, swarm.latePerMille) = (5, 100)
+            // The people must notice it: a write returns after its opposite.
+            swarm.countsCommands = false
+        },
+        Case(
+            id: "M34", name: "only a person's own shard hears of a redaction", profile: .useCases,
+            faults: .withholdsSuspensions
+        ) { swarm in
+            swarm.heal()
+            (swarm.nodes, swarm.latePerMille, swarm.outagePerMille) = (5, 150, 5)
+        },
+        Case(
+            id: "M35", name: "a request returns the error of its last step", profile: .useCases,
+            faults: .passesOnLastError
+        ) { swarm in
+            swarm.heal()
+            swarm.interruptionPercent = 10
+        },
+        Case(
             id: "M21", name: "an effect counts as delivered once it is sent", profile: .effects,
             faults: .effectsDeliveredUnheard
         ) { swarm in

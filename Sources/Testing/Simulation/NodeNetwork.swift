@@ -5,6 +5,7 @@ import Routing
 
 /// The connections between simulated nodes, as the transport keeps them: in order while they last, and what was on
 /// its way is gone with them. Nothing is doubled and nothing overtakes; but a full queue drops a message.
+/// `LateMessages` adds what a relay can do.
 ///
 /// One connection for each pair stands for the four of the transport: its lanes do not wait for each other.
 final class NodeNetwork: @unchecked Sendable {
@@ -23,6 +24,8 @@ final class NodeNetwork: @unchecked Sendable {
         var earliestRedial = VirtualTime.zero
         var lastArrival: [VirtualTime] = Array(repeating: .zero, count: 2 * Lane.allCases.count)
         var held: [(direction: Int, deliver: () -> Void)] = []
+        /// The end that takes the other for disconnected, although the connection is open.
+        var blamer: Int?
     }
 
     private unowned let world: NodeWorld
@@ -54,7 +57,8 @@ final class NodeNetwork: @unchecked Sendable {
         self.messages += 1
         let place = self.place(from, to)
         let connection = self.connections[place]
-        guard connection.isUp, !self.world.chance.perMille(self.world.swarm.dropPerMille) else {
+        guard connection.isUp, connection.blamer != from, !self.world.chance.perMille(self.world.swarm.dropPerMille)
+        else {
             self.losses += 1
             return
         }
@@ -144,10 +148,28 @@ final class NodeNetwork: @unchecked Sendable {
 
     func isUp(_ one: Int, _ other: Int) -> Bool { self.connections[self.place(one, other)].isUp }
 
+    /// A node has been paused for five seconds. Its peers report it as disconnected, and it notices nothing.
+    func fellSilent(_ node: SimulatedNode) {
+        for peer in self.world.nodes where peer !== node && !peer.loop.isPaused && self.isUp(peer.number, node.number) {
+            self.connections[self.place(peer.number, node.number)].blamer = peer.number
+            peer.disconnected(from: node)
+        }
+    }
+
+    func spokeAgain(_ node: SimulatedNode) {
+        for peer in self.world.nodes where peer !== node {
+            let place: Int = self.place(peer.number, node.number)
+            guard self.connections[place].blamer == peer.number else { continue }
+            self.connections[place].blamer = nil
+            peer.connected(to: node)
+        }
+    }
+
     func close(_ one: Int, _ other: Int) {
         let place = self.place(one, other)
         guard self.connections[place].isUp else { return }
         self.connections[place].isUp = false
+        self.connections[place].blamer = nil
         self.connections[place].number += 1
         self.connections[place].stuckSince = nil
         self.connections[place].held = []
@@ -179,6 +201,14 @@ final class NodeWire: ReplicationLinks, RouterLinks, CutLinks, @unchecked Sendab
         self.world.network.send(from: self.node.number, to: number, lane, deliver)
     }
 
+    private func send(
+        _ kind: LateMessages.Kind, to node: NodeID, _ lane: NodeNetwork.Lane = .calls,
+        _ deliver: @escaping (SimulatedNode) -> Void
+    ) {
+        guard let number = self.world.number(of: node), number != self.node.number else { return }
+        self.world.late.send(kind, from: self.node.number, to: number, lane, deliver)
+    }
+
     /// Now and then in the binary form, since all would be slow.
     private func passed<Value: Wire>(_ value: Value) -> Value {
         guard self.world.chance.percent(3) else { return value }
@@ -208,20 +238,26 @@ final class NodeWire: ReplicationLinks, RouterLinks, CutLinks, @unchecked Sendab
     }
     func deliver(_ items: [FeedItem], to node: NodeID) {
         let batch = self.passed(FeedBatch(from: self.node.id, items: items))
-        self.send(to: node, .calls) { $0.router?.subscriptions.received(batch) }
+        self.send(.feed, to: node) { $0.router?.subscriptions.received(batch) }
     }
     func send(_ batch: CommandBatch, to node: NodeID) {
         let batch = self.passed(batch)
-        self.send(to: node, .calls) { $0.router?.received(batch) }
+        self.world.late.forwarded(batch)
+        self.send(.commands, to: node) { $0.router?.received(batch) }
     }
     func send(_ batch: ResultBatch, to node: NodeID) {
         let batch = self.passed(batch)
         // A node chooses by bytes. Batches are small here, and some should overtake others.
-        self.send(to: node, batch.results.count == 1 ? .control : .calls) { $0.router?.received(batch) }
+        let lane: NodeNetwork.Lane = batch.results.count == 1 ? .control : .calls
+        let kind: LateMessages.Kind = batch.results.allSatisfy(\.outcome.isLogged) ? .results : .declines
+        self.send(kind, to: node, lane) { sender in
+            sender.router?.received(batch)
+            sender.world.late.answered(batch, at: sender)
+        }
     }
     func send(_ changes: [InterestChange], to node: NodeID) {
         let batch = self.passed(InterestBatch(from: self.node.id, changes: changes))
-        self.send(to: node, .calls) { $0.router?.subscriptions.received(batch) }
+        self.send(.interest, to: node) { $0.router?.subscriptions.received(batch) }
     }
     func isConnected(_ node: NodeID) -> Bool { self.node.peers.contains(node) }
 

@@ -63,6 +63,14 @@ package enum RecoverySubject: SimulationSubject {
     }
 }
 
+/// Whole nodes on which people work through the real use cases.
+package enum UseCasesSubject: SimulationSubject {
+    package static let name = NodeProfile.useCases.rawValue
+    package static func run(seed: UInt64, narrate: ((String) -> Void)?) -> SimulationReport {
+        NodeSimulation.run(.useCases, seed: seed, narrate: narrate)
+    }
+}
+
 package enum NodeSimulation {
     /// - Parameters:
     ///   - faults: bugs to plant.

@@ -25,6 +25,12 @@ package struct NodeFaults: OptionSet, Sendable, Hashable {
     package static let evictsUnwrittenPages = NodeFaults(rawValue: 128)
     /// M32: notices that a node has missed are neither asked for nor reported.
     package static let skipsMissedNotices = NodeFaults(rawValue: 1 << 10)
+    /// M33: a router sends commands again without tickets.
+    package static let sendsNoTickets = NodeFaults(rawValue: 1 << 11)
+    /// M34: the directory tells only the person's own shard of a deactivation, redaction or erasure.
+    package static let withholdsSuspensions = NodeFaults(rawValue: 1 << 12)
+    /// M35: a request of several steps returns the error of its last step.
+    package static let passesOnLastError = NodeFaults(rawValue: 1 << 13)
     /// M40: a pong through a third node counts as proof of the direct link.
     package static let trustsAnyPong = NodeFaults(rawValue: 1 << 15)
     /// M29: a recovery also forces the groups that have a majority.
@@ -49,6 +55,8 @@ package enum NodeProfile: String, Sendable, CaseIterable {
     case commands
     /// Reactions, replies, deletions and markers on messages that most nodes have left on disk.
     case history
+    /// People sign up and work through the real use cases.
+    case useCases = "use-cases"
 }
 
 /// The swarm configuration of a world of whole nodes: which faults there are, how often, how small the bounds.
@@ -57,6 +65,10 @@ package struct NodeSwarm: Sendable {
     package var shards = 4
     package var faultyPhase = VirtualTime.seconds(10)
     package var faults: NodeFaults = []
+    /// No node or link fails before this.
+    var warmUp = VirtualTime.zero
+    /// See `CommandLedger`.
+    var countsCommands = true
 
     // Load.
     var users = 4
@@ -66,7 +78,10 @@ package struct NodeSwarm: Sendable {
     var pauseMilliseconds = 100
     var membershipPercent = 5
     var readPercent = 10
-    var sagaPercent = 2
+    /// A client creates a channel or an account, with a name that others want too.
+    var creationPercent = 2
+    /// A command or a read of a use case fails although its shard is well.
+    var interruptionPercent = 15
     /// A client says several things at once, so that one turn gathers them.
     var flurryPercent = 0
     /// A client does something to an earlier message.
@@ -91,6 +106,9 @@ package struct NodeSwarm: Sendable {
     /// All links, every 100 ms.
     var resetPerMille = 0
     var cutPerMille = 0
+    /// Each message that `LateMessages` may delay, or may repeat.
+    var latePerMille = 0
+    var repeatPerMille = 0
     /// See `BrokenLink`.
     var breaksLink = false
 
@@ -98,6 +116,10 @@ package struct NodeSwarm: Sendable {
     var crashPerMille = 0
     var isPowerLoss = false
     var pausePerMille = 0
+    /// A pause that is long enough for the peers to notice.
+    var hangPerMille = 0
+    /// Two voters of the shard of a person who is at work are paused.
+    var outagePerMille = 0
     var clockJumpPerMille = 0
     var rollbackPerMille = 0
 
@@ -124,7 +146,7 @@ package struct NodeSwarm: Sendable {
         self.readers = chance.number(2...6)
         self.membershipPercent = chance.dimension(1...20, onPercent: 70)
         self.readPercent = chance.number(5...20)
-        self.sagaPercent = chance.dimension(1...5)
+        self.creationPercent = chance.dimension(1...5)
         self.slowReadersPercent = chance.dimension(10...50)
         self.resumePerMille = chance.dimension(2...30)
         self.syncMicroseconds = chance.pick([200, 1_000, 5_000, 20_000]) ?? 1_000
@@ -150,6 +172,17 @@ package struct NodeSwarm: Sendable {
         self.pagesHistory = profile == .history || self.channels == 5
         switch profile {
         case .node: break
+        case .useCases:
+            self.nodes = chance.pick([3, 4, 5, 5, 5]) ?? 5
+            self.shards = chance.pick([4, 4, 8]) ?? 4
+            self.readers = 0
+            self.pauseMilliseconds = chance.number(50...150)
+            self.interruptionPercent = chance.dimension(1...10)
+            self.outagePerMille = chance.dimension(5...20)
+            self.warmUp = .seconds(3)
+            self.faultyPhase = max(self.faultyPhase, .seconds(10)) + self.warmUp
+            // A node whose clock is a day off refuses every token.
+            self.clockJumpPerMille = 0
         case .history: self.historyPercent = 60
         case .recovery:
             self.nodes = chance.number(5...7)
@@ -157,6 +190,8 @@ package struct NodeSwarm: Sendable {
             self.losesMajority = true
         case .commands:
             self.faultyPhase = max(self.faultyPhase, .seconds(12))
+            // Some samples equal what a leader proposes by itself.
+            self.countsCommands = false
             // A sample may set a retention of one day, and a jump would then expire the clients' messages.
             self.clockJumpPerMille = 0
         case .rollback: self.rollbackPerMille = chance.number(100...500)
@@ -166,13 +201,16 @@ package struct NodeSwarm: Sendable {
             self.readers = chance.number(6...16)
             self.resumePerMille = max(self.resumePerMille, 5)
             self.membershipPercent = min(self.membershipPercent, 5)
-            self.sagaPercent = 0
+            self.creationPercent = 0
         case .effects, .backup:
             self.readers = 1
             self.membershipPercent = chance.number(30...70)
-            self.sagaPercent = chance.number(5...20)
+            self.creationPercent = chance.number(5...20)
             self.readPercent = 5
         }
+        self.latePerMille = chance.dimension(5...100, onPercent: profile == .useCases ? 80 : 50)
+        self.repeatPerMille = chance.dimension(5...100)
+        self.hangPerMille = chance.dimension(2...15)
     }
 
     var replication: ReplicationSettings {
@@ -195,6 +233,7 @@ package struct NodeSwarm: Sendable {
         if self.faults.contains(.unorderedApply) { settings.faults.insert(.unorderedApply) }
         if self.faults.contains(.cutsWithoutHold) { settings.faults.insert(.cutsWithoutHold) }
         if self.faults.contains(.evictsUnwrittenPages) { settings.faults.insert(.evictsUnwrittenPages) }
+        if self.faults.contains(.withholdsSuspensions) { settings.faults.insert(.withholdsSuspensions) }
         return settings
     }
 
@@ -212,6 +251,7 @@ package struct NodeSwarm: Sendable {
         var settings = RouterSettings()
         settings.staleReservationMilliseconds = 2_000
         if self.faults.contains(.skipsMissedNotices) { settings.faults.insert(.skipsMissedNotices) }
+        if self.faults.contains(.sendsNoTickets) { settings.faults.insert(.sendsNoTickets) }
         if self.faults.contains(.forgetsCursors) { settings.faults.insert(.forgetsCursors) }
         if self.faults.contains(.effectsDeliveredUnheard) { settings.faults.insert(.effectsDeliveredUnheard) }
         return settings
@@ -225,6 +265,10 @@ package struct NodeSwarm: Sendable {
         self.cutPerMille = 0
         self.crashPerMille = 0
         self.pausePerMille = 0
+        self.hangPerMille = 0
+        self.outagePerMille = 0
+        self.latePerMille = 0
+        self.repeatPerMille = 0
         self.clockJumpPerMille = 0
         self.rollbackPerMille = 0
         self.resumePerMille = 0

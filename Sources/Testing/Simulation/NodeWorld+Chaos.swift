@@ -1,12 +1,15 @@
 import ClusterModel
+import Replication
 
 // What goes wrong, and the end of it.
 
 extension NodeWorld {
+    var isFaulty: Bool { !self.isHealed && self.scheduler.now >= self.swarm.warmUp }
+
     /// Every 100 ms.
     func disturb() {
         self.network.tick()
-        guard !self.isHealed else { return }
+        guard self.isFaulty else { return }
         let node = self.nodes[self.chance.number(0...self.nodes.count - 1)]
         if self.chance.perMille(self.swarm.cutPerMille) {
             if self.chance.percent(50) {
@@ -24,9 +27,17 @@ extension NodeWorld {
                 for other in self.nodes where self.chance.percent(70) { self.crash(other) }
             }
         }
-        if self.chance.perMille(self.swarm.pausePerMille), node.isRunning, !node.loop.isPaused {
-            self.counts.pauses += 1
+        if self.chance.perMille(self.swarm.pausePerMille) {
             self.pause(node, for: self.chance.milliseconds(200...5_000))
+        }
+        if self.chance.perMille(self.swarm.hangPerMille) {
+            self.pause(node, for: self.chance.milliseconds(5_000...9_000))
+        }
+        if self.chance.perMille(self.swarm.outagePerMille), let shard = self.people?.busyShard {
+            let duration: VirtualTime = self.chance.milliseconds(2_000...8_000)
+            for voter in self.voters(of: shard).shuffled(using: &self.chance.generator).prefix(2) {
+                self.pause(voter, for: duration)
+            }
         }
         if self.chance.perMille(self.swarm.stallPerMille), let platform = node.platform {
             let end = self.chance.milliseconds(100...3_000)
@@ -52,13 +63,32 @@ extension NodeWorld {
         }
     }
 
-    private func pause(_ node: SimulatedNode, for duration: VirtualTime) {
+    func pause(_ node: SimulatedNode, for duration: VirtualTime) {
+        guard node.isRunning, !node.loop.isPaused else { return }
+        self.counts.pauses += 1
         self.say(node, "stops", "for \(duration) s")
         node.loop.pause()
         let boot = node.boot
-        self.scheduler.schedule(after: duration) {
-            if node.boot == boot { node.loop.resume() }
+        self.scheduler.schedule(after: duration) { [unowned self] in
+            if node.boot == boot { self.resume(node) }
         }
+        guard duration > Self.silenceLimit else { return }
+        self.scheduler.schedule(after: Self.silenceLimit) { [unowned self] in
+            if node.boot == boot, node.loop.isPaused { self.network.fellSilent(node) }
+        }
+    }
+
+    private static let silenceLimit = VirtualTime.seconds(5)
+
+    private func resume(_ node: SimulatedNode) {
+        node.loop.resume()
+        self.network.spokeAgain(node)
+    }
+
+    func leader(of shard: ShardID) -> SimulatedNode? { self.nodes.first { $0.host?.isLeader(of: shard) == true } }
+
+    func voters(of shard: ShardID) -> [SimulatedNode] {
+        self.nodes.filter { $0.host?.standing(of: shard)?.isVoter == true }
     }
 
     // MARK: Healing
@@ -73,10 +103,11 @@ extension NodeWorld {
         for node in self.nodes {
             self.endRollback(of: node)
             if !node.isRunning { node.start() }
-            node.loop.resume()
+            self.resume(node)
             node.clockError = 0
             node.platform?.stalledUntil = .zero
         }
+        self.late.releaseAll()
         self.deadline = self.scheduler.now + Self.convergenceBound
         self.every(.milliseconds(500)) { $0.judge() }
     }

@@ -11,6 +11,7 @@ import Routing
 extension NodeWorld {
     /// What is not as it should be in the end; nil when the world is at rest.
     func unrest() -> String? {
+        if let reason = self.people?.unrest { return reason }
         if self.requestsOpen > 0 { return "\(self.requestsOpen) requests have no answer" }
         if self.readers.isEmpty, self.swarm.readers > 0 { return "the rooms are not set up" }
         for shard in self.shardMap.shardsAndDirectory {
@@ -26,7 +27,7 @@ extension NodeWorld {
         for reader in self.readers {
             if let shortfall = reader.shortfall() { return shortfall }
         }
-        return nil
+        return self.people?.unsettledState
     }
 
     private func unrest(of shard: ShardID) -> String? {
@@ -73,7 +74,7 @@ extension NodeWorld {
             }
         }
         for actor in self.users { self.inspectSidebar(of: actor) }
-        self.inspectNames()
+        if let people = self.people { people.judge() } else { self.inspectNames() }
         self.answered()
     }
 
@@ -110,13 +111,13 @@ extension NodeWorld {
 
     /// A name belongs to one thing that exists, and nothing that wanted one exists without it.
     private func inspectNames() {
-        for name in Set(self.sagas.map(\.name)).sorted(by: { $0.name < $1.name }) {
+        for name in Set(self.creations.map(\.name)).sorted(by: { $0.name < $1.name }) {
             self.ask(GetNameOwner(name)) { world, answer in
                 guard case .nameOwner(let owner) = answer else { return world.oracle.fail("\(name.name): \(answer)") }
-                for saga in world.sagas where saga.name == name {
-                    guard case .channel(let channel) = saga.owner else { continue }
+                for creation in world.creations where creation.name == name {
+                    guard case .channel(let channel) = creation.owner else { continue }
                     let exists = world.oracle.channels[channel] != nil
-                    if exists != (owner == saga.owner) {
+                    if exists != (owner == creation.owner) {
                         world.oracle.fail(
                             "'\(name.name)' belongs to \(owner.map { "\($0)" } ?? "nobody"), and \(channel) "
                                 + (exists ? "exists" : "does not exist"))

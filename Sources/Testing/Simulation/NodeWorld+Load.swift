@@ -36,7 +36,7 @@ extension NodeWorld {
 
     private func actOnce(_ actor: Principal, _ done: @escaping () -> Void) {
         guard let channel = self.chance.pick(self.channelIDs) else { return }
-        if self.chance.percent(self.swarm.sagaPercent) { self.beginSaga(actor) }
+        if self.chance.percent(self.swarm.creationPercent) { self.beginCreation(by: actor) }
         if self.chance.percent(self.swarm.readPercent) {
             self.read(channel, actor, done)
         } else if self.chance.percent(self.swarm.membershipPercent) {
@@ -97,32 +97,6 @@ extension NodeWorld {
             box.value()
         }
         self.scheduler.schedule(after: .seconds(5)) { end() }  // Its node may die.
-    }
-
-    private func beginSignUp() {
-        let name = UniqueName(kind: .user, name: "person\(self.chance.number(0...self.swarm.users))")
-        let user = UserID(high: 0xFFFF << 48 | UInt64(self.sagas.count), low: self.chance.generator.next())
-        let record = UserRecord(
-            id: user, username: name.name, displayName: "", email: nil, role: .member, passwordHash: "x",
-            createdAt: Timestamp(milliseconds: 1))
-        let saga = NameSaga(
-            self, name, .user(user), CreateUser(record), stopsAfter: self.chance.pick([1, 2, 3, 3, 3, 3]) ?? 3)
-        self.sagas.append(saga)
-        saga.begin()
-    }
-
-    private func beginSaga(_ actor: Principal) {
-        guard self.sagas.count % 4 != 3 else { return self.beginSignUp() }
-        // Few names, so that people want the same one.
-        let name = UniqueName(kind: .channel, name: "name\(self.chance.number(0...self.swarm.channels * 2))")
-        let channel = ChannelID(high: 0xFFFF << 48 | UInt64(self.sagas.count), low: self.chance.generator.next())
-        let saga = NameSaga(
-            self, name, .channel(channel),
-            CreateNamedChannel(
-                NewChannel(id: channel, name: name.name, folded: name.name, type: .private, topic: ""), by: actor, nil),
-            stopsAfter: self.chance.pick([1, 2, 3, 3, 3, 3]) ?? 3)
-        self.sagas.append(saga)
-        saga.begin()
     }
 }
 

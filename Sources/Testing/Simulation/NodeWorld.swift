@@ -20,13 +20,17 @@ final class NodeWorld: @unchecked Sendable {
     var oracle = NodeOracle()
     private(set) var nodes: [SimulatedNode] = []
     private(set) var network: NodeNetwork!
+    private(set) lazy var late = LateMessages(self)
+    var ledger = CommandLedger()
     private let narrate: ((String) -> Void)?
 
     // The people.
     private(set) var users: [Principal] = []
     private(set) var channelIDs: [ChannelID] = []
     var readers: [SimulatedReader] = []
-    var sagas: [NameSaga] = []
+    var creations: [NamedCreation] = []
+    /// Only where the use cases run.
+    var people: SimulatedPeople?
     var backup: SimulatedBackup?
     private(set) var brokenLink: BrokenLink?
     var requestsOpen = 0
@@ -54,6 +58,19 @@ final class NodeWorld: @unchecked Sendable {
     }
 
     func run() {
+        self.start()
+        self.scheduler.schedule(after: self.swarm.faultyPhase) { [unowned self] in self.heal() }
+        self.people?.begin()
+        self.runToEnd()
+    }
+
+    func runToEnd() {
+        while !self.isOver, self.oracle.violation == nil, self.scheduler.runNext() {}
+        self.sayStandings()
+    }
+
+    func start() {
+        if self.profile == .useCases { self.people = SimulatedPeople(self) }
         if self.swarm.breaksLink { self.brokenLink = BrokenLink(self) }
         self.nodes[0].start(isFounding: true)
         for node in self.nodes.dropFirst() { node.start() }
@@ -61,11 +78,8 @@ final class NodeWorld: @unchecked Sendable {
         if self.swarm.rollbackPerMille > 0 { self.every(.milliseconds(500)) { $0.announceProgress() } }
         if self.profile == .backup { self.backup = SimulatedBackup(self) }
         self.backup?.start()
-        self.settle()
+        if self.people == nil { self.settle() }
         for node in self.nodes { self.admit(node) }
-        self.scheduler.schedule(after: self.swarm.faultyPhase) { [unowned self] in self.heal() }
-        while !self.isOver, self.oracle.violation == nil, self.scheduler.runNext() {}
-        self.sayStandings()
     }
 
     /// Lets go of everything, whoever holds whom: the next seed wants the memory.
@@ -73,7 +87,8 @@ final class NodeWorld: @unchecked Sendable {
         for node in self.nodes { node.finish() }
         self.scheduler.finish()
         self.readers = []
-        self.sagas = []
+        self.people = nil
+        self.late.forgetAll()
         self.backup = nil
     }
 
@@ -89,6 +104,8 @@ final class NodeWorld: @unchecked Sendable {
                 ("resumes", self.readers.reduce(0) { $0 + $1.resumes }), ("messages", self.network.messages),
                 ("notice gaps", self.readers.reduce(0) { $0 + $1.gaps }),
                 ("lost messages", self.network.losses), ("elections", self.oracle.elections),
+                ("late messages", self.late.delays), ("repeated messages", self.late.repeats),
+                ("counted commands", self.ledger.applications),
                 (
                     "groups fallen quiet",
                     self.nodes.reduce(self.counts.quieted) { $0 + Int($1.host?.statistics.groupsQuieted ?? 0) }
@@ -100,7 +117,7 @@ final class NodeWorld: @unchecked Sendable {
                 ("backup points", self.backup?.counts.points ?? 0), ("backup bases", self.backup?.counts.bases ?? 0),
                 ("backup gaps", self.backup?.counts.gaps ?? 0),
                 ("interrupted cuts", self.backup?.counts.interrupted ?? 0),
-            ])
+            ] + (self.people?.counts ?? []))
     }
 
     // MARK: Shared
@@ -148,6 +165,17 @@ final class NodeWorld: @unchecked Sendable {
 
     func say(_ node: SimulatedNode, _ verb: String, _ details: @autoclosure () -> String) {
         self.narrate?(Narration.line(self.scheduler.now, "n\(node.number)", verb, details()))
+    }
+
+    func say(_ verb: String, _ details: @autoclosure () -> String) {
+        self.narrate?(Narration.line(self.scheduler.now, "", verb, details()))
+    }
+
+    /// For the first replica that applies the entry.
+    func committed(_ entry: Entry, of shard: ShardID, stateHash: UInt64) {
+        self.people?.workspace.apply(entry, of: shard, expecting: stateHash)
+        guard self.swarm.countsCommands, let violation = self.ledger.applied(entry, of: shard) else { return }
+        self.oracle.fail("at \(self.scheduler.now), \(violation)")
     }
 
     func sayApplied(_ node: SimulatedNode, _ shard: ShardID, _ entry: Entry, _ events: [DurableEvent]) {
@@ -210,7 +238,8 @@ final class NodeWorld: @unchecked Sendable {
             node: node.id, boot: record.boot, nonce: node.id.low | 1, address: record.address, clientAddress: "",
             versions: .current)
         // The first founds the cluster, which begins with the newest rules.
-        let secrets = ClusterSecrets(tokenSigningKey: [1], tokenKeyID: "simulated", macKey: [1])
+        let key: [UInt8] = Array(repeating: 1, count: 32)
+        let secrets = ClusterSecrets(tokenSigningKey: key, tokenKeyID: "simulated", macKey: key)
         let bootstrap: [any Command] = [SetActiveVersion(FeatureRange.current.highest), Initialise(secrets, .open)]
         let steps: [any Command] =
             [RegisterNode(record), StartNode(start)] + (node.number == 0 ? bootstrap : []) + [ActivateNodes([node.id])]

@@ -51,11 +51,10 @@ struct RestoreCheck {
 
     /// Sign-ups and new channels span two shards without the outbox.
     private func unreservedName() -> String? {
-        for saga in self.world.sagas {
-            guard let reserved = saga.directoryIndexAtCreation, reserved > self.index(of: .directory) else { continue }
-            if self.exists(saga.owner) {
+        for creation in self.world.creations where creation.directoryIndex > self.index(of: .directory) {
+            if self.exists(creation.owner) {
                 return
-                    "a point has an effect without its cause: the owner of '\(saga.name.name)' is ahead of the directory"
+                    "a point has an effect without its cause: the owner of '\(creation.name.name)' is ahead of the directory"
             }
         }
         return nil

@@ -2,7 +2,6 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClusterModel
-import Routing
 
 /// One thing that a person wants, until it is known what became of it: tried at any node, and tried again under the
 /// same key wherever that is not known.
@@ -43,10 +42,7 @@ final class ClientRequest: @unchecked Sendable {
         guard let node = wanted ?? self.world.anyRunningNode(), let router = node.router else {
             return self.sendLater()
         }
-        router.perform(self.command) { result in
-            // The way back to the client.
-            self.world.scheduler.schedule { self.answered(result, attempt) }
-        }
+        self.world.submit(self.command, to: router) { self.answered($0, attempt) }
         // The node may die, or the client's connection with it.
         self.world.scheduler.schedule(after: .seconds(7)) {
             if self.attempt == attempt { self.send() }
@@ -75,47 +71,5 @@ final class ClientRequest: @unchecked Sendable {
             self.world.brokenLink?.requestFailed(error)
             if self.attempt == attempt, !self.isDone { self.sendLater() }
         }
-    }
-}
-
-/// Names over two shards: reserve, create, confirm. The client may stop half way, as people do.
-final class NameSaga: @unchecked Sendable {
-    private unowned let world: NodeWorld
-    let name: UniqueName
-    let owner: NameOwner
-    private let create: any Command
-    private let stopsAfter: Int
-    /// How far the directory had committed, the reservation included, when the owner's creation was requested.
-    private(set) var directoryIndexAtCreation: LogIndex?
-
-    init(_ world: NodeWorld, _ name: UniqueName, _ owner: NameOwner, _ create: any Command, stopsAfter: Int) {
-        self.world = world
-        self.name = name
-        self.owner = owner
-        self.create = create
-        self.stopsAfter = stopsAfter
-    }
-
-    func begin() {
-        let reservation: any Command =
-            switch self.owner {
-            case .channel(let channel): ClaimName(self.name, channel, listed: true, epoch: 0)
-            case .user(let user): ReserveAccount(self.name, user, displayName: "", invite: nil)
-            }
-        ClientRequest(self.world, reservation) { result in
-            if case .refused = result { return }
-            self.createOwner()
-        }.begin()
-    }
-
-    private func createOwner() {
-        guard self.stopsAfter > 1 else { return }
-        self.directoryIndexAtCreation = self.world.oracle.lastIndex(of: .directory)
-        ClientRequest(self.world, self.create) { result in
-            if case .refused = result { return }
-            // A channel's shard confirms its name itself.
-            guard self.stopsAfter > 2, case .user = self.owner else { return }
-            ClientRequest(self.world, ConfirmName(self.name, self.owner)).begin()
-        }.begin()
     }
 }

@@ -24,6 +24,7 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
     private(set) var platform: NodePlatform?
     private(set) var host: ReplicationHost?
     private(set) var router: ShardRouter?
+    private(set) var frontEnd: SimulatedFrontEnd?
     private(set) var hub: FanoutHub?
     private(set) var lane: LaneID?
     private(set) var boot: UInt64 = 0
@@ -79,6 +80,7 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
         router.feeds.setSink(hub)
         self.platform = platform
         self.router = router
+        self.frontEnd = SimulatedFrontEnd(SimulatedService(self, router))
         self.hub = hub
         self.lane = hub.addLane(self)
         self.host = host
@@ -144,6 +146,7 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
         host.observer = nil
         host.witness = nil
         self.router?.feeds.setSink(DeafSink())
+        self.frontEnd = nil
         self.loop.kill()
         self.host = nil
         self.router = nil
@@ -197,8 +200,10 @@ final class SimulatedNode: ReplicationWitness, DeliveryLane, @unchecked Sendable
     // MARK: ReplicationWitness
 
     func applied(_ shard: ShardID, _ entry: Entry, stateHash: UInt64, events: [DurableEvent]) {
+        let isFirst: Bool = entry.index == self.world.oracle.lastIndex(of: shard).next()
         self.world.oracle.applied(shard, entry, stateHash: stateHash, events: events, by: self.number)
         self.world.sayApplied(self, shard, entry, events)
+        if isFirst { self.world.committed(entry, of: shard, stateHash: stateHash) }
         self.checkPages()
     }
 

@@ -1,3 +1,4 @@
+import DequeModule
 import Dispatch
 import NIOCore
 
@@ -94,18 +95,29 @@ final class VirtualScheduler: @unchecked Sendable {
     }
 }
 
-/// One simulated node's event loop.
-final class VirtualLoop: EventLoop, @unchecked Sendable {
+/// One simulated node's event loop, and the executor of its tasks.
+final class VirtualLoop: EventLoop, TaskExecutor, @unchecked Sendable {
     let scheduler: VirtualScheduler
     /// Counts the processes that have run here; work of an earlier one is dropped.
     private(set) var life: UInt64 = 1
     private(set) var isPaused = false
     fileprivate var backlog: [() -> Void] = []
+    private var jobs: Deque<UnownedJob> = []
+    /// What suspended tasks wait for, by the order of their suspension. Each closure ends one wait with a failure.
+    private var waits: [UInt64: () -> Void] = [:]
+    private var waitCount: UInt64 = 0
+    private var isDying: Bool = false
 
     init(_ scheduler: VirtualScheduler) { self.scheduler = scheduler }
 
     /// The process is gone, and with it all that waited.
+    ///
+    /// Swift cannot free a suspended task. So every wait fails from now on, and the tasks run to their ends at once.
     func kill() {
+        self.isDying = true
+        for (_, fail) in self.waits.sorted(by: { $0.key < $1.key }) { fail() }
+        while !self.jobs.isEmpty { self.runJob() }
+        self.isDying = false
         self.life += 1
         self.isPaused = false
         self.backlog.removeAll()
@@ -120,6 +132,53 @@ final class VirtualLoop: EventLoop, @unchecked Sendable {
         let backlog = self.backlog
         self.backlog.removeAll()
         for work in backlog { work() }
+    }
+
+    // MARK: Tasks
+
+    /// As on a node, tasks run beside the replication loop and not on it.
+    func enqueue(_ job: consuming ExecutorJob) {
+        self.jobs.append(UnownedJob(job))
+        self.scheduler.schedule(on: self, isOnLoop: false) { self.runJob() }
+    }
+
+    private func runJob() { self.jobs.popFirst()?.runSynchronously(on: self.asUnownedTaskExecutor()) }
+
+    /// Suspends the task until `begin` calls its argument. Simulated tasks may wait for nothing else but each other.
+    ///
+    /// - Parameter failure: the result if the process dies. `begin` is not called in a dead process.
+    func wait<Value: Sendable>(
+        orIfKilled failure: Value, _ begin: (_ resume: @escaping @Sendable (Value) -> Void) -> Void
+    ) async -> Value {
+        guard !self.isDying else { return failure }
+        self.waitCount += 1
+        let number: UInt64 = self.waitCount
+        return await withCheckedContinuation { continuation in
+            let resume: @Sendable (Value) -> Void = { value in
+                if self.waits.removeValue(forKey: number) != nil { continuation.resume(returning: value) }
+            }
+            self.waits[number] = { resume(failure) }
+            begin(resume)
+        }
+    }
+
+    /// - Throws: `CancellationError` if the task is cancelled or the process dies.
+    func sleep(for time: VirtualTime) async throws {
+        try Task.checkCancellation()
+        let alarm = Alarm()
+        let hasSlept: Bool = await withTaskCancellationHandler {
+            await self.wait(orIfKilled: false) { resume in
+                alarm.resume = resume
+                self.scheduler.schedule(after: time, on: self, isOnLoop: false) { resume(true) }
+            }
+        } onCancel: {
+            alarm.resume?(false)
+        }
+        guard hasSlept else { throw CancellationError() }
+    }
+
+    private final class Alarm: @unchecked Sendable {
+        var resume: ((Bool) -> Void)?
     }
 
     // MARK: EventLoop
