@@ -1,4 +1,4 @@
-"""The load of a run: `roost-load history`, which also checks and draws, or the small one of our own."""
+"""The load of a run: `roost-load history`, which also checks and draws, the small one of our own, or the product's."""
 import json
 import os
 import re
@@ -11,8 +11,9 @@ from pathlib import Path
 from roostkit.nodes import ROOT
 
 from .own_load import OwnLoad
+from .product.load import ProductLoad
 from .sandbox import CanNotRun
-from .verdict import spans
+from .verdict import LEAST_RATE, spans
 
 PROGRESS = re.compile(r"acked=(\d+)")
 SETTLE = 30
@@ -21,6 +22,8 @@ FINAL_READS = 300
 
 
 def make_load(options, world, out):
+    if options.load == "product":
+        return ProductLoad(world, out, options.seed)
     if options.load == "own":
         return OwnLoad(world, out, channels=min(options.channels, 8), senders=min(options.clients, 12),
                        rate=options.rate or 150.0, seed=options.seed)
@@ -36,6 +39,8 @@ def program():
 
 class RoostLoad:
     """`roost-load history` as a process in the clients' namespace; `check` and `picture` when it has ended."""
+
+    least_rate = LEAST_RATE
 
     def __init__(self, world, out, options):
         self.world, self.out = world, out

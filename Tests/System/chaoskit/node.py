@@ -64,7 +64,7 @@ class ChaosNode(Node):
     def extra_environment(self):
         found = {}
         if self.has_control:
-            found["ROOST_CHAOS_SOCKET"] = str(self.socket)
+            found.update(ROOST_CHAOS_SOCKET=str(self.socket), ROOST_CHEAP_PASSWORDS="1")
         if self.clock:
             # Without DONT_FAKE_MONOTONIC every timer of the program would jump along.
             found.update(LD_PRELOAD=FAKETIME, FAKETIME_TIMESTAMP_FILE=str(self.clock), DONT_FAKE_MONOTONIC="1",

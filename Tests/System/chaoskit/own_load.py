@@ -10,13 +10,14 @@ from demo import PASSING, Record, judge
 from roostkit.listener import Listener
 from roostkit.rest import login, register
 
-from .verdict import AFTER_US, spans
+from .verdict import AFTER_US, LEAST_RATE, spans
 
 
 class OwnLoad:
     """Senders that retry each key anywhere until it has a verdict, and readers that resume anywhere."""
 
     name = "own"
+    least_rate = LEAST_RATE
 
     def __init__(self, world, out, channels=4, senders=12, rate=150.0, seed=0):
         self.world, self.out = world, out

@@ -18,13 +18,14 @@ class Mix:
     faults: tuple
     every: tuple        # seconds between two steps, from and to
     fixed: dict         # fault -> parameters that are not drawn
+    load: str | None    # the default of --load
 
     @staticmethod
     def named(name):
         with open(MIXES / f"{name}.toml", "rb") as file:
             read = tomllib.load(file)
         return Mix(name, read["about"], tuple(read["faults"]), tuple(read.get("every", (10, 30))),
-                   read.get("fixed", {}))
+                   read.get("fixed", {}), read.get("load"))
 
     @staticmethod
     def all():

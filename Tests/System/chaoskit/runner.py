@@ -17,6 +17,8 @@ import traceback
 from datetime import datetime, timezone
 from pathlib import Path
 
+from roostkit.shards import SHARDS
+
 from . import sandbox
 from .executor import Executor
 from .faults import FAULTS
@@ -24,10 +26,12 @@ from .journal import Journal
 from .loads import make_load
 from .people import People
 from .plan import Mix, make
-from .verdict import EXTRA_SECONDS, LEAST_CHANGES, LEAST_RATE, LEAST_SHARE, WARM_UP, gap_lines, warm_up
+from .series import run_series, seed_range
+from .verdict import EXTRA_SECONDS, LEAST_CHANGES, LEAST_SHARE, WARM_UP, gap_lines, warm_up
 from .world import World
 
 ROOT = Path(__file__).resolve().parents[3]
+PRODUCT_SECONDS_MOST = 900      # after that an inbox may drop the notifications that the judge looks for
 PASSED, FAILED, CAN_NOT_RUN, DOES_NOT_COUNT, INTERRUPTED = 0, 1, 3, 4, 130
 
 
@@ -35,13 +39,14 @@ def parse(argv):
     parser = argparse.ArgumentParser(prog="scripts/chaos", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--list", action="store_true", help="the faults and the mixes, and what can not be done here")
-    parser.add_argument("--nodes", type=int, default=3, metavar="N")
+    parser.add_argument("--nodes", type=int, default=None, metavar="N", help="default: 3; product load: 5")
     parser.add_argument("--mix", default=None, help="a definition of cluster/chaos (default: all)")
     parser.add_argument("--faults", default=None, metavar="F1,F4", help="these faults instead of a mix")
     parser.add_argument("--seconds", type=float, default=120, help="how long faults go on")
     parser.add_argument("--heal", type=float, default=15, help="seconds of load after the last fault")
     parser.add_argument("--every", default=None, metavar="LO-HI", help="seconds between two steps of the plan")
     parser.add_argument("--seed", type=int, default=None)
+    parser.add_argument("--seeds", type=seed_range, default=None, metavar="FIRST-LAST", help="one run for each seed")
     parser.add_argument("--messages", type=int, default=None, help="end the faults early when so many are acknowledged")
     parser.add_argument("--rate", type=float, default=None, help="messages a second (default: 300; own load: 150)")
     parser.add_argument("--clients", type=int, default=24)
@@ -50,7 +55,8 @@ def parse(argv):
     parser.add_argument("--build", choices=["debug", "release"], default="debug")
     parser.add_argument("--world", choices=["auto", "namespaces", "loopback"], default="auto",
                         help="auto insists on namespaces; loopback runs what needs none, and says what it leaves out")
-    parser.add_argument("--load", choices=["roost-load", "own"], default="roost-load")
+    parser.add_argument("--load", choices=["roost-load", "own", "product"], default=None,
+                        help="product: operations of every kind (default: that of the mix, or roost-load)")
     parser.add_argument("--link", choices=["plain", "tun"], default="plain",
                         help="tun: links made in user space, which delay, double and reorder too")
     parser.add_argument("--plan", action="store_true", help="print the plan of this seed and do nothing")
@@ -61,11 +67,13 @@ def parse(argv):
     parser.add_argument("--keep", action="store_true", help="keep the nodes' data, too")
     options = parser.parse_args(argv)
     options.seconds_most = WARM_UP + 2 * EXTRA_SECONDS + options.seconds + options.heal
+    if options.seeds and (options.seed is not None or options.plan):
+        parser.error("--seeds: not with --seed or --plan")
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1 << 32)
     if options.link == "tun" and options.world == "loopback":
         parser.error("--link tun: there are no links of our own on loopback")
-    if not 1 <= options.nodes <= 7:
+    if options.nodes is not None and not 1 <= options.nodes <= 7:
         parser.error("--nodes: 1 to 7")
     try:
         if options.faults:
@@ -77,6 +85,7 @@ def parse(argv):
             options.kinds = [FAULTS[f] for f in mix.faults]
             options.title = mix.name
             every, always = mix.every, mix.fixed
+            options.load = options.load or mix.load
         options.every = tuple(float(x) for x in options.every.split("-")) if options.every else every
         options.fixed = {**always, "": dict(fixed(text) for text in options.fixed)}
         if len(options.every) != 2 or not 0 < options.every[0] <= options.every[1]:
@@ -87,6 +96,12 @@ def parse(argv):
         parser.error(f"there is no mix {error.filename}; see --list")
     except ValueError as error:
         parser.error(str(error))
+    options.load = options.load or "roost-load"
+    options.nodes = options.nodes or (5 if options.load == "product" else 3)
+    if options.load == "product":
+        if options.shards not in (None, SHARDS) or options.seconds > PRODUCT_SECONDS_MOST:
+            parser.error(f"the product load needs {SHARDS} shards, and at most {PRODUCT_SECONDS_MOST} seconds")
+        options.shards = SHARDS
     return options
 
 
@@ -126,6 +141,8 @@ def main(argv=None):
                             options.single):
             print(planned.line())
         return PASSED
+    if options.seeds:
+        return run_series(argv, options.seeds, folder_of(options))
     if sandbox.is_inside():
         sandbox.settle_in()
         return Run(options, Path(os.environ["ROOST_CHAOSKIT_WORK"])).play()
@@ -146,6 +163,11 @@ def main(argv=None):
     return sandbox.run_inside([sys.executable, "-m", "chaoskit", *argv], work, keep=options.keep)
 
 
+def folder_of(options):
+    stamp = datetime.now(timezone.utc).strftime("%Y%m%dT%H%M%SZ")
+    return Path(options.out or ROOT / "chaos" / f"{stamp}-{options.title}").resolve()
+
+
 class Interrupted(Exception):
     pass
 
@@ -153,8 +175,7 @@ class Interrupted(Exception):
 class Run:
     def __init__(self, options, work):
         self.options, self.work = options, work
-        stamp = datetime.now(timezone.utc).strftime("%Y%m%dT%H%M%SZ")
-        self.out = Path(options.out or ROOT / "chaos" / f"{stamp}-{options.title}").resolve()
+        self.out = folder_of(options)
         self.began = time.monotonic()
         self.executor = None
         self.load = self.people = None
@@ -234,6 +255,7 @@ class Run:
                  f"{'namespaces' if sandbox.is_inside() else 'loopback, no namespaces'}, "
                  f"disks: {world.nodes[0].disk.kind}; folder {self.out}")
         self._write_run(world, plan, unavailable, None)
+        load = make_load(o, world, self.out)
         world.start()
         ailment = world.wait_whole(120)
         if ailment:
@@ -242,17 +264,19 @@ class Run:
         self.say(f"{len(names)} nodes, every shard replicated and led")
 
         people = self.people = People(world, o.seed).start()
-        load = self.load = make_load(o, world, self.out).start()
+        self.load = load.start()
         people.ready.wait(90)
         # The load makes its accounts first, which takes seconds on a slow machine.
         end = time.monotonic() + 60
         while not load.acked() and time.monotonic() < end:
             time.sleep(0.1)
-        warm = warm_up(load.acked)
+        warm = warm_up(load.acked, least_rate=load.least_rate)
         self.say(f"load: {warm:.0f} acked a second before the first fault")
 
         # One at a time nothing is lost by waiting; many at once would pile up.
-        self.executor = Executor(world, self.journal, self.say, patience=30.0 if o.single else 0.0)
+        # Some faults of the product load need every node, and would hardly ever begin without a wait.
+        patience = 30.0 if o.single else 12.0 if o.load == "product" else 0.0
+        self.executor = Executor(world, self.journal, self.say, patience=patience)
         runner = threading.Thread(target=self.executor.run, args=(plan,), daemon=True)
         runner.start()
         while runner.is_alive():
@@ -286,10 +310,10 @@ class Run:
             lines.append("  ".join(f"{k} {v}" for k, v in counts.items()))
             lines.append("people: " + "  ".join(f"{k} {v}" for k, v in self.people.counts().items()))
             share = load.share()
-            if warm < LEAST_RATE:
+            if warm < load.least_rate:
                 counted = False
                 lines.append(f"does not count: {warm:.0f} acked a second before the first fault, "
-                             f"{LEAST_RATE} are needed")
+                             f"{load.least_rate} are needed")
             if share < LEAST_SHARE:
                 counted = False
                 lines.append(f"does not count: {share:.0%} of the operations succeeded, {LEAST_SHARE:.0%} are needed")

@@ -11,13 +11,13 @@ LEAST_SHARE = 0.5       # of the operations have to succeed, or the run does not
 AFTER_US = 5_000_000    # a gap counts to a fault up to this long after its end
 
 
-def warm_up(acked, sleep=time.sleep):
-    """Waits until the load reaches LEAST_RATE, or the time for that is over. Returns the rate of the last 3 s."""
+def warm_up(acked, sleep=time.sleep, least_rate=LEAST_RATE):
+    """Waits until the load reaches its least rate, or the time for that is over. Returns the rate of the last 3 s."""
     counts = [acked()]
     for second in range(1, WARM_UP + EXTRA_SECONDS + 1):
         sleep(1)
         counts.append(acked())
-        if second >= WARM_UP and counts[-1] - counts[-4] >= 3 * LEAST_RATE:
+        if second >= WARM_UP and counts[-1] - counts[-4] >= 3 * least_rate:
             break
     return (counts[-1] - counts[-4]) / 3
 

@@ -38,6 +38,7 @@ class World:
         subprocess.run([binary(), "key", "new", "--out", str(self.key_file)], check=True, stdout=subprocess.DEVNULL)
         self._numbers = iter(range(1, 200))
         self.admin = None
+        self.aim = None     # a load that tells aimed faults who is at work
         self._stop = threading.Event()
         self._keeper = threading.Thread(target=self._keep, name="keeper", daemon=True)
         self.destroying = threading.Lock()
@@ -70,6 +71,12 @@ class World:
         node.has_control = self.has_control
         self.nodes.append(node)
         return node
+
+    def add_options(self, *options):
+        """For every node, before the start."""
+        self.options += options
+        for node in self.nodes:
+            node.options += options
 
     def _probe_control(self):
         """Whether this build has the chaos control: a build without it does not start, or makes no socket."""

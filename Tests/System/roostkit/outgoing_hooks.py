@@ -12,8 +12,8 @@ class Receiver(ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = 256
 
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), Handler)
+    def __init__(self, host="127.0.0.1"):
+        super().__init__((host, 0), Handler)
         self.posts = []
         self.lock = threading.Lock()
         self.answer = lambda number: 200
@@ -21,7 +21,7 @@ class Receiver(ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def url(self, path=""):
-        return f"http://127.0.0.1:{self.server_port}/{path}"
+        return f"http://{self.server_address[0]}:{self.server_port}/{path}"
 
     def of(self, path, count, seconds=30):
         """The posts to `path`, once there are `count`."""

@@ -20,6 +20,7 @@ class Fault:
     about = ""
     needs = ()
     aspect = "process"      # which part of its node it claims
+    effect = "down"         # what it may excuse: "down", "cut", "clock", or None for nothing
     destroys = False        # takes durable bytes away: one node at a time, and only while the cluster is whole
     seconds = (2.0, 10.0)   # how long it lasts
     goal = None             # seconds that writes of a shard may stand still, reliability goals

@@ -8,7 +8,7 @@ class Clock(Fault):
     id, name = "F15", "wall clock"
     about = "a node's wall clock jumps by up to a day, jumps to and fro, or runs 5 % fast or slow"
     needs = ("faketime",)
-    aspect = "clock"
+    aspect = effect = "clock"
     seconds = (3.0, 20.0)
 
     @classmethod

@@ -9,6 +9,7 @@ class NetworkFault(Fault):
 
     needs = ("namespaces",)
     aspect = "network"
+    effect = "cut"
     least_nodes = 2
 
     def claims(self, nodes):
