@@ -80,7 +80,7 @@ package struct HostMessage: Sendable, Hashable {
         case stateDiffers
         /// A replica that has no leader asks another for the committed entries that it lacks. Since data version 6.
         case entriesWanted(after: LogIndex)
-        case entries([Entry], GroupIncarnation)
+        case entries([Entry], GroupIncarnation, Term)
     }
 
     /// A chunk's bytes; the transport's frame holds one with room to spare.
@@ -186,10 +186,11 @@ extension HostMessage.Body: Wire {
         case .entriesWanted(let index):
             writer.write(Kind.entriesWanted)
             writer.write(index)
-        case .entries(let entries, let incarnation):
+        case .entries(let entries, let incarnation, let term):
             writer.write(Kind.entries)
             writer.write(entries)
             writer.write(incarnation)
+            writer.write(term)
         }
     }
 
@@ -212,7 +213,7 @@ extension HostMessage.Body: Wire {
         case .scrubReport: self = .scrubReport(at: try reader.read(), try reader.read())
         case .stateDiffers: self = .stateDiffers
         case .entriesWanted: self = .entriesWanted(after: try reader.read())
-        case .entries: self = .entries(try reader.readArray(bytesEach: 3), try reader.read())
+        case .entries: self = .entries(try reader.readArray(bytesEach: 3), try reader.read(), try reader.read())
         }
     }
 }

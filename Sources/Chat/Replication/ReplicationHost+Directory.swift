@@ -39,12 +39,12 @@ extension ReplicationHost {
         else { return }
         let last: LogIndex = min(replica.raft.commitIndex, replica.syncedIndex)
         guard replica.raft.baseIndex <= index, index < last else { return }
-        let incarnation: GroupIncarnation = replica.raft.incarnation
+        let (incarnation, term): (GroupIncarnation, Term) = (replica.raft.incarnation, replica.raft.term)
         self.readLog(message.shard, from: index.next(), to: last.next(), bytesMax: Self.committedBytesMax) {
             [weak self, weak replica] entries in
             // A replica that was deleted meanwhile may have left its log to one of another incarnation.
             guard let self, replica?.isLeaving == false, !entries.isEmpty else { return }
-            self.post(.entries(entries, incarnation), of: message.shard, from: message.to, to: message.from)
+            self.post(.entries(entries, incarnation, term), of: message.shard, from: message.to, to: message.from)
         }
     }
 }

@@ -168,9 +168,9 @@ extension ReplicationHost {
         case .scrubReport(let index, let report): self.scrubbing.received(report, on: index, by: message)
         case .stateDiffers: self.replicas[Int(shard.rawValue)]?.wantsScrub = true
         case .entriesWanted(let index): self.sendCommitted(after: index, askedBy: message)
-        case .entries(let entries, let incarnation):
+        case .entries(let entries, let incarnation, let term):
             guard let replica = self.replicas[Int(shard.rawValue)], !replica.isLeaving else { return }
-            replica.step(.committedElsewhere(entries, incarnation))
+            replica.step(.committedElsewhere(entries, incarnation, term))
         }
     }
 

@@ -57,7 +57,7 @@ extension ShardRouter: ChatService {
         }
         // Older nodes do not know batches.
         let length = self.activeVersion >= .fifth ? ReadBatch.requestsMax : 1
-        for all in forwards.values {
+        for (_, all) in forwards.sorted(by: { $0.key < $1.key }) {
             for start in stride(from: 0, to: all.count, by: length) {
                 self.forward(Array(all[start...].prefix(length)))
             }

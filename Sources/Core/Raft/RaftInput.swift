@@ -26,8 +26,9 @@ package enum RaftInput: Sendable {
     case nodeWasSilent(NodeID, ticks: Int)
     /// The answer to `.fetch`: entries from the asked index on, or none when they could not be read.
     case fetched(for: ReplicaID, [Entry])
-    /// Entries that another member knows to be committed, for a replica that has no leader to send them.
-    case committedElsewhere([Entry], GroupIncarnation)
+    /// Entries that another member knows to be committed, for a replica that has no leader to send them. The term is
+    /// that member's.
+    case committedElsewhere([Entry], GroupIncarnation, Term)
     /// The host's log holds no entries up to and including this index any more: a durable state stands for
     /// them. Never beyond what the host has durably applied.
     case compacted(through: LogIndex)

@@ -238,15 +238,20 @@ extension RaftReplica {
 
     /// Every log that has a committed entry has the same entries before it, so these continue this replica's committed
     /// prefix whoever sends them. An entry that conflicts with one of them can never be committed.
-    mutating func takeCommitted(_ entries: [Entry], of incarnation: GroupIncarnation, _ effects: inout [RaftEffect]) {
+    ///
+    /// An entry may have been committed in a later term than its own. This replica takes the sender's term, so that it
+    /// follows no leader from between the two, whose log may lack the entry.
+    mutating func takeCommitted(
+        _ entries: [Entry], of incarnation: GroupIncarnation, _ term: Term, _ effects: inout [RaftEffect]
+    ) {
         guard incarnation == self.incarnation, self.role != .leader, !self.isDamaged else { return }
         let committed = self.commitIndex
         let new = entries.drop { $0.index <= committed }
         guard let last = new.last, new.first?.index == committed.next(),
             let committedTerm = self.log.term(at: committed)
         else { return }
-        if self.role != .follower || last.term > self.term {
-            self.becomeFollower(max(self.term, last.term), leader: nil, &effects)
+        if self.role != .follower || term > self.term {
+            self.becomeFollower(max(self.term, term), leader: nil, &effects)
         }
         guard self.isSensible(Array(new), after: committed, committedTerm) else { return }
         let known = new.firstIndex { self.log.term(at: $0.index) != $0.term } ?? new.endIndex

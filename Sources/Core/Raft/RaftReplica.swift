@@ -97,7 +97,8 @@ package struct RaftReplica: Sendable {
         case .peerRestarted(let node): self.peerRestarted(node)
         case .nodeWasSilent(let node, let ticks): self.nodeWasSilent(node, ticks: ticks)
         case .fetched(let id, let entries): self.fetched(entries, for: id, &effects)
-        case .committedElsewhere(let entries, let incarnation): self.takeCommitted(entries, of: incarnation, &effects)
+        case .committedElsewhere(let entries, let incarnation, let term):
+            self.takeCommitted(entries, of: incarnation, term, &effects)
         case .compacted(let index): self.compact(through: index)
         case .snapshotReady(let point, _): self.snapshotReady(point, &effects)
         case .snapshotDelivered(let id, let through): self.snapshotEnded(id, through: through)

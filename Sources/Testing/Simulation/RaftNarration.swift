@@ -27,7 +27,7 @@ extension RaftWorld {
         case .nodeWasSilent(let node, let ticks):
             self.tell(name, "silence", "\(self.place(of: node).map(self.name) ?? ""), \(ticks) ticks")
         case .fetched(let id, let entries): self.tell(name, "fetched", "\(entries.count) entries for \(id)")
-        case .committedElsewhere(let entries, _): self.tell(name, "copied", "\(entries.count) committed entries")
+        case .committedElsewhere(let entries, _, _): self.tell(name, "copied", "\(entries.count) committed entries")
         case .compacted, .snapshotReady, .forceQuorum: break  // Told where they begin.
         case .snapshotDelivered(let id, let through): self.tell(name, "delivered", "to \(id), which is at \(through)")
         case .snapshotFailed(let id): self.tell(name, "undelivered", "to \(id)")

@@ -126,7 +126,7 @@ extension RaftWorld {
         let entries: [Entry] = read.filter { $0.index <= last }
         guard !entries.isEmpty else { return }
         let wait: VirtualTime = self.chance.milliseconds(self.chance.percent(80) ? 0...20 : 0...3_000)
-        self.queue.schedule(.copied(entries, source.incarnation, to: to), after: wait)
+        self.queue.schedule(.copied(entries, source.incarnation, source.term, to: to), after: wait)
     }
 
     private mutating func crash(_ place: Int) {

@@ -25,7 +25,7 @@ struct RaftWorld {
         /// A read that another node has passed on.
         case passedRead(PassedRead, to: Int)
         /// Committed entries from a peer that need not lead.
-        case copied([Entry], GroupIncarnation, to: Int)
+        case copied([Entry], GroupIncarnation, Term, to: Int)
         case client
         case chaos
         case restart(Int)
@@ -230,10 +230,10 @@ struct RaftWorld {
         case .passedRead(let read, let place):
             guard self.isReady(place, for: event) else { return }
             self.deliver(read, to: place)
-        case .copied(let entries, let incarnation, let place):
+        case .copied(let entries, let incarnation, let term, let place):
             guard self.isReady(place, for: event) else { return }
             self.counts.copies += 1
-            self.step(place, .committedElsewhere(entries, incarnation))
+            self.step(place, .committedElsewhere(entries, incarnation, term))
         case .client: self.client()
         case .chaos: self.chaos()
         case .restart(let place): self.restart(place)

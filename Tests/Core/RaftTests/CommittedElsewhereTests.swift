@@ -20,7 +20,7 @@ import Testing
     @Test func `takes committed entries from a peer, in place of its own uncommitted ones`() {
         let (start, entries) = self.diverged()
         var group = start
-        for _ in 0..<2 { group.step(3, .committedElsewhere(entries, .founding)) }
+        for _ in 0..<2 { group.step(3, .committedElsewhere(entries, .founding, start[1].term)) }
         #expect(group.texts(3) == ["one", "two"])
         #expect(group[3].term == group[1].term && group[3].lastIndex == group[1].lastIndex)
         group.isolated = []
@@ -30,12 +30,20 @@ import Testing
         #expect(group.texts(3) == ["one", "two", "three"])
     }
 
+    @Test func `takes the peer's term, although the entries are older`() {
+        let (start, entries) = self.diverged()
+        var group = start
+        let later = start[1].term.next().next()
+        group.step(3, .committedElsewhere(entries, .founding, later))
+        #expect(group[3].term == later && group.texts(3) == ["one", "two"])
+    }
+
     @Test func `ignores entries after a gap, and those of another incarnation`() {
         let (start, entries) = self.diverged()
         var group = start
         let before = group[3].commitIndex
-        group.step(3, .committedElsewhere(Array(entries.suffix(1)), .founding))
-        group.step(3, .committedElsewhere(entries, GroupIncarnation(1)))
+        group.step(3, .committedElsewhere(Array(entries.suffix(1)), .founding, start[1].term))
+        group.step(3, .committedElsewhere(entries, GroupIncarnation(1), start[1].term))
         #expect(entries.count > 2 && group[3].commitIndex == before && group.texts(3).isEmpty)
     }
 }

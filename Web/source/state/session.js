@@ -29,7 +29,14 @@ function keep({ user, access_token, refresh_token, expires_in }) {
 export const signUpOptions = () => exchange("GET", `/auth/options${cookieWish()}`)
 
 export const isSignedIn = () => read() !== null
-export const register = async (fields) => keep(await grant("register", fields))
+let signUp = { form: "", key: "" }
+
+/** The same form has the same key, so submitting it again finishes an interrupted sign-up. */
+export async function register(fields) {
+  const form = JSON.stringify({ ...fields, password: "" })
+  if (form !== signUp.form) signUp = { form, key: newKey() }
+  return keep(await grant("register", fields, { key: signUp.key }))
+}
 
 /** `next` is where a sign-in through a provider started. */
 export async function signIn(fields) {

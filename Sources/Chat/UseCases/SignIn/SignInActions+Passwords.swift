@@ -34,9 +34,15 @@ extension SignInActions {
     {
         let name = try await self.actions.user(actor.user).username
         // Failures count as they do at sign-in, so that a stolen session does not help to guess the password.
-        var proven: UserRecord? = try await self.user(named: name, withPassword: request.currentPassword, from: client)
-        // The retry of a change that was applied knows the present password as its new one. That is a guess too.
-        if proven == nil { proven = try await self.user(named: name, withPassword: request.newPassword, from: client) }
+        let proven: UserRecord? = try await self.attempts.attempt(on: name, from: client) {
+            () async throws -> UserRecord? in
+            // The retry of a change that was applied knows the present password as its new one.
+            for password in [request.currentPassword, request.newPassword] {
+                let (user, isRight) = try await self.checkLocalPassword(password, of: name)
+                if isRight { return user }
+            }
+            return nil
+        }
         guard let user = proven else { throw Problem([FieldError(field: "current_password", .wrongPassword)]) }
         let command = ChangePassword(
             actor.user, to: try await self.hash(request.newPassword), replacing: user.passwordHash,
@@ -68,13 +74,8 @@ extension SignInActions {
         user: UserRecord?, isRight: Bool
     ) {
         let user = try await self.credentials(of: username).flatMap { $0.passwordHash.isEmpty ? nil : $0 }
-        return (user, try await self.isPassword(password, hashedIn: user))
-    }
-
-    /// Takes as long without a user.
-    func isPassword(_ password: String, hashedIn user: UserRecord?) async throws(Problem) -> Bool {
         do throws(PasswordError) {
-            return try await self.passwords.verify(password, against: user?.passwordHash)
+            return (user, try await self.passwords.verify(password, against: user?.passwordHash))
         } catch {
             throw Problem(error)
         }
