@@ -130,13 +130,13 @@ extension ReplicationHost {
 }
 
 extension ShardMachine {
-    fileprivate mutating func replay(_ entry: Entry, into effects: inout ApplyEffects) throws(WireError) {
+    mutating func replay(_ entry: Entry, into effects: inout ApplyEffects) throws(WireError) {
         switch entry.payload {
         case .noop: break
         case .configuration(let configuration): self.incarnation = configuration.incarnation
         case .command(let bytes):
-            var places = LoggedCommandPlaces(bytes)
-            while let place = try places.next() {
+            let places: [Range<Int>] = try self.admitted(bytes, at: entry.index, into: &effects)
+            for place in places {
                 var own = ApplyEffects()
                 _ = try self.apply(encoded: bytes, in: place, at: entry.index, into: &own)
                 effects.changes += own.changes
