@@ -244,7 +244,8 @@ extension RaftReplica {
     mutating func takeCommitted(
         _ entries: [Entry], of incarnation: GroupIncarnation, _ term: Term, _ effects: inout [RaftEffect]
     ) {
-        guard incarnation == self.incarnation, self.role != .leader, !self.isDamaged else { return }
+        guard incarnation == self.incarnation, self.role != .leader, !self.isDamaged, term.rawValue <= Entry.ordinalMax
+        else { return }
         let committed = self.commitIndex
         let new = entries.drop { $0.index <= committed }
         guard let last = new.last, new.first?.index == committed.next(),

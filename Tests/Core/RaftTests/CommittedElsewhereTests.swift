@@ -38,6 +38,13 @@ import Testing
         #expect(group[3].term == later && group.texts(3) == ["one", "two"])
     }
 
+    @Test func `ignores a term that no replica can have`() {
+        let (start, entries) = self.diverged()
+        var group = start
+        group.step(3, .committedElsewhere(entries, .founding, Term(UInt64.max)))
+        #expect(group[3].term == start[3].term && group.texts(3).isEmpty)
+    }
+
     @Test func `ignores entries after a gap, and those of another incarnation`() {
         let (start, entries) = self.diverged()
         var group = start
