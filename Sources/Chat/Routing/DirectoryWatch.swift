@@ -57,6 +57,12 @@ final class DirectoryWatch: @unchecked Sendable {
         return isBehind || !self.hasBeenCurrent ? "this node's copy of the directory has not caught up" : nil
     }
 
+    /// Whether the node lacks entries that it knows of, or is still asking for the position.
+    var expectsEntries: Bool {
+        if case .running = self.check { return true }
+        return self.lag.own < self.lag.known
+    }
+
     // MARK: Inputs
 
     func wait(_ router: ShardRouter, _ completion: @escaping @Sendable (Bool) -> Void) {

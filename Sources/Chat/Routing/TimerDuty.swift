@@ -61,6 +61,7 @@ final class TimerDuty: LeaderDuty, @unchecked Sendable {
     private func proposeIfDue(_ shard: ShardID, _ router: ShardRouter, completion: @escaping () -> Void) -> Bool {
         let now = router.settings.now()
         guard router.mayPropose(TimersDue()), let clock = router.host.clock(of: shard) else { return false }
+        guard !self.mayDeleteTooMuch(shard, at: max(now, clock), router) else { return false }
         var next = router.host.nextTimer(of: shard)
         // By the first version's rules each command takes the log a day on, and sessions end by its time: a clock that is
         // wrong by years must not be followed there.
@@ -76,5 +77,16 @@ final class TimerDuty: LeaderDuty, @unchecked Sendable {
             completion()
         }
         return true
+    }
+
+    /// A shard that was stopped may not have heard of a longer retention period or of a hold. Deletion is final, so its
+    /// timers wait for that.
+    private func mayDeleteTooMuch(_ shard: ShardID, at time: Timestamp, _ router: ShardRouter) -> Bool {
+        let mustWait: Bool? = router.host.inspect(ledShard: shard) { (machine: ShardMachine) -> Bool? in
+            guard machine.hasRetentionDue(at: time) else { return false }
+            guard !router.directoryWatch.expectsEntries else { return true }
+            return router.host.directoryMachine.map { machine.awaitsRetentionChange(from: $0) }
+        }
+        return mustWait ?? false
     }
 }

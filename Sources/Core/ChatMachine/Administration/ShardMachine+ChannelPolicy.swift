@@ -12,10 +12,7 @@ extension ShardMachine {
 
     /// Takes the workspace's settings. Only a change of retention visits the channels, to move their timers.
     mutating func adopt(_ copy: WorkspaceCopy?, _ policy: ChannelPolicy) {
-        let isSame =
-            copy?.retentionDays == self.workspaceCopy?.retentionDays
-            && policy.retentionDaysMin == self.channelPolicy.retentionDaysMin
-            && policy.retentionDaysMax == self.channelPolicy.retentionDaysMax
+        let isSame: Bool = self.hasRetention(of: copy, policy)
         let before = isSame ? [] : self.channels.indices.map { (self.channels.keys[$0], self.retentionDue(in: $0)) }
         self.workspaceCopy = copy
         self.channelPolicy = policy

@@ -24,9 +24,14 @@ extension ShardMachine {
     /// Retention pauses after a restore that has undone a change of the legal holds.
     private var firstRetentionTimer: TimerTable.Timer? { self.holds.keepsEverything ? nil : self.retentionTimers.first }
 
+    /// Whether `TimersDue` at this time may delete old history.
+    package func hasRetentionDue(at time: Timestamp) -> Bool {
+        self.firstRetentionTimer.map { $0.due <= time } ?? false
+    }
+
     /// Whether `TimersDue` at this time would do nothing but delete messages and files.
     package func hasOnlyRetentionDue(at time: Timestamp) -> Bool {
-        guard self.hasErasureWork || self.firstRetentionTimer.map({ $0.due <= time }) == true else { return false }
+        guard self.hasErasureWork || self.hasRetentionDue(at: time) else { return false }
         return self.timers.first.map { $0.due > time } ?? true
     }
 

@@ -16,6 +16,27 @@ extension ShardMachine {
         self.record(.put(kind: .workspaceCopy, key: [], value: copy.encoded), &effects)
     }
 
+    /// Whether the directory has sent this shard something that changes what it keeps, and that has not arrived.
+    package func awaitsRetentionChange(from directory: ShardMachine) -> Bool {
+        let received: OutboxPosition = self.inboxMarks[.directory] ?? .zero
+        return directory.outbox.contains { (entry: OutboxEntry) -> Bool in
+            guard entry.position > received, self.map.owner(of: entry.target) == self.shard else { return false }
+            switch entry.effect {
+            case .workspaceChanged(let copy): return !self.hasRetention(of: copy, self.channelPolicy)
+            case .channelPolicyChanged(let policy): return !self.hasRetention(of: self.workspaceCopy, policy)
+            case .hold(.spread): return true
+            default: return false
+            }
+        }
+    }
+
+    /// Whether these settings keep messages for as long as the shard's own do.
+    func hasRetention(of copy: WorkspaceCopy?, _ policy: ChannelPolicy) -> Bool {
+        copy?.retentionDays == self.workspaceCopy?.retentionDays
+            && policy.retentionDaysMin == self.channelPolicy.retentionDaysMin
+            && policy.retentionDaysMax == self.channelPolicy.retentionDaysMax
+    }
+
     /// When the channel's oldest events go, by the settings of now.
     func retentionDue(in index: Dictionary<ChannelID, ChannelEntry>.Index) -> Timestamp? {
         self.channels.values[index].retentionDue(self.retentionDays(in: index))
