@@ -12,6 +12,8 @@ extension ValueGenerator {
         let values: [Sample] = [
             Sample("setSuspension", ShardEffect.setSuspension([person], .redacted)),
             Sample("relayErasure", ShardEffect.relayErasure(erasure, username: "a", shard: ShardID(7))),
+            Sample("demoteBots", ShardEffect.demoteBots([person], owner: person, from: .admin, to: .member)),
+            Sample("removeHooks", ShardEffect.removeHooks(ofBot: person)),
             self.sample("key") { values -> RotateSession in
                 var command = RotateSession(values.id(), values.id(), generation: values.number())
                 command.key = values.number()

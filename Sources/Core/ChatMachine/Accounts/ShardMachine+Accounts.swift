@@ -194,6 +194,7 @@ extension ShardMachine {
             role: account.role, deactivatedAt: account.deactivatedAt, version: account.version,
             policy: self.policyOfUserShard(policy))
         self.send(.setStanding(account.id, standing), to: .user(account.id), &effects)
+        self.announceDemotion(ofOwner: account.id, from: known.role, to: account.role, &effects)
         let isLeaving = known.deactivatedAt == nil && account.deactivatedAt != nil
         self.announceSuspension(of: account.id, redacts: isLeaving && policy == .redact, &effects)
         return account

@@ -64,6 +64,7 @@ extension ShardMachine {
             self.rules >= .fourth ? !owner.mayOwnBots : owner.deactivatedAt != nil
         {
             record.owner = actor.user
+            self.announceTakeover(of: bot, &effects)
         }
         self.put(record, &effects)
         self.announceSuspension(of: bot, &effects)
@@ -104,7 +105,7 @@ extension ShardMachine {
         [bot.id, bot.owner].allSatisfy { id in self.account(id).map { $0.deactivatedAt == nil } ?? false }
     }
 
-    private func hasEnded(_ bot: BotRecord) -> Bool { self.account(bot.id)?.deactivatedAt != nil }
+    func hasEnded(_ bot: BotRecord) -> Bool { self.account(bot.id)?.deactivatedAt != nil }
 
     func manages(_ actor: Principal, _ bot: BotRecord) -> Bool {
         self.refusal(of: actor, below: bot.owner == actor.user ? .member : .admin) == nil

@@ -130,6 +130,9 @@ extension ShardMachine {
         case .setSuspension(let users, let suspension): try self.setSuspension(suspension, of: users, &effects)
         case .relayErasure(let order, let username, let shard):
             self.relayErasure(order, username: username, for: shard, &effects)
+        case .demoteBots(let bots, let owner, let old, let new):
+            self.demoteBots(bots, of: owner, from: old, to: new, &effects)
+        case .removeHooks(let bot): self.removeHooks(ofBot: bot, &effects)
         case .beginPushClaims: self.beginPushClaims(&effects)
         case .claimPushAddresses(let claims): for claim in claims { self.claimPushAddress(claim, &effects) }
         case .releasePushAddress(let claim): self.releasePushAddress(claim, &effects)

@@ -57,6 +57,8 @@ extension ShardEffect: Wire {
         case channelDeleted = 39
         case setSuspension = 5
         case relayErasure = 23
+        case demoteBots = 32
+        case removeHooks = 35
         case beginPushClaims = 172
         case claimPushAddresses = 173
         case releasePushAddress = 174
@@ -236,6 +238,15 @@ extension ShardEffect: Wire {
             writer.write(order)
             writer.write(username)
             writer.write(shard)
+        case .demoteBots(let bots, let owner, let old, let new):
+            writer.write(Kind.demoteBots)
+            writer.write(bots)
+            writer.write(owner)
+            writer.write(old)
+            writer.write(new)
+        case .removeHooks(let bot):
+            writer.write(Kind.removeHooks)
+            writer.write(bot)
         case .beginPushClaims: writer.write(Kind.beginPushClaims)
         case .endAllSessions: writer.write(Kind.endAllSessions)
         case .claimPushAddresses(let claims):
@@ -358,6 +369,11 @@ extension ShardEffect: Wire {
             self = .relayErasure(
                 try reader.read(), username: try reader.read(String.self, max: WireLimits.name),
                 shard: try reader.read())
+        case .demoteBots:
+            self = .demoteBots(
+                try reader.readArray(bytesEach: 16), owner: try reader.read(), from: try reader.read(),
+                to: try reader.read())
+        case .removeHooks: self = .removeHooks(ofBot: try reader.read())
         case .beginPushClaims: self = .beginPushClaims
         case .claimPushAddresses: self = .claimPushAddresses(try reader.readArray(bytesEach: 65))
         case .releasePushAddress: self = .releasePushAddress(try reader.read())
