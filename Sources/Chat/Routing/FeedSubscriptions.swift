@@ -185,11 +185,16 @@ package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
     func receive(_ items: [FeedItem], from node: NodeID) {
         var wanted: [FeedItem] = []
         wanted.reserveCapacity(items.count)
+        var strays: Set<ChannelID> = []
         for item in items {
             switch item {
             case .event(let event):
                 let shard = self.shard(of: event.channel)
-                if self.interests[Int(shard.rawValue)].take(event, from: node) { wanted.append(item) }
+                if self.interests[Int(shard.rawValue)].take(event, from: node) {
+                    wanted.append(item)
+                } else if let source = self[shard].source, source != node {
+                    strays.insert(event.channel)
+                }
             case .reset(let channel, let head):
                 let shard = self.shard(of: channel)
                 guard self[shard].source == node, let seq = self[shard].channels[channel]?.seq else { continue }
@@ -205,6 +210,8 @@ package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
                 if self.host.shardMap.contains(shard) { self.refused(shard, by: node) }
             }
         }
+        // A source that was left while it was silent saw no disconnect, and would send these for ever.
+        for channel in strays.sorted() { self.endEvents(of: channel, at: node) }
         if !wanted.isEmpty { self.sink?.receive(wanted) }
     }
 }
