@@ -138,11 +138,12 @@ final class DirectoryWatch: @unchecked Sendable {
             self.nextRoundAt = now
         }
         guard now >= self.nextRoundAt else { return }
-        let hasLeader: Bool = self.leader(router) != nil
-        if !hasLeader || self.check != .done {
+        let leader: NodeID? = self.leader(router)
+        if leader == nil || self.check != .done {
             let isUrgent: Bool = self.check != .done || self.lag.own < self.lag.known
             self.nextRoundAt = now + .milliseconds(isUrgent ? 200 : 1_000)
-            for node in router.connectedPeers { self.askPeer(node, router) }
+            // While there is a leader, `heard` ignores all others.
+            for node in router.connectedPeers where leader == nil || node == leader { self.askPeer(node, router) }
         } else if self.lag.duration(at: now) >= Self.lagMax {
             self.nextRoundAt = now + .seconds(1)
             self.askLeader(router)
