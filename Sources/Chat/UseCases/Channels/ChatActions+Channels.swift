@@ -43,10 +43,8 @@ extension ChatActions {
                 throw problem
             }
         }
-        // One that was made under this key has its name, and by now perhaps another one.
-        if ids.isShared,
-            let earlier = try await self.channels(ids.all(in: self.chat), viewer: actor, .linearizable).first
-        {
+        // A channel of this key may have another name by now. On a stopped shard the read fails before a name is claimed.
+        if let earlier = try await self.channels(ids.likely(in: self.chat), viewer: actor, .linearizable).first {
             return try await create(earlier.channel.id)
         }
         try await self.checkRight(of: actor, toCreate: type)
