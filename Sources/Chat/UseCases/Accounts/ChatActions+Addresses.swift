@@ -118,10 +118,10 @@ extension ChatActions {
 
     /// Checks a link against its account. A command that uses it up must check the stamp again.
     func open(_ token: String, for purpose: MailLink.Purpose) async throws -> (MailLink, MailAccount) {
+        try await self.requireCurrentDirectory()
         guard let link = MailLinks(try self.secrets()).link(of: token, for: purpose, at: self.now()) else {
             throw Problem(.linkInvalid)
         }
-        try await self.requireCurrentDirectory()
         let account = try await self.answer(GetMailAccount(link.user))
         // The user's shard learns of a deactivation shortly after the directory.
         guard account.isActive, self.chat.directory.accounts[link.user]?.deactivatedAt == nil,

@@ -62,7 +62,6 @@ extension ChatActions {
 
     /// The directory forgets a revoked session long before an access key expires, so this also asks the user's shard.
     package func isSignedIn(_ actor: Principal) async throws -> Bool {
-        try await self.requireCurrentDirectory()
         let directory = self.chat.directory
         guard !directory.accounts.haveEnded(actor.user, actor.session),
             !directory.revokedSessions.contains(actor.session)

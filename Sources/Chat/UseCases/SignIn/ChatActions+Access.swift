@@ -9,7 +9,7 @@ import ClusterModel
 
 extension ChatActions {
     /// For a credential that is checked against this node's copy of the directory without `Authenticator`, such as a
-    /// signed URL.
+    /// signed URL. Call it before the signature is checked, because the keys are in that copy too.
     package func requireCurrentDirectory() async throws(Problem) {
         guard await self.chat.awaitCurrentDirectory() else {
             throw Problem(.notReady, detail: "This node has not caught up with the cluster. Try another one.")

@@ -188,6 +188,7 @@ struct OAuthEndpoints: Sendable {
             else { throw OAuthError(.invalidClient, "The Authorization header does not name this client.") }
             (id, secret) = (basic["id"], basic["secret"])
         }
+        try await self.server.actions.requireCurrentDirectory()
         let grant: UserSession? = try await self.keyWatch.verifying { try oauth.grant(namedIn: form) }
         if let grant {
             context.caller?.identify(as: grant.user)

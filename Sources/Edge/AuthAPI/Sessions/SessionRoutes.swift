@@ -62,6 +62,7 @@ struct SessionRoutes: Sendable {
     private func login(_ call: RestCall) async throws -> RestAnswer {
         let cookie = try self.sessionCookie(call)
         let object = try await call.object()
+        try await self.actions.requireCurrentDirectory()
         if let assertion = try PasskeyAssertion(in: object) {
             let grant = try await self.signIn.signIn(
                 with: assertion, at: try self.actions.relyingParty(),
@@ -145,6 +146,7 @@ struct SessionRoutes: Sendable {
     private func refresh(_ call: RestCall) async throws -> RestAnswer {
         let cookie = try self.sessionCookie(call)
         let request = try RefreshRequest(try await call.object())
+        try await self.actions.requireCurrentDirectory()
         let used: WholeToken? = try await self.authenticator.keyWatch.verifying {
             try self.whole(request.refreshToken, call)
         }

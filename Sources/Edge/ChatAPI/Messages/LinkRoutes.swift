@@ -103,6 +103,7 @@ struct LinkRoutes: Sendable {
 
     private func downloadPicture(_ call: RestCall) async throws -> RestAnswer {
         let url = try Self.url(call)
+        try await self.actions.requireCurrentDirectory()
         let tokens = LinkImageTokens(try self.actions.secrets())
         guard let holder = tokens.holder(of: call.query["token"] ?? "", for: url, at: self.actions.now()),
             try await self.actions.isSignedIn(holder)

@@ -52,6 +52,7 @@ extension ObjectRoutes {
         else { throw ObjectError(.invalidRequest, "The URL cannot be decoded.") }
         let signature = try RequestSignature(of: signed)
         guard let grant = FileGrant(accessKey: signature.accessKey) else { throw ObjectError(.invalidAccessKey) }
+        try await self.actions.requireCurrentDirectory()
         let now = self.actions.now()
         let signing = try self.verify(signature, of: signed, for: grant, at: now)
         context.caller?.identify(as: grant.actor.user)
