@@ -35,6 +35,8 @@ extension ClientSocket {
         guard !directory.revokedSessions.contains(actor.session),
             !directory.accounts.haveEnded(actor.user, actor.session)
         else { return self.revoke(actor.session) }
+        // The role or the keys may have changed too, which the loop would notice only at its next tick.
+        self.loop.followAccounts(of: [self.id])
         if self.isOpen { self.perform(effect) }
     }
 }

@@ -353,7 +353,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         if let first = slices.first { self.followAccounts(of: first) }
     }
 
-    private func followAccounts(of ids: ArraySlice<UInt64>) {
+    func followAccounts(of ids: ArraySlice<UInt64>) {
         let directory = self.services.service.directory
         let accounts = directory.accounts
         for id in ids {

@@ -24,6 +24,10 @@ final class FakeChatService: ChatService, FeedSource {
         var sink: (any FeedSink)?
         var revoked: Set<SessionID> = []
         var emoji: [EmojiRecord] = []
+        var accounts = AccountTable.empty
+        /// While set, the copy of the directory is catching up. It has these accounts once somebody has waited for it.
+        var newerAccounts: AccountTable?
+        var lastAuthor: Principal?
         /// Events that the feed swallows from now on.
         var eventsToLose = 0
         /// Queries fail while true.
@@ -52,7 +56,15 @@ final class FakeChatService: ChatService, FeedSource {
         DirectorySnapshot(
             secrets: self.secrets, registration: .open,
             revokedSessions: RevokedSessions(self.state.withLock { $0.revoked }),
-            registry: .empty, emoji: self.state.withLock { $0.emoji })
+            registry: .empty, accounts: self.state.withLock { $0.accounts }, emoji: self.state.withLock { $0.emoji })
+    }
+    var directoryCopy: DirectoryCopy { self.state.withLock { $0.newerAccounts == nil ? .current : .catchingUp } }
+    func whenDirectoryIsCurrent(_ completion: @escaping @Sendable (Bool) -> Void) {
+        self.state.withLock { state in
+            state.accounts = state.newerAccounts ?? state.accounts
+            state.newerAccounts = nil
+        }
+        completion(true)
     }
     var readiness: Readiness { Readiness(isReady: true, reasons: []) }
     func rebuildSearch() async -> SearchRebuild { SearchRebuild(told: [], missing: []) }
@@ -114,6 +126,7 @@ final class FakeChatService: ChatService, FeedSource {
             return completion(.success(.refused(.invalid)))
         }
         let (channel, actor, key) = (post.channel, post.actor, post.key)
+        self.state.withLock { $0.lastAuthor = actor }
         let isMember = self.state.withLock { $0.channels[channel]?.members[actor.user] != nil }
         guard isMember else { return completion(.success(.refused(.notFound))) }
         let name = key.map { "\(actor.user) \($0.key)" }
