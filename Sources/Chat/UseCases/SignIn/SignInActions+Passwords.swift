@@ -33,11 +33,15 @@ extension SignInActions {
     package func changePassword(_ request: PasswordRequest, by actor: Principal, from client: SignInClient) async throws
     {
         let name = try await self.actions.user(actor.user).username
+        // The retry of an applied change knows the present password as its new one. That is a second guess, so only a
+        // session that has just proven the password gets it. No client can send this key, because it has a line break.
+        let marker = IdempotencyKey(user: actor.user, key: "password\n\(actor.session)", fingerprint: 0)
+        let mayBeRetry: Bool = try await self.actions.answer(GetStoredAnswer(marker)) != nil
+        let guesses: [String] = [request.currentPassword] + (mayBeRetry ? [request.newPassword] : [])
         // Failures count as they do at sign-in, so that a stolen session does not help to guess the password.
         let proven: UserRecord? = try await self.attempts.attempt(on: name, from: client) {
             () async throws -> UserRecord? in
-            // The retry of a change that was applied knows the present password as its new one.
-            for password in [request.currentPassword, request.newPassword] {
+            for password in guesses {
                 let (user, isRight) = try await self.checkLocalPassword(password, of: name)
                 if isRight { return user }
             }
@@ -47,6 +51,8 @@ extension SignInActions {
         let command = ChangePassword(
             actor.user, to: try await self.hash(request.newPassword), replacing: user.passwordHash,
             keeping: actor.session)
+        try await self.actions.performRepeatedly(ClaimKey(marker))
+        try await self.actions.performRepeatedly(CompleteKey(marker, StoredAnswer(status: 204, body: [])))
         do {
             try await self.actions.performRepeatedly(command)
         } catch let problem as Problem where problem.code == .conflict {

@@ -52,6 +52,12 @@ import Testing
         #expect(try await self.node.send(.post, "/auth/refresh", body).code == "invalid_refresh_token")
     }
 
+    @Test func `the new password is no second guess for a session that has changed none`() async throws {
+        let ada = try await self.node.register("ada")
+        let body = #"{"current_password":"a guess","new_password":"correct horse"}"#
+        #expect(try await self.node.send(.put, "/v1/users/me/password", body, token: ada.access).status == 422)
+    }
+
     @Test func `a change of password can be repeated`() async throws {
         let ada = try await self.node.register("ada")
         let body = #"{"current_password":"correct horse","new_password":"another long one"}"#
