@@ -64,7 +64,8 @@ package struct SlackRefusal: Error {
             case .rateLimited: "ratelimited"
             case .malformed: "invalid_json"
             case .invalid, .tooLarge, .unsupportedMediaType, .timeout: "invalid_arguments"
-            case .internal: "internal_error"
+            // Slack's word for a call that may have been applied in part.
+            case .internal, .outcomeUnknown: "internal_error"
             default: problem.code.status >= 500 ? "service_unavailable" : "fatal_error"
             }
         self.init(word, problem.text)

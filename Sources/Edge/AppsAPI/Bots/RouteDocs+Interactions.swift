@@ -140,7 +140,8 @@ extension RouteDoc {
             answers: [
                 .ok(result), .json(400, result, "The message is not valid, or the bot cannot post it."),
                 .json(404, result, "The URL is not valid or has expired, or the channel or message is gone."),
-                .json(429, result, "`ratelimited`"), .json(503, result, "`service_unavailable`"),
+                .json(429, result, "`ratelimited`"),
+                .json(503, result, "`service_unavailable`, or `internal_error` if the call may have been applied"),
             ])
     }()
 }

@@ -29,7 +29,7 @@ extension RouteDoc {
             operation, .bots, summary, parameters, body: body,
             answers: [
                 .ok(answer, "The result. On failure, `ok` is false."), .json(429, answer, "`ratelimited`"),
-                .json(503, answer, "`service_unavailable`"),
+                .json(503, answer, "`service_unavailable`, or `internal_error` if the call may have been applied"),
             ])
     }
 

@@ -243,6 +243,16 @@ import UseCases
         #expect(view.channel.name == "lobby")
     }
 
+    @Test func `the Slack API tells an unknown outcome from a call that applied nothing`() async throws {
+        let world = try await Self.world()
+        let body = #"{"channel":"\#(world.channel)","text":"hi"}"#
+        for (kind, word) in [(StepFault.Kind.lostResult, "internal_error"), (.stoppedShard, "service_unavailable")] {
+            world.service.inject(StepFault(kind, afterSteps: 0))
+            let reply = try await world.here.send(.post, "/api/chat.postMessage", body, token: world.bob.access)
+            #expect(reply.status == 503 && reply.json["error"] == .string(word), "\(reply.text)")
+        }
+    }
+
     private static func archiving(in world: World) throws -> ArchiveChannel {
         let (channel, bob) = (try #require(ChannelID(world.channel)), try #require(UserID(world.bob.id)))
         return ArchiveChannel(channel, by: Principal(bob, as: .member))
