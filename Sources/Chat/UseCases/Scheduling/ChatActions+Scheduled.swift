@@ -32,8 +32,8 @@ extension ChatActions {
             return try await self.performRepeatedly(
                 ScheduleMessage(actor.user, message, by: actor), onInvalid: Self.badSendTime)
         } catch let problem as Problem where problem.code == .alreadyExists {
-            guard let known = try await self.scheduled(id, of: actor.user) else { throw problem }
-            return known
+            // The first attempt's message may have been sent or cancelled just now.
+            return try await self.scheduled(id, of: actor.user) ?? message
         }
     }
 

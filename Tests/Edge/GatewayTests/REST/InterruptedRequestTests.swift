@@ -253,6 +253,20 @@ import UseCases
         }
     }
 
+    @Test func `the retry of a scheduled message succeeds if that message has just gone`() async throws {
+        let world = try await Self.world()
+        let (channel, bob) = (try #require(ChannelID(world.channel)), try #require(UserID(world.bob.id)))
+        let actions = ChatActions(world.service) { world.service.now }
+        let draft = MessageDraft(channel: channel, content: MessageContent(text: "hi", clientID: nil, thread: nil))
+        let (id, time) = (ScheduledID(high: 1, low: 1), world.service.now.advanced(byMilliseconds: 60_000))
+        _ = try await actions.schedule(draft, at: time, id: id, by: Principal(bob, as: .member))
+        world.service.advance(milliseconds: 1)
+        world.service.interleaveBeforeRead(CancelScheduled(bob, id))
+        let retried = try await actions.schedule(draft, at: time, id: id, by: Principal(bob, as: .member))
+        let left = try await actions.scheduled(id, of: bob)
+        #expect(retried.id == id && left == nil)
+    }
+
     private static func archiving(in world: World) throws -> ArchiveChannel {
         let (channel, bob) = (try #require(ChannelID(world.channel)), try #require(UserID(world.bob.id)))
         return ArchiveChannel(channel, by: Principal(bob, as: .member))

@@ -19,6 +19,7 @@ final class MachineService: ChatService, FeedSource {
         var untilCutOff: Int?
         var stepFault: StepFault?
         var rival: (kind: CommandKind, command: any Command)?
+        var rivalOfRead: (any Command)?
         var rebuilds = 0
         var staleDirectory: DirectorySnapshot?
         var directoryCopy = DirectoryCopy.current
@@ -69,6 +70,9 @@ final class MachineService: ChatService, FeedSource {
     func interleave(_ command: any Command, before kind: CommandKind) {
         self.state.withLock { $0.rival = (kind, command) }
     }
+
+    /// Another request's command is applied just before the next read with its shard key.
+    func interleaveBeforeRead(_ command: any Command) { self.state.withLock { $0.rivalOfRead = command } }
 
     var reservedNames: [(UniqueName, NameOwner)] {
         self.state.withLock { $0.machines[.directory]?.stalePendingNames(olderThan: Timestamp(milliseconds: .max)) }
@@ -197,6 +201,10 @@ final class MachineService: ChatService, FeedSource {
     func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer {
         if self.fault(at: query.shardKey, isCommand: false) != nil { throw .unavailable(retryAfterSeconds: 1) }
         return self.state.withLock { state in
+            if let rival = state.rivalOfRead, rival.shardKey == query.shardKey {
+                state.rivalOfRead = nil
+                _ = self.apply(rival, self.shard(rival.shardKey), &state)
+            }
             if let search = query as? SearchMessages, search.shard == .directory, let index = state.index {
                 return index(search.request)
             }
