@@ -43,6 +43,7 @@ extension SignOnActions {
         }
         // Before, so that a request that is cut off leaves a link to remove again. After, for a sign-in in between.
         try await self.endSessions(of: user, through: name)
+        try await self.actions.awaitRevocations(of: user)
         try await self.endAssumedRole(of: user, at: name, logger)
         try await self.actions.restrictingBots(of: [user]) {
             try await self.actions.performRepeatedly(RemoveIdentity(name, from: user, by: actor))

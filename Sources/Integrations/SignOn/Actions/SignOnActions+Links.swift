@@ -78,6 +78,7 @@ extension SignOnActions {
         // Before, because a retry finds no link once it is removed. After, for a sign-in in between.
         let handle = SessionHandle.provider(name, of: actor.user)
         try await self.endSessions(of: actor.user, with: handle, keeping: actor.session)
+        try await self.actions.awaitRevocations(of: actor.user)
         try await self.endAssumedRole(of: actor.user, at: name, logger)
         do {
             try await self.actions.restrictingBots(of: [actor.user]) {
@@ -88,5 +89,6 @@ extension SignOnActions {
             throw Problem(.lastSignInMethod)
         }
         try await self.endSessions(of: actor.user, with: handle, keeping: actor.session)
+        try await self.actions.awaitRevocations(of: actor.user)
     }
 }

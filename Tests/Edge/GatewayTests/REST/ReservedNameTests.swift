@@ -30,7 +30,8 @@ import Testing
 
         world.service.resolveReservations()
         #expect(try await call.send(to: world.there).status == 201)
-        #expect([403, 409].contains(try await call.send(to: world.there).status))
+        let again = try await call.send(to: world.there)
+        #expect(again.code == "name_taken" || again.code == "invite_invalid", "\(again.text)")
     }
 
     @Test func `a key survives any number of aborts`() async throws {
