@@ -190,7 +190,9 @@ package struct ChatTools: Sendable {
         var people: [UserID] = []
         for name in names.split(whereSeparator: { "@, ".contains($0) }).prefix(FormLimits.directPeopleMax + 1) {
             let query = GetNameOwner(UniqueName(kind: .user, name: name.lowercased()))
-            guard case .user(let user) = try await self.actions.answer(query) else { throw Problem(.notFound) }
+            guard case .user(let user) = try await self.actions.chat.answerOrUseCopy(query) else {
+                throw Problem(.notFound)
+            }
             people.append(user)
         }
         return people
