@@ -13,11 +13,14 @@ struct SessionFile: Sendable {
         let refreshToken: String
         /// The absolute path of the `--ca-file` of `roost login`.
         let caFile: String?
+        /// The idempotency key of a refresh that got no response.
+        var refreshKey: String?
 
         enum CodingKeys: String, CodingKey {
             case servers
             case refreshToken = "refresh_token"
             case caFile = "ca_file"
+            case refreshKey = "refresh_key"
         }
     }
 
@@ -64,7 +67,7 @@ struct SessionFile: Sendable {
     /// Exchanges the saved token for new ones.
     func refresh(with api: APIClient) async throws -> TokenGrant {
         try await self.locked {
-            let saved = try self.read()
+            var saved = try self.read()
             // Another workspace must never see the token.
             if let other = api.servers.first(where: { !saved.servers.contains($0.description) }) {
                 let own = saved.servers.joined(separator: ", ")
@@ -72,9 +75,13 @@ struct SessionFile: Sendable {
                     path: self.path, reason: "the session is for \(own); run 'roost login --server \(other)'")
             }
             try self.trust(saved.caFile)
+            // If this command is interrupted, the next one repeats the key, and so does not end the session.
+            let key: String = saved.refreshKey ?? UUID().uuidString
+            saved.refreshKey = key
+            try self.write(saved)
             var grant: TokenGrant
             do {
-                grant = try await api.refresh(token: saved.refreshToken)
+                grant = try await api.refresh(token: saved.refreshToken, key: key)
             } catch ClientFailure.refused(let status, "invalid_refresh_token", _) {
                 throw ClientFailure.refused(
                     status: status, code: "invalid_refresh_token", detail: "The session has ended. Run 'roost login'.")

@@ -62,11 +62,11 @@ extension APIClient {
         return try await self.refresh(token: grant.refreshToken)
     }
 
-    /// A refresh whose answer was lost may be repeated for ten seconds, so no server is waited for as long as that.
-    func refresh(token: String) async throws -> TokenGrant {
+    /// A cluster that ignores the key accepts a retry for ten seconds only, so no server is waited for as long as that.
+    func refresh(token: String, key: String = UUID().uuidString) async throws -> TokenGrant {
         var client = self
         client.timeout = .seconds(4)
         return try await client.post(
-            "/auth/refresh", token: nil, body: ["refresh_token": token], idempotencyKey: UUID().uuidString)
+            "/auth/refresh", token: nil, body: ["refresh_token": token], idempotencyKey: key)
     }
 }
