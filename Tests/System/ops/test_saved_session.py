@@ -23,7 +23,7 @@ def test_the_next_command_repeats_the_key_of_a_failed_refresh(tmp_path: Path) ->
         threading.Thread(target=server.serve_forever, daemon=True).start()
         file.touch(mode=0o600)
         file.write_text(json.dumps({"servers": [f"http://127.0.0.1:{server.server_port}"], "refresh_token": "rt_a"}))
-        command = [str(binary()), "logout", "--session-file", str(file)]
+        command = [binary(), "logout", "--session-file", str(file)]
         codes = [subprocess.run(command, capture_output=True, timeout=60, check=False).returncode for _ in range(2)]
         server.shutdown()
     assert 0 not in codes

@@ -2,7 +2,7 @@
 // the browser share one copy and take turns.
 
 import { exchange, newKey } from "./http.js"
-import { here } from "./nodes.js"
+import { here, nodes } from "./nodes.js"
 import { forgetSession, storedSession, storeSession } from "./store.js"
 
 const turn = "roost.session" // The lock for the exchange of tokens.
@@ -67,7 +67,10 @@ export async function signOut() {
   const token = await accessToken().catch(() => null)
   forget()
   sessionStorage.removeItem(endNote)
-  if (token) await exchange("POST", "/auth/logout", { body: {}, token }).catch(() => {})
+  for (let attempt = 0; token && attempt < nodes.addresses.length; attempt += 1) {
+    const problem = await exchange("POST", "/auth/logout", { body: {}, token }).then(() => null, (problem) => problem)
+    if (!problem?.isOfNode) return
+  }
 }
 
 /** A token that is good for half a minute at least. */
