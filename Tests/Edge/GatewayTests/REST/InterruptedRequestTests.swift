@@ -243,6 +243,30 @@ import UseCases
         #expect(view.channel.name == "lobby")
     }
 
+    @Test func `the Slack API tells an unknown outcome from a call that applied nothing`() async throws {
+        let world = try await Self.world()
+        let body = #"{"channel":"\#(world.channel)","text":"hi"}"#
+        for (kind, word) in [(StepFault.Kind.lostResult, "internal_error"), (.stoppedShard, "service_unavailable")] {
+            world.service.inject(StepFault(kind, afterSteps: 0))
+            let reply = try await world.here.send(.post, "/api/chat.postMessage", body, token: world.bob.access)
+            #expect(reply.status == 503 && reply.json["error"] == .string(word), "\(reply.text)")
+        }
+    }
+
+    @Test func `the retry of a scheduled message succeeds if that message has just gone`() async throws {
+        let world = try await Self.world()
+        let (channel, bob) = (try #require(ChannelID(world.channel)), try #require(UserID(world.bob.id)))
+        let actions = ChatActions(world.service) { world.service.now }
+        let draft = MessageDraft(channel: channel, content: MessageContent(text: "hi", clientID: nil, thread: nil))
+        let (id, time) = (ScheduledID(high: 1, low: 1), world.service.now.advanced(byMilliseconds: 60_000))
+        _ = try await actions.schedule(draft, at: time, id: id, by: Principal(bob, as: .member))
+        world.service.advance(milliseconds: 1)
+        world.service.interleaveBeforeRead(CancelScheduled(bob, id))
+        let retried = try await actions.schedule(draft, at: time, id: id, by: Principal(bob, as: .member))
+        let left = try await actions.scheduled(id, of: bob)
+        #expect(retried.id == id && left == nil)
+    }
+
     private static func archiving(in world: World) throws -> ArchiveChannel {
         let (channel, bob) = (try #require(ChannelID(world.channel)), try #require(UserID(world.bob.id)))
         return ArchiveChannel(channel, by: Principal(bob, as: .member))
