@@ -37,6 +37,7 @@ CLONE_NEWNS = 0x00020000
 ROWS = {}
 # Sections whose tests are in other files, next to the helpers that they need.
 ELSEWHERE = {
+    "A node hangs": ("cluster/test_silent_peers.py", "test_sockets_on_healthy_nodes_get_messages_while_a_node_hangs"),
     "A link between two nodes is broken": ("cluster/test_broken_links.py", "test_one_broken_link_fails_no_request"),
     "A node is cut off": ("cluster/test_broken_links.py", "test_a_node_that_is_cut_off_sends_its_clients_away"),
     "A disk stalls": ("ops/test_host_conditions.py", "test_the_only_node_waits_for_a_stalled_disk"),
@@ -594,3 +595,5 @@ def test_every_row_of_the_page_has_its_check():
     rows = re.findall(r"^## (.+)$", PAGE.read_text(), re.M)
     assert rows and len(set(rows)) == len(rows)
     assert set(rows) == set(ROWS) | set(ELSEWHERE)
+    for file, name in ELSEWHERE.values():
+        assert f"def {name}(" in (Path(__file__).parents[1] / file).read_text(), name
