@@ -318,7 +318,7 @@ private struct TransferWorld {
         .progress(SnapshotID(5), offset: 77, rewind: true), .taken(SnapshotID(5), through: LogIndex(8)),
         .refused(SnapshotID(5), .busy), .stateWanted(above: LogIndex(4)), .membershipAsked, .leftOut(at: LogIndex(3)),
         .lost, .entriesWanted(after: LogIndex(4)),
-        .entries([Entry(index: LogIndex(5), term: Term(2), payload: .command([1]))], GroupIncarnation(3)),
+        .entries([Entry(index: LogIndex(5), term: Term(2), payload: .command([1]))], GroupIncarnation(3), Term(3)),
     ]
 
     @Test(arguments: 0..<11) func `come back as they were, and every cut is refused`(place: Int) throws {

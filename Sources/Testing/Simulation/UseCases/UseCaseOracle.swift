@@ -81,9 +81,7 @@ struct UseCaseOracle {
     private func explains(_ code: ProblemCode, of attempt: Operation.Attempt, _ operation: Operation) -> Bool {
         let rivals = self.operations.lazy.filter { $0.word != operation.word && $0.began <= attempt.ended ?? $0.began }
         switch code {
-        case .aborted, .internal, .idempotencyKeyReused, .invalidToken: return false
-        // The retry of a scheduled message finds nothing to return if that has just been sent.
-        case .alreadyExists: return !operation.consequences.isEmpty
+        case .aborted, .alreadyExists, .internal, .idempotencyKeyReused, .invalidToken: return false
         // A rival that was refused gives the name back only a moment later.
         case .nameTaken: return rivals.contains { $0.name == operation.name }
         case .inviteInvalid:
