@@ -80,8 +80,13 @@ extension SignInActions {
         user: UserRecord?, isRight: Bool
     ) {
         let user = try await self.credentials(of: username).flatMap { $0.passwordHash.isEmpty ? nil : $0 }
+        return (user, try await self.isPassword(password, hashedIn: user))
+    }
+
+    /// Takes as long without a user.
+    func isPassword(_ password: String, hashedIn user: UserRecord?) async throws(Problem) -> Bool {
         do throws(PasswordError) {
-            return (user, try await self.passwords.verify(password, against: user?.passwordHash))
+            return try await self.passwords.verify(password, against: user?.passwordHash)
         } catch {
             throw Problem(error)
         }
