@@ -180,7 +180,8 @@ def test_only_the_chosen_language_is_kept_and_works_without_a_network():
             page.driver.execute_script("localStorage['roost.language'] = arguments[0]", language)
             assert language_after_reload(page) == language
             run(KEEP, version)
-            page.until(lambda wanted=version: run(ACTIVE) == wanted)
+            # If the page is slow to tell its version, it asks the new worker again only after ten seconds.
+            until(lambda wanted=version: run(ACTIVE) == wanted, 60, "the new worker")
             page.until(lambda wanted=version, only=language: run(LANGUAGES, wanted) == [only])
             nodes.is_down = True
             page.driver.execute_cdp_cmd("Network.clearBrowserCache", {})
