@@ -57,6 +57,8 @@ class WebClient(threading.Thread):
             raise SampleError(f"expected ready, got {ready}")
         known = self._position["resume"]
         cursors = {each["id"]: known.get(each["id"], each["seq"]) for each in ready["channels"][:CURSORS_MAX]}
+        unavailable = [each for each in ready.get("unavailable_channel_ids", []) if each in known]
+        cursors |= {each: known[each] for each in unavailable[: CURSORS_MAX - len(cursors)]}
         self._position = {"resume": cursors, "cluster_id": ready["cluster_id"]}
         self.tell("presence.watch", user_ids=self.watched, profiles=True)
         for path in after_ready(ready):
@@ -77,6 +79,8 @@ class WebClient(threading.Thread):
                 frame = json.loads(socket.recv(1))
                 if "ref" in frame:
                     self._resolve(frame["ref"], frame)
+                elif frame["type"] == "channel.available" and len(cursors) < CURSORS_MAX:
+                    cursors.setdefault(frame["channel_id"], frame["channel"]["seq"])
                 elif "seq" in frame and frame.get("channel_id") in cursors:
                     cursors[frame["channel_id"]] = frame["seq"]
 

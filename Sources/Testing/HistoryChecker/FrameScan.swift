@@ -24,6 +24,13 @@ package struct FrameScan {
         case other(seq: UInt64, digest: TextDigest)
     }
 
+    /// The frames that take a sequence number of their channel. All others are responses or notices.
+    package static let eventTypes: Set<String> = [
+        "message.created", "message.edited", "message.deleted", "message.pinned", "message.unpinned",
+        "reaction.added", "reaction.removed", "channel.updated", "channel.archived", "channel.unarchived",
+        "member.joined", "member.left", "member.updated", "call.updated",
+    ]
+
     /// The first bytes of the frame's `type`.
     package func type() -> String? { self.starts(with: "{\"type\":\"") ? self.text(from: 9) : nil }
 

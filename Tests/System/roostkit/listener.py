@@ -5,6 +5,9 @@ import json
 
 import websockets
 
+from .model import DURABLE
+
+EVENTS = DURABLE | {"call.updated"}
 FINAL_CODES = {1002, 1003, 1007, 1008, 1009, 4400, 4401, 4403}
 
 
@@ -22,6 +25,7 @@ class Listener:
         self.connects = 0
         self.resets = []
         self.on_event = None    # called with each durable event
+        self._unanchored = set()    # channels that returned without a resume point: their events may begin earlier
         self._socket = None
         self._live = asyncio.Event()
         self._pending = {}
@@ -74,6 +78,7 @@ class Listener:
             kind = frame["type"]
             if kind == "ready":
                 self.connects += 1
+                self._unanchored.clear()
                 for channel in frame["channels"]:
                     self.last.setdefault(channel["id"], channel["seq"])
                     self.events.setdefault(channel["id"], [])
@@ -87,14 +92,22 @@ class Listener:
                     self.faults.append(f"error without a ref: {frame}")
             elif kind == "channel.reset":
                 self.resets.append(frame)
+                self._unanchored.discard(frame["channel_id"])
                 self.last[frame["channel_id"]] = frame["seq"]
             elif kind == "channel.joined":
                 self.follow(frame["channel"])
-            elif "seq" in frame and "channel_id" in frame and kind != "read.updated":
+            elif kind == "channel.available":
+                if frame["channel_id"] not in self.last:
+                    self._unanchored.add(frame["channel_id"])
+                self.follow(frame["channel"])
+            elif kind in EVENTS:
                 self._take(frame)
 
     def _take(self, event):
         channel, seq = event["channel_id"], event["seq"]
+        if channel in self._unanchored:
+            self._unanchored.remove(channel)
+            self.last[channel] = min(self.last[channel], seq - 1)
         expected = self.last.get(channel, seq - 1) + 1
         if seq != expected:
             word = "again" if seq < expected else "gap"

@@ -99,6 +99,7 @@ class Model:
         self.unread_yet = {}        # channels that are not read yet -> the seq from which on their events come
         self.early = collections.defaultdict(list)
         self.last = {}              # channel id -> seq of the last event that came
+        self.unanchored = set()     # channels that returned without a resume point: their events may begin earlier
         self.profile = None
         self.inbox = []             # newest first
         self.presence = {}
@@ -125,9 +126,14 @@ class Model:
         await self._socket.send(json.dumps({"type": "auth", "token": self.person.token, "resume": self.last}))
         ready = json.loads(await asyncio.wait_for(self._socket.recv(), seconds))
         assert ready["type"] == "ready", ready
+        self._ready(ready)
+
+    def _ready(self, ready):
         self.profile = ready["user"]
+        self.unanchored.clear()
         mine = {entry["id"]: entry for entry in ready["channels"]}
-        for id in [id for id in self.last if id not in mine]:
+        # An unavailable channel is kept until `channel.available` or `channel.left` decides.
+        for id in [id for id in self.last if id not in mine and id not in ready.get("unavailable_channel_ids", [])]:
             self._left(id)
         for id, entry in mine.items():
             if id in self.last:
@@ -177,6 +183,8 @@ class Model:
         elif kind == "channel.joined":
             self.drafts = None      # One that was begun there before shows again.
             self._joined(frame["channel_id"], frame["channel"]["seq"])
+        elif kind == "channel.available":
+            self._available(frame["channel"])
         elif kind == "channel.left":
             self.drafts = None
             self._left(frame["channel_id"])
@@ -203,7 +211,16 @@ class Model:
     def _joined(self, id, seq):
         self.last[id] = self.unread_yet[id] = seq
 
+    def _available(self, entry):
+        id = entry["id"]
+        if id in self.last:
+            self.read({"channel_id": id, "read_seq": entry["read_seq"]})
+        else:
+            self._joined(id, entry["seq"])
+            self.unanchored.add(id)
+
     def _left(self, id):
+        self.unanchored.discard(id)
         # Who leaves follows nothing there any more, and how far it had read is forgotten.
         self.threads_read = {root: seq for root, seq in self.threads_read.items() if not root.startswith(id + ".")}
         for held in (self.channels, self.last, self.early, self.unread_yet):
@@ -217,6 +234,9 @@ class Model:
 
     def _event(self, event):
         id, seq = event["channel_id"], event["seq"]
+        if id in self.unanchored:
+            self.unanchored.remove(id)
+            self.last[id] = min(self.last[id], seq - 1)
         if id not in self.last or seq != self.last[id] + 1:
             self.faults.append(f"{event['type']} {seq} of {id} where {self.last.get(id, -2) + 1} was due")
         self.last[id] = seq

@@ -52,6 +52,10 @@ extension HistoryClient {
                 self.began(channel, after: self.last[channel] ?? entry.seq)
             }
             return true
+        case "channel.available":
+            // Without a resume point its events may begin before its `seq`, so the first one marks the start.
+            if let channel = self.channel(scan), let last = self.last[channel] { self.began(channel, after: last) }
+            return true
         case "channel.joined":
             guard let channel = self.channel(scan), let seq = scan.integer("\"seq\":") else { return true }
             self.record(channel, .joined(seq: seq))
@@ -67,10 +71,9 @@ extension HistoryClient {
             self.record(channel, .reset(head: head))
             self.last[channel] = head
             return true
-        case "pong", "session.revoked", "reconnect", "typing", "presence.changed", "read.updated", "thread.read",
-            "notification.created", "notification.read", "channels.stopped":
-            return true
-        default: return self.takeEvent(scan)
+        default:
+            // A notice may have a `seq` too. An event of an unknown type shows as a gap at the next one.
+            return FrameScan.eventTypes.contains(type) ? self.takeEvent(scan) : true
         }
     }
 
