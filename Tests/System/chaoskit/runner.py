@@ -24,11 +24,10 @@ from .journal import Journal
 from .loads import make_load
 from .people import People
 from .plan import Mix, make
-from .verdict import LEAST_RATE, LEAST_SHARE, gap_lines
+from .verdict import EXTRA_SECONDS, LEAST_CHANGES, LEAST_RATE, LEAST_SHARE, WARM_UP, gap_lines, warm_up
 from .world import World
 
 ROOT = Path(__file__).resolve().parents[3]
-WARM_UP = 5.0           # seconds of load before the first fault; its rate is taken from the last three
 PASSED, FAILED, CAN_NOT_RUN, DOES_NOT_COUNT, INTERRUPTED = 0, 1, 3, 4, 130
 
 
@@ -61,7 +60,7 @@ def parse(argv):
                         help="fixes a parameter of every fault that has it, e.g. target=n2 or action=clone")
     parser.add_argument("--keep", action="store_true", help="keep the nodes' data, too")
     options = parser.parse_args(argv)
-    options.seconds_most = WARM_UP + options.seconds + options.heal
+    options.seconds_most = WARM_UP + 2 * EXTRA_SECONDS + options.seconds + options.heal
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1 << 32)
     if options.link == "tun" and options.world == "loopback":
@@ -249,10 +248,7 @@ class Run:
         end = time.monotonic() + 60
         while not load.acked() and time.monotonic() < end:
             time.sleep(0.1)
-        time.sleep(WARM_UP - 3)
-        before = load.acked()
-        time.sleep(3)
-        warm = (load.acked() - before) / 3
+        warm = warm_up(load.acked)
         self.say(f"load: {warm:.0f} acked a second before the first fault")
 
         # One at a time nothing is lost by waiting; many at once would pile up.
@@ -271,6 +267,9 @@ class Run:
         else:
             self.say(f"whole again {time.monotonic() - healed:.1f} s after the last fault")
         time.sleep(max(0.0, o.heal - (time.monotonic() - healed)))
+        end = time.monotonic() + EXTRA_SECONDS
+        while people.changes < LEAST_CHANGES and not people.found and time.monotonic() < end:
+            time.sleep(0.1)
         people.stop()
         load.finish(120)
         return self._conclude(world, plan, unavailable, load, warm)

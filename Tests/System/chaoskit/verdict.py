@@ -1,10 +1,25 @@
 """How long writes stood still, for each kind of fault; and what makes a run count."""
 import statistics
+import time
 from dataclasses import dataclass
 
 LEAST_RATE = 100        # acked messages a second before the first fault, or the run does not count
+LEAST_CHANGES = 50      # the people go on after the last fault until they have made so many
+WARM_UP = 5             # seconds of load before the first fault, at least; its rate is taken from the last three
+EXTRA_SECONDS = 60      # how much longer a slow machine gets to reach the rate, and again to reach the changes
 LEAST_SHARE = 0.5       # of the operations have to succeed, or the run does not count
 AFTER_US = 5_000_000    # a gap counts to a fault up to this long after its end
+
+
+def warm_up(acked, sleep=time.sleep):
+    """Waits until the load reaches LEAST_RATE, or the time for that is over. Returns the rate of the last 3 s."""
+    counts = [acked()]
+    for second in range(1, WARM_UP + EXTRA_SECONDS + 1):
+        sleep(1)
+        counts.append(acked())
+        if second >= WARM_UP and counts[-1] - counts[-4] >= 3 * LEAST_RATE:
+            break
+    return (counts[-1] - counts[-4]) / 3
 
 
 @dataclass

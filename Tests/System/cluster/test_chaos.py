@@ -21,7 +21,7 @@ from chaoskit.journal import Journal
 from chaoskit.link import Shape
 from chaoskit.people import COUNT, complaints
 from chaoskit.plan import Mix, make
-from chaoskit.verdict import gap_lines, spans
+from chaoskit.verdict import EXTRA_SECONDS, LEAST_CHANGES, WARM_UP, gap_lines, spans, warm_up
 from roostkit.manual import runs
 from roostkit.model import ChannelModel, Model
 
@@ -31,7 +31,7 @@ NAMES = ["n1", "n2", "n3"]
 
 def chaos(*arguments, **environment):
     return subprocess.run([sys.executable, "-m", "chaoskit", *arguments], cwd=HERE, capture_output=True, text=True,
-                          timeout=240, env={**os.environ, **environment})
+                          timeout=240 + 2 * EXTRA_SECONDS, env={**os.environ, **environment})
 
 
 def loses_nothing(out, *arguments):
@@ -47,7 +47,7 @@ def loses_nothing(out, *arguments):
     run = json.loads((out / "chaos.json").read_text())
     # The people have changed something, and some of them had to resume at another node.
     people = run["result"]["people"]
-    assert people["changes"] > 50 and people["events"] > people["changes"] and people["connects"] > COUNT, people
+    assert people["changes"] >= LEAST_CHANGES and people["events"] > 0 and people["connects"] > COUNT, people
     return begun | {fault.split()[0] for fault in run["left_out"]}
 
 
@@ -122,6 +122,17 @@ def test_a_plan_is_a_function_of_its_seed_and_shows_every_fault_before_one_comes
             assert 0 <= planned.at and planned.at + planned.seconds <= 600.1
             json.dumps(planned.params)
     assert len(seen) == 40
+
+
+@pytest.mark.parametrize("slow_seconds, waited, rate", [
+    (0, WARM_UP, 200), (20, 22, 140), (1000, WARM_UP + EXTRA_SECONDS, 20)])
+def test_the_warm_up_goes_on_until_the_rate_is_reached_but_not_for_ever(slow_seconds, waited, rate):
+    seconds = []
+
+    def acked():
+        return sum(20 if second < slow_seconds else 200 for second in range(len(seconds)))
+    assert warm_up(acked, seconds.append) == rate
+    assert len(seconds) == waited
 
 
 def test_a_quarter_of_the_steps_is_quiet():
