@@ -19,6 +19,8 @@ from roostkit.rest import Person, login, register, unique
 
 pytest_plugins = ["roostkit.skips"]
 
+SHARED_CLUSTER = pytest.StashKey[Cluster]()
+
 
 def pytest_configure():
     # A shell's background job ignores SIGINT, and so would the programs that tests interrupt. They inherit no handler.
@@ -60,13 +62,15 @@ def firefox():
 
 
 @pytest.fixture(scope="session")
-def cluster():
+def cluster(pytestconfig):
     with Cluster(3) as running:
         running.start()
         running.admin = register(running.nodes[0], "admin")
         running.admin_since = time.monotonic()
         running.wait_replicated(running.admin.token)
+        pytestconfig.stash[SHARED_CLUSTER] = running
         yield running
+        del pytestconfig.stash[SHARED_CLUSTER]
         dead = [n.name for n in running.nodes if not n.is_running()]
         assert not dead, f"died during the checks: {dead}"
 
@@ -80,13 +84,12 @@ def everyone_alive(request):
             assert node.is_running(), f"{node.name} died:\n{node.tail()}"
 
 
-@pytest.fixture(autouse=True)
-def fresh_admin(request):
-    """Access tokens live for fifteen minutes, and all the checks together take longer."""
-    if "cluster" not in request.fixturenames:
-        return
-    cluster = request.getfixturevalue("cluster")
-    if time.monotonic() - cluster.admin_since > 300:
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item):
+    """Access tokens live for fifteen minutes, and all the checks together take longer. A fixture would renew the token
+    only after those of the module had used it."""
+    cluster = item.config.stash.get(SHARED_CLUSTER, None)
+    if cluster and "cluster" in item.fixturenames and time.monotonic() - cluster.admin_since > 300:
         cluster.admin = login(cluster.nodes[0], cluster.admin.name)
         cluster.admin_since = time.monotonic()
 
