@@ -1,7 +1,5 @@
 """What earlier versions stored and promised: samples of their data open and answer as they did, and the routes, fields,
 events and options that people rely on are there. record.py records both."""
-import time
-
 import pytest
 
 from roostkit import promises, sample_fourth, samples
@@ -21,9 +19,6 @@ def readings():
 def test_a_stored_sample_answers_as_it_did(readings, name):
     then, now, _ = readings[name]
     assert then
-    if invites := then.get("ada /v1/admin/invites"):
-        today = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-        invites["items"] = [invite for invite in invites["items"] if today < invite["expires_at"]]
     assert [line for question in then for line in samples.lost(then[question], now[question], question)] == []
 
 
@@ -46,6 +41,8 @@ def test_every_promise_is_kept(readings):
     ({"a": 1, "b": [1, {"c": 2}]}, {"a": 1, "b": [1, {"c": 2, "new": 3}], "d": 4}, []),
     ({"a": 1}, {}, ["x.a is missing"]),
     ({"a": [{"b": None}]}, {"a": [{"b": 0}]}, ["x.a[0].b was 'None' and is '0'"]),
+    ([{"invite": "old", "expires_at": "2001-01-01T00:00:00.000Z"}], [], []),
+    ([{"invite": "x", "expires_at": "9999"}], [], ["x was \"[{'invite': 'x', 'expires_at': '9999'}]\" and is '[]'"]),
     ([1, 2], [1], ["x was '[1, 2]' and is '[1]'"]),
     ({"last_seen_at": 1}, {"last_seen_at": 2}, []),
 ])

@@ -99,8 +99,16 @@ def answers(node, questions, password=PASSWORD, kept=None):
     return given
 
 
+def has_expired(item):
+    """The samples' invites last a week, and are then listed no more."""
+    now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    return isinstance(item, dict) and "invite" in item and item["expires_at"] <= now
+
+
 def lost(then, now, place):
     """What an answer had and has no more, a line each."""
+    if isinstance(then, list):
+        then = [item for item in then if not has_expired(item)]
     if isinstance(then, dict) and isinstance(now, dict):
         for key, value in then.items():
             if key not in now:
