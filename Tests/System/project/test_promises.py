@@ -41,6 +41,8 @@ def test_every_promise_is_kept(readings):
     ({"a": 1, "b": [1, {"c": 2}]}, {"a": 1, "b": [1, {"c": 2, "new": 3}], "d": 4}, []),
     ({"a": 1}, {}, ["x.a is missing"]),
     ({"a": [{"b": None}]}, {"a": [{"b": 0}]}, ["x.a[0].b was 'None' and is '0'"]),
+    ([{"invite": "old", "expires_at": "2001-01-01T00:00:00.000Z"}], [], []),
+    ([{"invite": "x", "expires_at": "9999"}], [], ["x was \"[{'invite': 'x', 'expires_at': '9999'}]\" and is '[]'"]),
     ([1, 2], [1], ["x was '[1, 2]' and is '[1]'"]),
     ({"last_seen_at": 1}, {"last_seen_at": 2}, []),
 ])
