@@ -19,7 +19,7 @@ def relayed(node):
 
 
 def test_a_promotion_in_a_paused_relay_does_not_undo_the_demotion():
-    with separate_hosts(5, ("--registration", "open", "--rate-limits", "off", "--shards", "4")) as cluster:
+    with separate_hosts(5, ("--registration", "open", "--rate-limits", "off", "--shards", "16")) as cluster:
         ada = register(cluster.start().nodes[0])
         ben = register(cluster.nodes[0])
         cluster.wait_replicated(ada.token)
