@@ -22,8 +22,13 @@ extension ChannelCheck {
             // A local read is of some past of the channel, and a node that is cut off knows nothing later: what stood
             // there before the removal may show. Nothing behind the removal may, on any node, ever.
             if read.consistency == .local {
-                guard let newest = shown.last, memberships.removal(of: read.client, governing: newest.seq) != nil
+                guard let newest = shown.last, let absence = memberships.removal(of: read.client, governing: newest.seq)
                 else { continue }
+                // The page is also that of a moment after the reader's return, if no message came in between.
+                let quiet = self.log.dropFirst(Int(newest.seq)).prefix { content in
+                    if case .message = content { false } else { true }
+                }
+                if quiet.contains(.joined(client: read.client)), absence.rejoinBegin ?? .max <= read.end { continue }
             }
             self.found.append(
                 .readAfterRemoval(

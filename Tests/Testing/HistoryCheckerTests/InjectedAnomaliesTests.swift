@@ -261,6 +261,25 @@ import Testing
         #expect(run.findings.count(.authorisation) == 0)
     }
 
+    @Test func `12c: a local read may show what the reader saw between a return and the next removal`() throws {
+        var run = InventedRun(seed: 7)
+        let back = try #require(run.log.lastIndex { $0.content == .joined(client: InventedRun.guest) })
+        let missed = run.log[..<back].filter(\.isMessage).suffix(2)
+        let acked: Microseconds = 1 << 50
+        run.channel.changes.append(
+            MembershipChange(subject: InventedRun.guest, adds: false, begin: acked - 1, end: acked, outcome: .done))
+        var counts: [Int] = []
+        // Only the last of the missed messages was the newest one for a member.
+        for newest in missed.reversed() {
+            run.channel.reads.append(
+                Read(
+                    client: InventedRun.guest, node: "n3", begin: acked + 1, end: acked + 3, consistency: .local,
+                    outcome: .entries([newest], reachesHead: false)))
+            counts.append(run.findings.count(.authorisation))
+        }
+        #expect(counts == [0, 1])
+    }
+
     @Test func `12c: a message by the removed is reported`() throws {
         try self.expect(.authorisation) { run in
             let (entry, _) = try Self.removed(run)
