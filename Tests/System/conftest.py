@@ -86,8 +86,8 @@ def everyone_alive(request):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item):
-    """Access tokens live for fifteen minutes, and all the checks together take longer. A fixture would renew the token
-    only after those of the module had used it."""
+    """Access tokens live for fifteen minutes, and all the checks together take longer. This is a hook because a
+    module's fixtures need the new token before any fixture of a single test runs."""
     cluster = item.config.stash.get(SHARED_CLUSTER, None)
     if cluster and "cluster" in item.fixturenames and time.monotonic() - cluster.admin_since > 300:
         cluster.admin = login(cluster.nodes[0], cluster.admin.name)

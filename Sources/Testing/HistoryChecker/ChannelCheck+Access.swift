@@ -24,7 +24,7 @@ extension ChannelCheck {
             if read.consistency == .local {
                 guard let newest = shown.last, let absence = memberships.removal(of: read.client, governing: newest.seq)
                 else { continue }
-                // The page is also that of a moment after the reader's return, if no message came in between.
+                // If the reader rejoined before the next message, a member would have seen this same page.
                 let quiet = self.log.dropFirst(Int(newest.seq)).prefix { content in
                     if case .message = content { false } else { true }
                 }

@@ -100,7 +100,7 @@ def answers(node, questions, password=PASSWORD, kept=None):
 
 
 def has_expired(item):
-    """The samples' invites last a week, and are then listed no more."""
+    """The samples' invites expire after a week, and the node then stops listing them."""
     now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     return isinstance(item, dict) and "invite" in item and item["expires_at"] <= now
 
