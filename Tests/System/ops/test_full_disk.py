@@ -103,6 +103,8 @@ def test_a_full_node_is_emptied_from_inside_and_takes_its_reserve_again(kind):
         assert metric(node, "roost_disk_reserve_released") == 1
         assert "reserve is released" in roost("doctor", *node.command()[2:], status=1).stdout
         url = announce(ada, room, "more.bin", 1_000)["upload"]["url"]
+        # Checkpoints return space too, and uploads may use that. What is left here is part of the 152 MiB released.
+        node.volume.leave(100 * MIB)
         assert cleartext.request("PUT", url, content=bytes(1_000), timeout=30).status_code == 507
 
         before = node.volume.free

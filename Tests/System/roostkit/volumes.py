@@ -29,6 +29,12 @@ class Volume:
                         raise
                     step //= 2
 
+    def leave(self, size):
+        """Takes the free space above `size` bytes."""
+        with open(self._ballast, "ab") as file:
+            if (surplus := self.free - size) > 0:
+                os.posix_fallocate(file.fileno(), os.fstat(file.fileno()).st_size, surplus)
+
     def empty(self):
         self._ballast.unlink()
 
