@@ -72,7 +72,7 @@ class Scene:
         for node in self.pair:
             node.kill()
         try:
-            until(lambda: self.admin.get("/v1/workspace").status_code == 503, 30, "the directory's stop")
+            until(lambda: self.admin.get("/v1/users").status_code == 503, 30, "the directory's stop")
             yield
         finally:
             for node in self.pair:
