@@ -107,8 +107,15 @@ package protocol ReplicaProjection: AnyObject, Sendable {
     /// The history that a salvaged file lacks; known after `load`. Does not block.
     var gaps: [HistoryGap] { get }
     var fileBytes: UInt64 { get }
+    /// Set once a sync of the file has failed. Does not block.
+    var syncFailure: ProjectionError? { get }
     /// Fixes the state that the scrub hashes. Call it between two writes.
     func beginScrub() throws(ProjectionError) -> any ProjectionScrub
+}
+
+extension ReplicaProjection {
+    /// For projections without a file.
+    package var syncFailure: ProjectionError? { nil }
 }
 
 extension WriteAheadLog: ReplicaLog {}

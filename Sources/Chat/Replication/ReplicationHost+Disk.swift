@@ -4,6 +4,7 @@ import ClusterModel
 import Logging
 import NIOCore
 import Placement
+import Projections
 import Raft
 import WriteAheadLog
 
@@ -31,6 +32,14 @@ extension ReplicationHost {
                 metadata: ["wal.waits": "\(waited)"])
         }
         if givesLeadershipsUp { self.transferLeaderships() }
+    }
+
+    /// Once a second. The next start writes the file's pages again from SQLite's WAL, or its rows from the log.
+    func stopIfSyncFailed() {
+        for case let replica? in self.replicas {
+            guard let failure = replica.projection.syncFailure else { continue }
+            return self.stop(.projection("shard \(replica.shard): \(failure)"))
+        }
     }
 
     /// Whether some group keeps its majority without this node, which takes three voters.

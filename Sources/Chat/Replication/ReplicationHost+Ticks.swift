@@ -80,6 +80,7 @@ extension ReplicationHost {
             self.tickRemoval(of: replica)
             if replica.awaitsState || replica.damage != nil { self.tickRepair(of: replica) }
         }
+        self.stopIfSyncFailed()
         self.convertNextFile()
         self.tickPaging()
         self.snapshots.endLogHolds()

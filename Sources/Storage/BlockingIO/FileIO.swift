@@ -76,6 +76,23 @@ package enum FileIO {
         try Self.sync(directory)
     }
 
+    /// Makes a directory with mode 0700, durably, unless it exists.
+    ///
+    /// - Throws: the operation `mkdir`, `open` or `fsync`.
+    package static func makeDirectory(_ path: String) throws(SystemError) {
+        guard mkdir(path, 0o700) == 0 else {
+            guard errno == EEXIST else { throw SystemError("mkdir") }
+            return
+        }
+        do throws(SystemError) {
+            try Self.syncDirectory(Self.parent(of: path))
+        } catch {
+            // The next call would take it for a durable one.
+            rmdir(path)
+            throw error
+        }
+    }
+
     /// The directory that contains `path`.
     package static func parent(of path: String) -> String {
         guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return "." }

@@ -4,14 +4,21 @@
 // SQLite computes a WAL frame's checksum before the VFS sees the page. The balancing words give the trailer the same
 // effect on that checksum as the zeros that SQLite saw, so the frame stays valid, also for the sqlite3 shell.
 //
-// It also clears the unallocated part of each page that goes to the database, which can hold erased text.
+// It also clears the unallocated part of each page that goes to the database, which can hold erased text. And it
+// makes a failed sync final, because SQLite ignores those of its automatic checkpoints.
 
 #include "page_checksums.h"
 
 #include <checksum.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
 #include <sqlite3.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 enum {
     PAGE = PAGE_CHECKSUMS_PAGE_BYTES,
@@ -40,6 +47,10 @@ typedef struct checked_file {
     uint32_t frame_page;
     /// The page that was last read from the WAL. A checkpoint writes it next, and must not put it elsewhere.
     uint32_t wal_page;
+    /// The errno of a failed sync of this database or its WAL, or 0.
+    int sync_error;
+    /// The path of a WAL whose folder has not been synced yet. SQLite keeps it valid until the file is closed.
+    const char *unsynced_path;
 } checked_file;
 
 static sqlite3_vfs *system_vfs;
@@ -182,8 +193,34 @@ static int checked_close(sqlite3_file *file) {
     return FORWARD(file, xClose);
 }
 
+/// SQLite syncs the folder of a new WAL too, but discards the result. Returns an errno, or 0.
+static int sync_folder(const char *path) {
+    char copy[PATH_MAX];
+    snprintf(copy, sizeof copy, "%s", path);
+    int folder = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    // Without a free descriptor nothing has failed to sync. The first explicit checkpoint syncs the folder.
+    if (folder < 0) return 0;
+    // EINVAL: the file system cannot sync folders.
+    int error = fsync(folder) == 0 || errno == EINVAL ? 0 : errno;
+    close(folder);
+    return error;
+}
+
+/// After a failure the kernel may have dropped the pages, and would report success for the next sync. Failing that one
+/// too keeps every frame in the WAL, from which the next process writes the pages again.
+static int checked_sync(sqlite3_file *base, int flags) {
+    checked_file *file = (checked_file *)base;
+    int *error = &file->database->sync_error;
+    if (*error == 0 && file->unsynced_path != NULL) *error = sync_folder(file->unsynced_path);
+    file->unsynced_path = NULL;
+    if (*error == 0 && FORWARD(base, xSync, flags) != SQLITE_OK) {
+        FORWARD(base, xFileControl, SQLITE_FCNTL_LAST_ERRNO, error);
+        if (*error == 0) *error = EIO;
+    }
+    return *error == 0 ? SQLITE_OK : SQLITE_IOERR_FSYNC;
+}
+
 static int forward_truncate(sqlite3_file *file, sqlite3_int64 size) { return FORWARD(file, xTruncate, size); }
-static int forward_sync(sqlite3_file *file, int flags) { return FORWARD(file, xSync, flags); }
 static int forward_size(sqlite3_file *file, sqlite3_int64 *size) { return FORWARD(file, xFileSize, size); }
 static int forward_lock(sqlite3_file *file, int level) { return FORWARD(file, xLock, level); }
 static int forward_unlock(sqlite3_file *file, int level) { return FORWARD(file, xUnlock, level); }
@@ -207,7 +244,7 @@ static const sqlite3_io_methods checked_methods = {
     .xRead = checked_read,
     .xWrite = checked_write,
     .xTruncate = forward_truncate,
-    .xSync = forward_sync,
+    .xSync = checked_sync,
     .xFileSize = forward_size,
     .xLock = forward_lock,
     .xUnlock = forward_unlock,
@@ -228,7 +265,10 @@ static int checked_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *base, 
     }
     checked_file *file = (checked_file *)base;
     *file = (checked_file){.real = (sqlite3_file *)(file + 1), .database = file, .frame_offset = -1};
-    if (flags & SQLITE_OPEN_WAL) file->database = (checked_file *)sqlite3_database_file_object(name);
+    if (flags & SQLITE_OPEN_WAL) {
+        file->database = (checked_file *)sqlite3_database_file_object(name);
+        file->unsynced_path = name;
+    }
     int code = system_vfs->xOpen(system_vfs, name, file->real, flags, out_flags);
     if (file->real->pMethods != NULL) base->pMethods = &checked_methods;
     return code;
@@ -262,6 +302,11 @@ static checked_file *main_file(void *db) {
 int page_checksums_are_enabled(void *db) {
     checked_file *file = main_file(db);
     return file != NULL && file->format == FORMAT_CHECKED;
+}
+
+int page_checksums_sync_error(void *db) {
+    checked_file *file = db != NULL ? main_file(db) : NULL;
+    return file != NULL ? file->sync_error : 0;
 }
 
 int page_checksums_verify(void *db, long long first, long long *count) {

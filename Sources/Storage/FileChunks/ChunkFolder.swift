@@ -40,7 +40,7 @@ struct ChunkFolder: Sendable {
 
     /// Makes the folders and clears away what a stopped process was writing.
     func open() throws(ChunkError) {
-        for folder in [self.directory, self.incoming, self.rotten] { _ = try Self.make(folder) }
+        for folder in [self.directory, self.incoming, self.rotten] { try Self.make(folder) }
         for name in try Self.names(in: self.incoming) { try Self.remove("\(self.incoming)/\(name)") }
     }
 
@@ -90,8 +90,8 @@ struct ChunkFolder: Sendable {
         close(draft.descriptor)
         let target = self.path(digest, of: shard)
         do throws(ChunkError) {
-            if try Self.make(self.folder(of: shard)) { try Self.syncFolder(self.directory) }
-            if try Self.make(self.folder(of: shard, digest.part)) { try Self.syncFolder(self.folder(of: shard)) }
+            try Self.make(self.folder(of: shard))
+            try Self.make(self.folder(of: shard, digest.part))
             let size = Self.facts(target)?.size
             guard rename(draft.path, target) == 0 else { throw ChunkError("rename") }
             return size
@@ -219,11 +219,8 @@ extension ChunkFolder {
         do { try FileIO.syncDirectory(path) } catch { throw ChunkError(error) }
     }
 
-    /// - Returns: false when it was there.
-    private static func make(_ path: String) throws(ChunkError) -> Bool {
-        if mkdir(path, 0o700) == 0 { return true }
-        guard errno == EEXIST else { throw ChunkError("mkdir") }
-        return false
+    private static func make(_ path: String) throws(ChunkError) {
+        do throws(SystemError) { try FileIO.makeDirectory(path) } catch { throw ChunkError(error) }
     }
 
     private static func remove(_ path: String) throws(ChunkError) {

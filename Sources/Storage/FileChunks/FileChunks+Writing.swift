@@ -37,6 +37,7 @@ extension FileChunks {
         }
         Failpoints.hit(.filesChunkWritten)
         var folders: Set<String> = []
+        var added: [Arrival] = []
         for (arrival, draft) in zip(batch, synced) {
             results.append(
                 draft.flatMap { draft in
@@ -46,6 +47,7 @@ extension FileChunks {
                             $0.add(bytes: arrival.bytes.count, insteadOf: old)
                         }
                         if old != nil { self.state.withLock { $0.rewritten.note(arrival.digest, at: .now) } }
+                        if old == nil { added.append(arrival) }
                         folders.insert(self.folder.folder(of: arrival.shard, arrival.digest.part))
                         return arrival.digest
                     }
@@ -55,9 +57,24 @@ extension FileChunks {
         for folder in folders {
             do throws(ChunkError) { try ChunkFolder.syncFolder(folder) } catch { failed = error }
         }
+        if failed != nil { for arrival in added { self.withdraw(arrival) } }
         Failpoints.hit(.filesChunkRenamed)
         for (arrival, result) in zip(batch, results) { arrival.complete(failed.map { .failure($0) } ?? result) }
         if hasMore, !self.writer.submit({ self.writeArrivals() }) { self.refuseArrivals() }
+    }
+
+    /// A chunk whose name may not be durable must not count as a copy. The next comparison fetches it again.
+    private func withdraw(_ arrival: Arrival) {
+        do throws(ChunkError) {
+            guard let size = try self.folder.remove(arrival.digest, of: arrival.shard, writtenBefore: nil) else {
+                return
+            }
+            self.tell(arrival.digest, of: arrival.shard) { $0.remove(bytes: size) }
+        } catch {
+            self.logger.error(
+                "Cannot remove a file chunk after a failed sync",
+                metadata: ["shard": "\(arrival.shard)", "error": "\(error)"])
+        }
     }
 
     func refuseArrivals() {

@@ -46,7 +46,18 @@ enum FileWork {
 
     static func syncFolder(of path: String) throws(ProjectionError) {
         let folder = FileIO.parent(of: path)
-        do { try FileIO.syncDirectory(folder) } catch { throw Self.failure(folder, error) }
+        do throws(SystemError) {
+            try FileIO.syncDirectory(folder)
+        } catch {
+            // Never `diskFull`, which callers retry: a second sync could succeed without what the first has lost.
+            guard error.operation == "open" else { throw .storage(path: folder, detail: error.description) }
+            throw Self.failure(folder, error)
+        }
+    }
+
+    /// Makes the next reads come from the disk. After a failed sync, the kernel's cache has pages that the disk lacks.
+    static func dropCache(of path: String) throws(ProjectionError) {
+        try Self.withFile(path, O_RDONLY) { descriptor in _ = posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED) }
     }
 
     /// The new name is durable when this returns.

@@ -43,6 +43,7 @@ package final class ShardProjection: Sendable {
         var unstoredPages: [PageID: Timestamp] = [:]
         /// Set while the file is converted.
         var backlog: ConversionBacklog?
+        var syncFailure: ProjectionError?
     }
 
     /// How long a connection waits for another one's lock.
@@ -85,6 +86,7 @@ package final class ShardProjection: Sendable {
     /// ones would then hide some of the file's newer pages, each with a valid checksum.
     private static func dropStaleWAL(of path: String) throws {
         guard FileWork.exists(path + "-wal"), try FileWork.length(path + "-wal") > 0 else { return }
+        try FileWork.dropCache(of: path + "-wal")
         let withoutWAL = "file:" + path.utf8.map { String(format: "%%%02X", $0) }.joined() + "?immutable=1"
         // The file alone is unreadable after a crash in the middle of a checkpoint. The WAL repairs that.
         guard let alone = try? Self.appliedIndex(ofFileAt: withoutWAL) else { return }
@@ -161,6 +163,8 @@ package final class ShardProjection: Sendable {
 
     package var hasChecksums: Bool { self.state.withLock { $0.hasChecksums } }
     package var gaps: [HistoryGap] { self.state.withLock { $0.gaps } }
+    /// Set for good once a sync has failed, also in a call that succeeded. Only opening the file again makes it reliable.
+    package var syncFailure: ProjectionError? { self.state.withLock { $0.syncFailure } }
     /// Zero if the file is gone.
     package var fileBytes: UInt64 { (try? FileWork.length(self.path)) ?? 0 }
 
@@ -231,6 +235,7 @@ package final class ShardProjection: Sendable {
                 return isBusy == 0 && frames == moved
             }
             if isComplete { try self.emptyLog() }
+            if let failure = self.syncFailure { throw failure }
             // The file itself has to be found again.
             if self.state.withLock({ $0.durableIndex }) == .zero { try FileWork.syncFolder(of: self.path) }
             Failpoints.hit(.projectionCheckpointAfter)
@@ -273,6 +278,7 @@ package final class ShardProjection: Sendable {
                 (searcher, reader) = (nil, nil)
                 try self.writer.withLock { writer in
                     guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+                    defer { self.noteFailedSync(on: writer) }
                     // The old file must be complete without its WAL, in case of a crash before the rename.
                     guard try writer.writeWithoutTransaction({ try $0.emptyWAL() }) else {
                         throw ProjectionError.storage(path: self.path, detail: "another reader has the file open")
@@ -282,6 +288,11 @@ package final class ShardProjection: Sendable {
                     let renamed = Result {
                         for suffix in ["-wal", "-shm"] { try FileWork.remove(self.path + suffix) }
                         try FileWork.rename(other, to: self.path)
+                    }
+                    // The rename took place, and a power loss could undo it.
+                    if case .failure(let error) = renamed, !FileWork.exists(other) {
+                        let failure = ProjectionError(error, path: self.path)
+                        self.state.withLock { $0.syncFailure = failure }
                     }
                     writer = try DatabaseQueue(
                         path: self.path, configuration: Self.configuration(isReader: false))
@@ -398,8 +409,17 @@ package final class ShardProjection: Sendable {
     private func withWriter<Value>(_ body: (DatabaseQueue) throws -> Value) throws -> Value {
         try self.writer.withLock { writer in
             guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+            defer { self.noteFailedSync(on: writer) }
             return Unlocked(value: try body(writer))
         }.value
+    }
+
+    /// A transaction succeeds even if the automatic checkpoint after it fails.
+    private func noteFailedSync(on writer: DatabaseQueue) {
+        let code: CInt = writer.inDatabase { $0.syncError }
+        guard code != 0 else { return }
+        let failure = ProjectionError.storage(path: self.path, detail: "fsync: \(String(cString: strerror(code)))")
+        self.state.withLock { $0.syncFailure = failure }
     }
 
     /// Behind the projection's back, for tests of what a damaged file does.

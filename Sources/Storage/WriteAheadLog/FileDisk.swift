@@ -123,7 +123,7 @@ final class FileDisk: LogDisk {
 
     private func syncDirectory() throws(DiskFailure) {
         let descriptor = Glibc.open(self.directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw DiskFailure(.syncDirectory, errorNumber: errno) }
+        guard descriptor >= 0 else { throw DiskFailure(.openDirectory, errorNumber: errno) }
         defer { Glibc.close(descriptor) }
         guard fsync(descriptor) == 0 else { throw DiskFailure(.syncDirectory, errorNumber: errno) }
     }

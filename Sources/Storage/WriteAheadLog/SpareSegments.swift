@@ -31,8 +31,10 @@ final class SpareSegments: SegmentSupply, Sendable {
     /// - Parameters:
     ///   - next: the segment that will be taken next.
     ///   - ready: those that already stand ready, from `next` on.
+    ///   - onFatal: called once if a sync fails. The disk is not touched again.
     init(
-        disk: any LogDisk, settings: WALSettings, next: SegmentNumber, ready: [SegmentNumber]
+        disk: any LogDisk, settings: WALSettings, next: SegmentNumber, ready: [SegmentNumber],
+        onFatal: @escaping @Sendable (WALError) -> Void
     ) throws(DiskFailure) {
         self.disk = disk
         self.blockCount = settings.segmentBlocks
@@ -40,7 +42,7 @@ final class SpareSegments: SegmentSupply, Sendable {
         self.state = state
         let (blockCount, wanted) = (settings.segmentBlocks, settings.spareSegments)
         self.thread = try OSThread(named: "wal-spares") {
-            Self.run(state, disk: disk, blockCount: blockCount, wanted: wanted)
+            Self.run(state, disk: disk, blockCount: blockCount, wanted: wanted, onFatal: onFatal)
         }
     }
 
@@ -81,7 +83,10 @@ final class SpareSegments: SegmentSupply, Sendable {
         self.thread.join()
     }
 
-    private static func run(_ state: Monitor<State>, disk: any LogDisk, blockCount: Int, wanted: Int) {
+    private static func run(
+        _ state: Monitor<State>, disk: any LogDisk, blockCount: Int, wanted: Int, onFatal: (WALError) -> Void
+    ) {
+        var failedSync: DiskFailure?
         while true {
             // After a failure: again in a second, or at once when the log needs the segment now.
             let pause: Duration? = state.withLock { $0.failure == nil ? nil : .seconds(1) }
@@ -89,7 +94,9 @@ final class SpareSegments: SegmentSupply, Sendable {
                 state.isStopping || state.failure == nil || state.isRetryWanted ? () : nil
             }
             let work = state.wait { Self.nextWork(&$0, wanted: wanted) }
+            if case .stop? = work { return }
             do throws(DiskFailure) {
+                if let failedSync { throw failedSync }
                 switch work {
                 case nil, .stop: return
                 case .create(let number):
@@ -110,6 +117,10 @@ final class SpareSegments: SegmentSupply, Sendable {
                     }
                 }
             } catch {
+                if failedSync == nil, error.operation == .sync || error.operation == .syncDirectory {
+                    failedSync = error
+                    onFatal(.disk(error))
+                }
                 state.signal {
                     $0.failure = error
                     $0.attempts += 1

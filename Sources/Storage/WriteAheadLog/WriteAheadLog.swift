@@ -54,7 +54,7 @@ package final class WriteAheadLog: Sendable {
             (resumption) throws(DiskFailure) in
             try SpareSegments(
                 disk: disk, settings: settings, next: resumption.segment?.next() ?? SegmentNumber(1),
-                ready: resumption.spares)
+                ready: resumption.spares, onFatal: onFatal)
         }
         do throws(WALError) {
             let log = try WriteAheadLog(

@@ -34,7 +34,7 @@ enum ZeroFill {
             throw DiskFailure(.create, segment: segment, errorNumber: allocated)
         }
         try self.write(to: descriptor, segment, bytes: bytes)
-        guard fsync(descriptor) == 0 else { throw DiskFailure(.create, segment: segment, errorNumber: errno) }
+        guard fsync(descriptor) == 0 else { throw Self.syncFailure(segment, errno) }
         // Where it went through the cache: the pages are written next through other descriptors or past it.
         posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
     }
@@ -50,8 +50,13 @@ enum ZeroFill {
             guard count > 0 else { throw DiskFailure(.create, segment: segment, errorNumber: count < 0 ? errno : 0) }
             offset += count
             guard offset % Self.syncBytes != 0 || fdatasync(descriptor) == 0 else {
-                throw DiskFailure(.create, segment: segment, errorNumber: errno)
+                throw Self.syncFailure(segment, errno)
             }
         }
+    }
+
+    /// Some file systems report a lack of space only at the sync. The next attempt writes the whole file again.
+    private static func syncFailure(_ segment: SegmentNumber, _ number: Int32) -> DiskFailure {
+        DiskFailure(number == ENOSPC || number == EDQUOT ? .create : .sync, segment: segment, errorNumber: number)
     }
 }

@@ -75,5 +75,6 @@ extension ForwardingProjection {
     func addChecksums() throws(ProjectionError) { try self.base.addChecksums() }
     var gaps: [HistoryGap] { self.base.gaps }
     var fileBytes: UInt64 { self.base.fileBytes }
+    var syncFailure: ProjectionError? { self.base.syncFailure }
     func beginScrub() throws(ProjectionError) -> any ProjectionScrub { try self.base.beginScrub() }
 }

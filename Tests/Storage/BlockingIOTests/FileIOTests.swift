@@ -9,6 +9,12 @@ final class FileIOTests {
 
     deinit { try? FileManager.default.removeItem(atPath: self.folder) }
 
+    @Test func `a directory is made once, in a parent that exists`() throws {
+        for _ in 0..<2 { try FileIO.makeDirectory(self.folder + "/a") }
+        #expect(try FileIO.names(in: self.folder) == ["a"])
+        #expect(throws: SystemError("mkdir", code: ENOENT)) { try FileIO.makeDirectory(self.folder + "/b/c") }
+    }
+
     @Test func `reads and writes use the position or an offset, and a read stops at the end`() throws {
         let file = open(self.folder + "/a", O_RDWR | O_CREAT, 0o600)
         defer { close(file) }

@@ -14,6 +14,9 @@ int page_checksums_enable(void *db);
 /// 1 if the connection's main database has checksums. Call it after the first read or write.
 int page_checksums_are_enabled(void *db);
 
+/// The errno of the connection's first failed sync, or 0. All its later syncs fail too. `db` may be NULL.
+int page_checksums_sync_error(void *db);
+
 /// Verifies up to `*count` pages in the main file, from page `first` on, whatever SQLite's cache and WAL hold.
 /// Sets `*count` to the number of sound pages: fewer than asked for at the end of the file, or with an error.
 int page_checksums_verify(void *db, long long first, long long *count);

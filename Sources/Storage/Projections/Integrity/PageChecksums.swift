@@ -14,6 +14,9 @@ enum PageChecksums {
 extension Database {
     var hasChecksums: Bool { page_checksums_are_enabled(UnsafeMutableRawPointer(self.sqliteConnection)) != 0 }
 
+    /// The errno of the first failed sync on this connection, or 0.
+    var syncError: CInt { page_checksums_sync_error(UnsafeMutableRawPointer(self.sqliteConnection)) }
+
     /// Has no effect on a file that already has a page.
     func enableChecksums() throws {
         let code: CInt = page_checksums_enable(UnsafeMutableRawPointer(self.sqliteConnection))
