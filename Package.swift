@@ -488,7 +488,7 @@ let package = Package(
             [
                 "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Failpoints", "Placement", "Raft",
                 "Replication", "WriteAheadLog", "ClusterActors", "FileChunks", "Persistence", "Projections", nioCore,
-                nioPosix, log,
+                nioPosix, log, deque,
             ]),
         tests(
             "Edge", "Gateway",

@@ -318,6 +318,18 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="RoostDiskSlow",alertstate="firing"})
         eval_time: 34m
         exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostShardSlow
+    interval: 1m
+    input_series:
+      - {series: 'roost_shards_slow{job="roost",instance="n1"}', values: 0x90}
+      - {series: 'roost_shard_slowdowns_total{job="roost",instance="n1"}', values: 0x9 1x19 2 3 4x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostShardSlow",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostShardSlow",alertstate="firing"})
+        eval_time: 34m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
   - name: RoostMemoryLow
     interval: 1m
     input_series:

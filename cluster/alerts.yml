@@ -200,6 +200,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} stalls"
           runbook_url: RUNBOOK.md#a-nodes-disk-is-slow
+      - alert: RoostShardSlow
+        expr: roost_shards_slow > 0 or increase(roost_shard_slowdowns_total[30m]) > 3
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A shard's file on {{ $labels.instance }} is slow"
+          runbook_url: RUNBOOK.md#a-shards-file-is-slow
       - alert: RoostMemoryLow
         expr: process_resident_memory_bytes / roost_memory_limit_bytes > 0.9
         for: 5m

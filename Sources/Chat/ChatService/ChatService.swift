@@ -195,6 +195,8 @@ package struct NodeCondition: Sendable, Hashable {
     package var shardsDamaged = 0
     /// Replicas that wait for a copy of the shard's state.
     package var shardsBehind = 0
+    /// Replicas that have lately waited seconds for their file.
+    package var shardsSlow: [ShardID] = []
     /// Shards of the whole cluster whose leader this node cannot reach.
     package var shardsUnavailable = 0
     /// Those of them that have been so for longer than an election.

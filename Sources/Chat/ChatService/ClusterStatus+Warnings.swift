@@ -152,7 +152,9 @@ extension ClusterStatus.Node {
             case .ok?, nil: nil
             }
         let released: String? = reserve == .released ? "\(name) has no disk reserve until it has more free space" : nil
-        let disks: [ClusterStatus.Warning] = [disk, released].compactMap { $0 }.map { .init(.disk, $0) }
+        let slow: String? =
+            self.slowShards.isEmpty ? nil : "\(name) has a slow file for \(self.slowShards.listed); check its disk"
+        let disks: [ClusterStatus.Warning] = [disk, released, slow].compactMap { $0 }.map { .init(.disk, $0) }
         guard let offset = self.clockOffset, offset.magnitude > ClockComparison.toleranceMilliseconds else {
             return disks
         }

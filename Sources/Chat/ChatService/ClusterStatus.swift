@@ -16,10 +16,13 @@ package struct ClusterStatus: Sendable, Hashable {
         package let keys: NodeKeys?
         /// nil as `keys` is.
         package let storage: NodeStorage?
+        /// The shards whose file on this node is slow.
+        package let slowShards: [ShardID]
         package init(
             record: NodeRecord, gossip: String, usage: NodeUsage? = nil, clockOffset: Int64? = nil,
-            keys: NodeKeys? = nil, storage: NodeStorage? = nil
+            keys: NodeKeys? = nil, storage: NodeStorage? = nil, slowShards: [ShardID] = []
         ) {
+            self.slowShards = slowShards
             self.storage = storage
             self.keys = keys
             self.clockOffset = clockOffset

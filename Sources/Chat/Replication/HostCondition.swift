@@ -15,6 +15,8 @@ package struct HostCondition: Hashable, Sendable {
     package let shardsDamaged: Int
     /// Replicas that have no state to serve from, and wait for a copy of one.
     package let shardsBehind: Int
+    /// Replicas whose file is slow, by rising number.
+    package let shardsSlow: [ShardID]
 }
 
 extension ReplicationHost {
@@ -30,6 +32,6 @@ extension ReplicationHost {
         return HostCondition(
             disk: self.disk.state, snapshotsSending: self.snapshots.sendingCount,
             snapshotsReceiving: self.snapshots.receivingCount, shardsRefused: self.refused.keys.sorted(),
-            shardsDamaged: damaged, shardsBehind: behind)
+            shardsDamaged: damaged, shardsBehind: behind, shardsSlow: self.slowShards)
     }
 }

@@ -11,15 +11,17 @@ import WriteAheadLog
 
 /// The world below a `ReplicationHost`. `DiskPlatform` is a node's own; the simulator has one in virtual time.
 package protocol HostPlatform: Sendable {
-    /// Runs one piece of work at a time, in the order in which they were given.
+    /// Writes rows, and opens, replaces and removes files.
     var writerPool: any WorkPool { get }
-    /// Runs work in any order.
+    /// Reads for people, in any order.
     var readerPool: any WorkPool { get }
+    /// Reads the log, and the pages that committed entries need, in any order. No person's read can delay it.
+    var entryPool: any WorkPool { get }
     /// Runs searches in any order: one may take a thousand times as long as a page of history.
     var searchPool: any WorkPool { get }
-    /// For indexing, checkpoints and scrubs: one piece of work at a time, in the order in which they were given.
+    /// For indexing, checkpoints and scrubs.
     var bulkPool: any WorkPool { get }
-    /// The same for snapshots and a backup's bases. Copying or verifying a large shard takes minutes.
+    /// For snapshots and a backup's bases, one at a time. Copying or verifying a large shard takes minutes.
     var copyPool: any WorkPool { get }
     var shards: any ShardStore { get }
 
@@ -50,10 +52,20 @@ package protocol HostPlatform: Sendable {
 /// Threads for what blocks.
 package protocol WorkPool: Sendable {
     func start()
-    /// Any thread; returns at once.
+    /// Any thread; returns at once. The work runs alone, so it waits for any slow file, and everything waits for it.
     func submit(_ work: @escaping @Sendable () -> Void)
+    /// The same, but the work waits only for the earlier work of its strand, if it has one.
+    func submit(in strand: WorkStrand?, _ work: @escaping @Sendable () -> Void)
+    /// The strands that have delayed their own work for this long. Does not block.
+    func strands(delayedBy delay: Duration) -> [WorkStrand]
     /// Returns when no work is running or queued.
     func shutdown() async
+}
+
+/// For pools that do not separate strands, such as the simulator's.
+extension WorkPool {
+    package func submit(in strand: WorkStrand?, _ work: @escaping @Sendable () -> Void) { self.submit(work) }
+    package func strands(delayedBy delay: Duration) -> [WorkStrand] { [] }
 }
 
 /// The log as a host uses it; see `WriteAheadLog` for the rules.
@@ -125,12 +137,15 @@ extension ShardProjection: ReplicaProjection {}
 package struct DiskPlatform: HostPlatform {
     private let directory: String
     // Bounded by what is in flight: one write a shard, reads by the router.
-    package let writerPool: any WorkPool = ThreadWorkPool(threads: 1)
-    package let readerPool: any WorkPool = ThreadWorkPool(threads: 2)
-    package let searchPool: any WorkPool = ThreadWorkPool(threads: 2)
+    package let writerPool: any WorkPool = ThreadWorkPool(WorkLimits(threads: 1))
+    package let readerPool: any WorkPool = ThreadWorkPool(WorkLimits(threads: 2))
+    package let entryPool: any WorkPool = ThreadWorkPool(WorkLimits(threads: 2))
+    // A search or a step of bulk work may take a second on a healthy disk.
+    package let searchPool: any WorkPool = ThreadWorkPool(WorkLimits(threads: 2, stuckAfter: .seconds(2)))
     // Copies of large shards would delay the exit, and a stopped host has no use for them.
-    package let bulkPool: any WorkPool = ThreadWorkPool(threads: 1, atShutdown: .drop)
-    package let copyPool: any WorkPool = ThreadWorkPool(threads: 1, atShutdown: .drop)
+    package let bulkPool: any WorkPool = ThreadWorkPool(
+        WorkLimits(threads: 1, stuckAfter: .seconds(2)), atShutdown: .drop)
+    package let copyPool: any WorkPool = ThreadWorkPool(WorkLimits(threads: 1), atShutdown: .drop)
     private let folder: ShardFolder
 
     package init(directory: String) {

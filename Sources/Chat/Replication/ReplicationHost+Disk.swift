@@ -86,7 +86,8 @@ extension ReplicationHost {
     /// What a proposal is answered with while the disk is unwell; nil when it may go on.
     func refusalOfDisk(for replica: ShardReplica) -> ProposeOutcome? {
         // Asked for each proposal: who else votes matters only when something is wrong.
-        self.disk.state == .sound ? nil : self.disk.refusal(hasOtherVoters: replica.hasOtherVoters)
+        guard self.disk.state == .sound else { return self.disk.refusal(hasOtherVoters: replica.hasOtherVoters) }
+        return self.hasUsedItsBacklog(replica) ? .overloaded : nil
     }
 
     /// The log takes notes up to this length.

@@ -21,7 +21,7 @@ extension ReplicationHost {
         Failpoints.hit(.snapshotRecordAfter)
         let (store, shard, old) = (self.platform.shards, replica.shard, replica.projection)
         // On the writer: what was being written to the old file ends before it is closed.
-        self.run(on: self.writerPool) { () throws(ProjectionError) -> any ReplicaProjection in
+        self.run(on: self.writerPool, for: shard) { () throws(ProjectionError) -> any ReplicaProjection in
             try old.close()
             switch source {
             case .snapshot: try store.switchToSealed(of: shard)
@@ -42,7 +42,7 @@ extension ReplicationHost {
         let (applied, configurations) = (replica.appliedIndex, replica.configurations)
         // A salvaged file must lead to the state that was acknowledged.
         let expectedHash: UInt64? = source == .salvage && applied > .zero ? replica.machine.stateHash : nil
-        self.run(on: self.bulkPool) { () throws(ProjectionError) -> ShardMachine in
+        self.run(on: self.bulkPool, for: shard) { () throws(ProjectionError) -> ShardMachine in
             do throws(ProjectionError) {
                 var machine = self.emptyMachine(of: shard)
                 try projection.load(into: &machine)

@@ -15,6 +15,7 @@ extension ReplicationHost {
     package func start(founding: Bool) async throws(ReplicationFailure) {
         self.writerPool.start()
         self.readerPool.start()
+        self.entryPool.start()
         self.searchPool.start()
         self.bulkPool.start()
         self.copyPool.start()
@@ -108,6 +109,7 @@ extension ReplicationHost {
         await copies
         await self.writerPool.shutdown()
         await self.readerPool.shutdown()
+        await self.entryPool.shutdown()
         await self.searchPool.shutdown()
     }
 }

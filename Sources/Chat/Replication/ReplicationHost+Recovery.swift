@@ -239,7 +239,7 @@ extension ReplicationHost {
         guard self.opening.insert(shard).inserted else { return }
         let recovered = self.dormant.removeValue(forKey: shard)
         let log = self.currentLog
-        self.writerPool.submit {
+        self.writerPool.submit(in: .file(shard)) {
             do throws(ReplicationFailure) {
                 let configurations = try recovered.map { recovered throws(ReplicationFailure) in
                     try Self.configurations(in: recovered, of: shard)
@@ -261,7 +261,7 @@ extension ReplicationHost {
     func resumeWithLoss(_ shard: ShardID, _ recovered: WALRecovery.RecoveredShard, at now: Timestamp) {
         guard self.opening.insert(shard).inserted else { return }
         let log = self.currentLog
-        self.writerPool.submit {
+        self.writerPool.submit(in: .file(shard)) {
             do throws(ReplicationFailure) {
                 let configurations = try Self.configurations(in: recovered, of: shard)
                 let disk = try self.readDisk(of: shard, recovered, configurations, log, acceptsLoss: true)

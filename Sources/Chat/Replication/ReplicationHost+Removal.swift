@@ -124,7 +124,7 @@ extension ReplicationHost {
         }
         Failpoints.hit(.removalFilesBefore)
         let (store, shard, projection) = (self.platform.shards, replica.shard, replica.projection)
-        self.run(on: self.writerPool) { () throws(ProjectionError) in
+        self.run(on: self.writerPool, for: shard) { () throws(ProjectionError) in
             try projection.close()
             try store.removeAll(of: shard)
             Failpoints.hit(.removalFilesAfter)

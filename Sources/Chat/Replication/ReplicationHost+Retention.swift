@@ -45,11 +45,11 @@ extension ReplicationHost {
         replica.whenProjected(min(replica.appliedIndex, replica.syncedIndex), orElse: { self.fellShort(replica) }) {
             guard replica.generation == generation else { return self.fellShort(replica) }
             let projection = replica.projection
-            self.run(on: self.bulkPool) { () throws(ProjectionError) in
+            self.run(on: self.bulkPool, for: replica.shard) { () throws(ProjectionError) in
                 try projection.tidy()
             } _: { result in
                 if case .failure(let error) = result { return self.ended(.failure(error), of: replica, generation) }
-                self.run(on: self.writerPool) { () throws(ProjectionError) in
+                self.run(on: self.writerPool, for: replica.shard) { () throws(ProjectionError) in
                     let durable = try projection.checkpoint()
                     return Checkpoint(durable: durable, isComplete: try !projection.holdsErased())
                 } _: { result in

@@ -116,7 +116,7 @@ extension ShardReplica {
     fileprivate func rebuildIndex() {
         let projection = self.projection
         let (shard, generation) = (self.shard, self.generation)
-        self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+        self.host.run(on: self.host.bulkPool, for: shard) { () throws(ProjectionError) in
             try projection.rebuildIndex()
         } _: { [weak self] result in
             guard let self else { return }

@@ -49,7 +49,10 @@ extension ReplicationHost {
     private func tick(_ ticks: Int) {
         self.tickCount += UInt64(ticks)
         self.hurriedTicks = max(0, self.hurriedTicks - 1)
-        if self.isDue(every: 100, ticks) { self.watchDisk() }
+        if self.isDue(every: 100, ticks) {
+            self.watchDisk()
+            self.watchFiles()
+        }
         self.quiescence.tick(ticks)
         for case let replica? in self.replicas where !replica.isDetached && !replica.isLeaving {
             // A follower that must not lead waits for others; one that leads has to be heard until they do.

@@ -21,7 +21,7 @@ extension ReplicationHost {
     ) {
         guard let log = self.log else { return complete([]) }
         let done = LoopBox(complete)
-        self.readerPool.submit {
+        self.entryPool.submit(in: .log(shard)) {
             let entries: [Entry]
             do {
                 entries = try log.read(shard, from: from, to: to, bytesMax: bytesMax).map { try $0.entry() }
@@ -43,10 +43,11 @@ extension ReplicationHost {
     ///
     /// - Parameter complete: gets the error if the file is damaged, or has been replaced meanwhile.
     func writeProjection(
-        rows: Int, _ work: @escaping @Sendable () throws -> Void, _ complete: @escaping (ProjectionError?) -> Void
+        of shard: ShardID, rows: Int, _ work: @escaping @Sendable () throws -> Void,
+        _ complete: @escaping (ProjectionError?) -> Void
     ) {
         let done = LoopBox(complete)
-        self.writerPool.submit {
+        self.writerPool.submit(in: .file(shard)) {
             var failure: ProjectionError?
             do {
                 try self.transactions.time(work)
@@ -54,7 +55,9 @@ extension ReplicationHost {
                 self.loop.execute {
                     guard !self.isStopped else { return }
                     self.disk.projectionFoundNoRoom(at: self.milliseconds)
-                    self.loop.scheduleTask(in: .seconds(1)) { self.writeProjection(rows: rows, work, done.value) }
+                    self.loop.scheduleTask(in: .seconds(1)) {
+                        self.writeProjection(of: shard, rows: rows, work, done.value)
+                    }
                 }
                 return
             } catch ProjectionError.closed(let path) {
@@ -80,9 +83,11 @@ extension ReplicationHost {
     ) {
         // Peers stay connected during a shutdown, which waits until the pools are idle.
         guard !self.isStopped else { return complete(.unavailable) }
+        let threads: any WorkPool = pool ?? self.readerPool
+        guard !self.hasOverdueReads(of: replica.shard, on: threads) else { return complete(.unavailable) }
         let done = LoopBox(complete)
         let (shard, generation, ifDamaged) = (replica.shard, replica.generation, replica.outcomeOfDamage)
-        (pool ?? self.readerPool).submit {
+        threads.submit(in: .file(shard)) {
             let outcome: ReadOutcome
             do {
                 outcome = try self.transactions.time(work)
@@ -125,10 +130,11 @@ extension ReplicationHost {
 
     /// As `run`, for work that copies a whole projection. A conversion replaces the file, so no copy may open it meanwhile.
     func copyFile<Value: Sendable>(
-        on pool: any WorkPool, _ work: @escaping @Sendable () throws(ProjectionError) -> Value,
+        on pool: any WorkPool, for shard: ShardID? = nil,
+        _ work: @escaping @Sendable () throws(ProjectionError) -> Value,
         _ complete: @escaping (Result<Value, ProjectionError>) -> Void
     ) {
-        self.run(on: pool) { () throws(ProjectionError) -> Value in
+        self.run(on: pool, for: shard) { () throws(ProjectionError) -> Value in
             try self.copyLock.withLock { _ in Result { () throws(ProjectionError) in try work() } }.get()
         } _: { result in
             complete(result)
@@ -136,12 +142,15 @@ extension ReplicationHost {
     }
 
     /// Runs `work` on a pool and gives its result back on the loop.
+    ///
+    /// - Parameter shard: whose file it uses. Without one it runs alone, which is right only for the copy pool.
     func run<Value: Sendable>(
-        on pool: any WorkPool, _ work: @escaping @Sendable () throws(ProjectionError) -> Value,
+        on pool: any WorkPool, for shard: ShardID? = nil,
+        _ work: @escaping @Sendable () throws(ProjectionError) -> Value,
         _ complete: @escaping (Result<Value, ProjectionError>) -> Void
     ) {
         let done = LoopBox(complete)
-        pool.submit {
+        pool.submit(in: shard.map { WorkStrand.file($0) }) {
             let result: Result<Value, ProjectionError>
             do throws(ProjectionError) {
                 result = .success(try work())

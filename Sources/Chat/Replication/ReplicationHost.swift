@@ -37,6 +37,7 @@ package final class ReplicationHost: @unchecked Sendable {
     /// SQLite's writer and readers, and snapshots.
     let writerPool: any WorkPool
     let readerPool: any WorkPool
+    let entryPool: any WorkPool
     let searchPool: any WorkPool
     let bulkPool: any WorkPool
     let copyPool: any WorkPool
@@ -113,6 +114,7 @@ package final class ReplicationHost: @unchecked Sendable {
         self.platform = platform
         self.writerPool = platform.writerPool
         self.readerPool = platform.readerPool
+        self.entryPool = platform.entryPool
         self.searchPool = platform.searchPool
         self.bulkPool = platform.bulkPool
         self.copyPool = platform.copyPool
@@ -249,6 +251,8 @@ package struct ReplicationStatistics: Sendable {
     package var replicasRemoved: UInt64 = 0
     /// Times that this node stepped back from its leaderships because of its disk.
     package var diskSetbacks: UInt64 = 0
+    /// Times that a replica's file became slow.
+    package var slowdowns: UInt64 = 0
 }
 
 /// Why a node can not go on. Each ends the process with its name: a restart recovers or says what is wrong.

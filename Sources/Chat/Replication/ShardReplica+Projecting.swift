@@ -45,7 +45,7 @@ extension ShardReplica {
         let before = self.projectedIndex
         let generation = self.generation
         self.host.writeProjection(
-            rows: count,
+            of: self.shard, rows: count,
             { try projection.write(rows, after: before, appliedIndex: last.index, stateHash: last.stateHash) },
             { [weak self] error in
                 guard let error else { return self?.projected(last.index, generation) ?? () }
@@ -84,7 +84,7 @@ extension ShardReplica {
         guard !self.host.defersIndexing(of: self) else { return }
         self.isIndexing = true
         let (shard, generation) = (self.shard, self.generation)
-        self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+        self.host.run(on: self.host.bulkPool, for: shard) { () throws(ProjectionError) in
             try projection.index()
         } _: { [weak self] result in
             guard let self else { return }

@@ -14,8 +14,10 @@ extension ShardReplica {
         guard let read = self.readsByToken.removeValue(forKey: token) else { return }
         if index <= self.appliedIndex {
             self.serve(read)
-        } else {
+        } else if self.mayQueueRead {
             self.readsAwaitingApply.append((index, read))
+        } else {
+            read.complete(.unavailable)
         }
     }
 
@@ -46,6 +48,8 @@ extension ShardReplica {
             read.complete(.answer(answer))
         case .needsHistory(let request) where self.damage?.mayAnswer(request) == false:
             read.complete(self.outcomeOfDamage)
+        case .needsHistory where !self.mayQueueRead:
+            read.complete(.unavailable)
         case .needsHistory(.search(let search)):
             self.serve(search, read)
         case .needsHistory(let request):

@@ -110,6 +110,7 @@ final class ShardReplica {
     let batchBytesMax: Int
 
     var paging = ReplicaPaging()
+    var fileWatch = SlowFileWatch()
     var feeds = ShardFeeds()
     var recentNotices: RecentNotices
     var recentEvents = RecentEvents()

@@ -1,7 +1,8 @@
+import Dispatch
 import NIOPosix
 import Synchronization
 
-/// A work pool of real threads.
+/// A work pool of real threads. `WorkQueue` decides what they run.
 ///
 /// `NIOThreadPool` hands queued work to another thread when it shuts down, and does not wait for it. Two writes to one
 /// database could then run at once, so this pool empties its queue first.
@@ -12,58 +13,119 @@ final class ThreadWorkPool: WorkPool {
         case drop
     }
 
-    private struct State {
-        var unfinished: Int = 0
+    private typealias Work = @Sendable () -> Void
+
+    private struct Piece: Sendable {
+        let strand: WorkStrand?
+        let work: Work
+        let isOnSpare: Bool
+    }
+
+    private struct State: Sendable {
+        var queue: WorkQueue<Work>
+        /// Without the spares.
+        var idleThreads: Int
+        var hasTimer: Bool = false
         var isClosed: Bool = false
         var waiters: [CheckedContinuation<Void, Never>] = []
     }
 
-    private let pool: NIOThreadPool
-    private let atShutdown: QueuedWork
-    private let state: Mutex<State> = Mutex(State())
+    /// What to do after a change, outside the lock.
+    private struct Actions: Sendable {
+        var pieces: [Piece] = []
+        var timer: Duration?
+        var released: [CheckedContinuation<Void, Never>] = []
+    }
 
-    init(threads: Int, atShutdown: QueuedWork = .finish) {
-        self.pool = NIOThreadPool(numberOfThreads: threads)
+    private let threads: NIOThreadPool
+    /// Started when one is first needed, because each thread that allocates gets a heap of its own.
+    private let spares: NIOThreadPool
+    private let atShutdown: QueuedWork
+    private let state: Mutex<State>
+
+    init(_ limits: WorkLimits, atShutdown: QueuedWork = .finish) {
+        self.threads = NIOThreadPool(numberOfThreads: limits.threads)
+        self.spares = NIOThreadPool(numberOfThreads: limits.spareThreads)
         self.atShutdown = atShutdown
+        self.state = Mutex(State(queue: WorkQueue<Work>(limits), idleThreads: limits.threads))
     }
 
     private var dropsWork: Bool {
         self.atShutdown == .drop && self.state.withLock { $0.isClosed || !$0.waiters.isEmpty }
     }
 
-    func start() { self.pool.start() }
+    func start() { self.threads.start() }
 
-    func submit(_ work: @escaping @Sendable () -> Void) {
-        let isOpen: Bool = self.state.withLock { state in
-            if !state.isClosed { state.unfinished += 1 }
-            return !state.isClosed
+    func submit(_ work: @escaping @Sendable () -> Void) { self.submit(in: nil, work) }
+
+    func submit(in strand: WorkStrand?, _ work: @escaping @Sendable () -> Void) {
+        let actions: Actions? = self.state.withLock { state in
+            guard !state.isClosed else { return nil }
+            state.queue.add(work, to: strand, at: .now)
+            return Self.advance(&state)
         }
-        guard isOpen else {
-            // Late work may still have a caller that waits for it.
-            if !self.dropsWork { work() }
-            return
-        }
-        self.pool.submit { _ in
-            if !self.dropsWork { work() }
-            self.update { $0.unfinished -= 1 }
-        }
+        if let actions { return self.perform(actions) }
+        // Late work may still have a caller that waits for it.
+        if !self.dropsWork { work() }
+    }
+
+    func strands(delayedBy delay: Duration) -> [WorkStrand] {
+        self.state.withLock { $0.queue.strands(delayedBy: delay, at: .now) }
     }
 
     func shutdown() async {
         await withCheckedContinuation { waiter in self.update { $0.waiters.append(waiter) } }
-        // It fails only for a perpetual pool, which this is not.
-        try? await self.pool.shutdownGracefully()
+        // It fails only for a perpetual pool, which these are not.
+        try? await self.threads.shutdownGracefully()
+        try? await self.spares.shutdownGracefully()
     }
 
-    /// Applies `change`, and closes the pool if a shutdown is waiting and no work is left.
     private func update(_ change: (inout State) -> Void) {
-        let released: [CheckedContinuation<Void, Never>] = self.state.withLock { state in
+        let actions: Actions = self.state.withLock { state in
             change(&state)
-            guard state.unfinished == 0, !state.waiters.isEmpty else { return [] }
-            state.isClosed = true
-            defer { state.waiters = [] }
-            return state.waiters
+            return Self.advance(&state)
         }
-        for waiter in released { waiter.resume() }
+        self.perform(actions)
+    }
+
+    /// Begins all work that may begin, and closes the pool if a shutdown is waiting and no work is left.
+    private static func advance(_ state: inout State) -> Actions {
+        let now: ContinuousClock.Instant = .now
+        var actions = Actions()
+        while let next = state.queue.begin(at: now) {
+            actions.pieces.append(Piece(strand: next.strand, work: next.work, isOnSpare: state.idleThreads == 0))
+            state.idleThreads = max(0, state.idleThreads - 1)
+        }
+        if !state.hasTimer, let attempt = state.queue.nextAttempt(after: now) {
+            state.hasTimer = true
+            actions.timer = attempt - now
+        }
+        if state.queue.isEmpty, !state.waiters.isEmpty {
+            state.isClosed = true
+            actions.released = state.waiters
+            state.waiters = []
+        }
+        return actions
+    }
+
+    private func perform(_ actions: Actions) {
+        for piece in actions.pieces { self.run(piece) }
+        if let timer = actions.timer {
+            let seconds: Double = timer / Duration.seconds(1)
+            DispatchQueue.global().asyncAfter(deadline: .now() + seconds) { self.update { $0.hasTimer = false } }
+        }
+        for waiter in actions.released { waiter.resume() }
+    }
+
+    private func run(_ piece: Piece) {
+        let pool: NIOThreadPool = piece.isOnSpare ? self.spares : self.threads
+        if piece.isOnSpare { pool.start() }
+        pool.submit { _ in
+            if !self.dropsWork { piece.work() }
+            self.update { state in
+                state.queue.end(piece.strand, at: .now)
+                if !piece.isOnSpare { state.idleThreads += 1 }
+            }
+        }
     }
 }

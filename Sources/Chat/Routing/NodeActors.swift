@@ -97,7 +97,7 @@ package distributed actor HostActor {
     package distributed func integrity() async -> IntegrityList {
         IntegrityList(replicas: await self.router.integrityHere())
     }
-    package distributed func survey() async -> NodeSurvey { await self.router.surveyHere() }
+    package distributed func survey() async -> NodeSurvey { await self.router.surveyForPeer() }
     package distributed func clock() async -> Timestamp { self.router.now }
     package distributed func find(_ batch: SearchBatch) async -> SearchReply {
         await withCheckedContinuation { continuation in

@@ -53,7 +53,8 @@ struct NodeReports {
             ClusterStatus.Node(
                 record: node, gossip: self.gossip[node.id] ?? "", usage: self.usage[node.id],
                 clockOffset: (node.id == self.own ? 0 : self.clocks[node.id]).map { $0 - reference },
-                keys: self.surveys[node.id]?.keys, storage: self.surveys[node.id]?.storage)
+                keys: self.surveys[node.id]?.keys, storage: self.surveys[node.id]?.storage,
+                slowShards: self.surveys[node.id]?.slowShards ?? [])
         }
     }
 

@@ -16,6 +16,8 @@ package struct NodeSurvey: Sendable {
     let peers: [NodeID]
     let keys: NodeKeys
     let storage: NodeStorage
+    /// Sent only from data version 6 on, because older nodes cannot decode it.
+    var slowShards: [ShardID] = []
 }
 
 extension NodeSurvey: Wire {
@@ -24,12 +26,14 @@ extension NodeSurvey: Wire {
         writer.write(self.peers)
         writer.write(self.keys)
         writer.write(self.storage)
+        if !self.slowShards.isEmpty { writer.write(self.slowShards) }
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
         self.init(
             replicas: try reader.readArray(bytesEach: 6), peers: try reader.readArray(bytesEach: 16),
             keys: try reader.read(), storage: try reader.read())
+        if !reader.isAtEnd { self.slowShards = try reader.readArray(bytesEach: 2) }
     }
 }
 

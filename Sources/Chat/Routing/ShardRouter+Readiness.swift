@@ -74,6 +74,7 @@ extension ShardRouter {
         condition.shardsRefused = found.shardsRefused
         condition.shardsDamaged = found.shardsDamaged
         condition.shardsBehind = found.shardsBehind
+        condition.shardsSlow = found.shardsSlow
         condition.shardsUnavailable = self.reach.unavailableCount
         condition.stoppedShards = self.reach.stopped
         return condition

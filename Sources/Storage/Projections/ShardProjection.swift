@@ -12,14 +12,15 @@ import Synchronization
 /// One shard's file: its events for reading and its records for starting again.
 ///
 /// Everything in it follows from the log and can be deleted. One writer connection, one for reads and one for searches,
-/// which may take a thousand times as long; the last two are opened when they are first needed. Calls block on the disk
-/// and are made from a pool, never from an event loop.
+/// which may take a thousand times as long, and a spare one for pages; the last three are opened when they are first needed.
+/// Calls block on the disk and are made from a pool, never from an event loop.
 package final class ShardProjection: Sendable {
     package let shard: ShardID
     package let path: String
     private let writer: Mutex<DatabaseQueue>
     private let readerSlot = Mutex<DatabaseQueue?>(nil)
     private let searcherSlot = Mutex<DatabaseQueue?>(nil)
+    private let spareSlot = Mutex<DatabaseQueue?>(nil)
     let state: Mutex<State>
     let postingsSweep = PostingsSweep()
 
@@ -262,6 +263,7 @@ package final class ShardProjection: Sendable {
         do {
             try Self.close(self.readerSlot)
             try Self.close(self.searcherSlot)
+            try Self.close(self.spareSlot)
             try self.writer.withLock { try $0.close() }
         } catch {
             throw ProjectionError(error, path: self.path)
@@ -272,37 +274,46 @@ package final class ShardProjection: Sendable {
     ///
     /// - Parameter finish: brings that file up to date, and syncs it.
     func replaceFile(with other: String, _ finish: () throws -> Void) throws {
+        try self.pausingReads {
+            try self.writer.withLock { writer in
+                guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+                defer { self.noteFailedSync(on: writer) }
+                // The old file must be complete without its WAL, in case of a crash before the rename.
+                guard try writer.writeWithoutTransaction({ try $0.emptyWAL() }) else {
+                    throw ProjectionError.storage(path: self.path, detail: "another reader has the file open")
+                }
+                try finish()
+                try writer.close()
+                let renamed = Result {
+                    for suffix in ["-wal", "-shm"] { try FileWork.remove(self.path + suffix) }
+                    try FileWork.rename(other, to: self.path)
+                }
+                // The rename took place, and a power loss could undo it.
+                if case .failure(let error) = renamed, !FileWork.exists(other) {
+                    let failure = ProjectionError(error, path: self.path)
+                    self.state.withLock { $0.syncFailure = failure }
+                }
+                writer = try DatabaseQueue(
+                    path: self.path, configuration: Self.configuration(isReader: false))
+                let found = try writer.write { try Self.readState($0, self.shard, self.path) }
+                self.state.withLock { state in
+                    (state.hasChecksums, state.channelNumbers) = (found.hasChecksums, found.channelNumbers)
+                    (state.wantsIndexing, state.indexLag) = (found.wantsIndexing, found.indexLag)
+                    state.rowsToMigrate = found.rowsToMigrate
+                }
+                try renamed.get()
+            }
+        }
+    }
+
+    /// Runs `body` while the connections for reading are closed.
+    private func pausingReads(_ body: () throws -> Void) throws {
         try self.searcherSlot.withLock { searcher in
             try self.readerSlot.withLock { reader in
-                for queue in [searcher, reader] { try queue?.close() }
-                (searcher, reader) = (nil, nil)
-                try self.writer.withLock { writer in
-                    guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
-                    defer { self.noteFailedSync(on: writer) }
-                    // The old file must be complete without its WAL, in case of a crash before the rename.
-                    guard try writer.writeWithoutTransaction({ try $0.emptyWAL() }) else {
-                        throw ProjectionError.storage(path: self.path, detail: "another reader has the file open")
-                    }
-                    try finish()
-                    try writer.close()
-                    let renamed = Result {
-                        for suffix in ["-wal", "-shm"] { try FileWork.remove(self.path + suffix) }
-                        try FileWork.rename(other, to: self.path)
-                    }
-                    // The rename took place, and a power loss could undo it.
-                    if case .failure(let error) = renamed, !FileWork.exists(other) {
-                        let failure = ProjectionError(error, path: self.path)
-                        self.state.withLock { $0.syncFailure = failure }
-                    }
-                    writer = try DatabaseQueue(
-                        path: self.path, configuration: Self.configuration(isReader: false))
-                    let found = try writer.write { try Self.readState($0, self.shard, self.path) }
-                    self.state.withLock { state in
-                        (state.hasChecksums, state.channelNumbers) = (found.hasChecksums, found.channelNumbers)
-                        (state.wantsIndexing, state.indexLag) = (found.wantsIndexing, found.indexLag)
-                        state.rowsToMigrate = found.rowsToMigrate
-                    }
-                    try renamed.get()
+                try self.spareSlot.withLock { spare in
+                    for queue in [searcher, reader, spare] { try queue?.close() }
+                    (searcher, reader, spare) = (nil, nil, nil)
+                    try body()
                 }
             }
         }
@@ -373,6 +384,19 @@ package final class ShardProjection: Sendable {
         try self.read(on: self.readerSlot, body)
     }
 
+    /// As `read`, but on the spare connection if another read is running: a committed entry may be waiting.
+    func readWithoutWaiting<Value>(_ body: (Database) throws -> Value) throws(ProjectionError) -> Value {
+        do {
+            let found: Unlocked<Value>? = try self.readerSlot.withLockIfAvailable { queue in
+                try self.read(through: &queue, body)
+            }
+            if let found { return found.value }
+        } catch {
+            throw ProjectionError(error, path: self.path)
+        }
+        return try self.read(on: self.spareSlot, body)
+    }
+
     /// Runs on the connection of searches, in one snapshot: pages of history are read meanwhile.
     func readForSearch<Value>(_ body: (Database) throws -> Value) throws(ProjectionError) -> Value {
         try self.read(on: self.searcherSlot, body)
@@ -382,19 +406,20 @@ package final class ShardProjection: Sendable {
         on slot: borrowing Mutex<DatabaseQueue?>, _ body: (Database) throws -> Value
     ) throws(ProjectionError) -> Value {
         do {
-            return try slot.withLock { queue in
-                // The path may be another file's by now.
-                guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
-                let reader =
-                    try queue
-                    ?? DatabaseQueue(
-                        path: self.path, configuration: Self.configuration(isReader: true))
-                queue = reader
-                return Unlocked(value: try reader.read(body))
-            }.value
+            return try slot.withLock { queue in try self.read(through: &queue, body) }.value
         } catch {
             throw ProjectionError(error, path: self.path)
         }
+    }
+
+    private func read<Value>(
+        through queue: inout DatabaseQueue?, _ body: (Database) throws -> Value
+    ) throws -> Unlocked<Value> {
+        // The path may be another file's by now.
+        guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+        let reader = try queue ?? DatabaseQueue(path: self.path, configuration: Self.configuration(isReader: true))
+        queue = reader
+        return Unlocked(value: try reader.read(body))
     }
 
     /// Runs on the writer connection outside of any transaction, for what SQLite does not do within one.

@@ -36,6 +36,7 @@ final class NodePlatform: HostPlatform, @unchecked Sendable {
     var stalledUntil = VirtualTime.zero
     let writerPool: any WorkPool
     let readerPool: any WorkPool
+    var entryPool: any WorkPool { self.readerPool }
     let searchPool: any WorkPool
     let bulkPool: any WorkPool
     let copyPool: any WorkPool

@@ -7,7 +7,7 @@ import Testing
 @Suite struct ThreadWorkPoolTests {
     /// Shuts a pool down while piece 0 runs and pieces 1 to 19 are queued. Returns the pieces that ran.
     private func finished(atShutdown: ThreadWorkPool.QueuedWork) async -> [Int] {
-        let pool = ThreadWorkPool(threads: 1, atShutdown: atShutdown)
+        let pool = ThreadWorkPool(WorkLimits(threads: 1), atShutdown: atShutdown)
         let finished = Mutex<[Int]>([])
         let gate = DispatchSemaphore(value: 0)
         pool.start()
@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test func `work that arrives after a shutdown still runs`() async {
-        let pool = ThreadWorkPool(threads: 2)
+        let pool = ThreadWorkPool(WorkLimits(threads: 2))
         let hasRun = Mutex(false)
         pool.start()
         await pool.shutdown()

@@ -14,6 +14,7 @@ protocol ForwardingPlatform: HostPlatform {
 extension ForwardingPlatform {
     var writerPool: any WorkPool { self.base.writerPool }
     var readerPool: any WorkPool { self.base.readerPool }
+    var entryPool: any WorkPool { self.base.entryPool }
     var searchPool: any WorkPool { self.base.searchPool }
     var bulkPool: any WorkPool { self.base.bulkPool }
     var copyPool: any WorkPool { self.base.copyPool }

@@ -41,6 +41,7 @@ ELSEWHERE = {
     "A link between two nodes is broken": ("cluster/test_broken_links.py", "test_one_broken_link_fails_no_request"),
     "A node is cut off": ("cluster/test_broken_links.py", "test_a_node_that_is_cut_off_sends_its_clients_away"),
     "A disk stalls": ("ops/test_host_conditions.py", "test_the_only_node_waits_for_a_stalled_disk"),
+    "A shard's file is slow": ("cluster/test_slow_files.py", "test_a_slow_file_delays_only_its_shard"),
     "A sign-on provider is down": ("sign_on/test_oidc.py", "test_a_provider_that_is_down_blocks_only_new_sign_ins"),
 }
 

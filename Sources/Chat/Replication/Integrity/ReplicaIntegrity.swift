@@ -57,7 +57,8 @@ extension ReplicationHost {
 
     /// Whether a read that has failed here should go to the leader instead.
     package func isImpaired(_ shard: ShardID) -> Bool {
-        self.disk.state == .stalled || self.replicas[Int(shard.rawValue)]?.damage != nil
+        let replica: ShardReplica? = self.replicas[Int(shard.rawValue)]
+        return self.disk.state == .stalled || replica?.damage != nil || replica?.fileWatch.isSlow == true
     }
 
     /// Replicas whose file still lacks page checksums.

@@ -33,7 +33,7 @@ extension ReplicationHost {
         self.converting = replica.shard
         let (projection, generation) = (replica.projection, replica.generation)
         // On the bulk pool, because the index must not change while its tables are copied.
-        self.copyFile(on: self.bulkPool) { () throws(ProjectionError) in
+        self.copyFile(on: self.bulkPool, for: replica.shard) { () throws(ProjectionError) in
             try projection.addChecksums()
         } _: { result in
             self.converting = nil

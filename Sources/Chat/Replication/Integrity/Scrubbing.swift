@@ -74,7 +74,7 @@ final class Scrubbing {
     func begin(_ replica: ShardReplica) {
         guard let index = replica.scrub?.index else { return }
         let (projection, generation) = (replica.projection, replica.generation)
-        self.host.run(on: self.host.writerPool) { () throws(ProjectionError) in
+        self.host.run(on: self.host.writerPool, for: replica.shard) { () throws(ProjectionError) in
             try projection.beginScrub()
         } _: { result in
             guard replica.scrub?.index == index, replica.generation == generation else { return }
@@ -102,7 +102,7 @@ final class Scrubbing {
         self.isStepping = true
         let pause = TimeAmount.microseconds(Int64(Self.stepBytes * 1_000_000 / self.host.settings.scrubBytesPerSecond))
         let next: NIODeadline = self.host.loop.now + pause
-        self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+        self.host.run(on: self.host.bulkPool, for: replica.shard) { () throws(ProjectionError) in
             try scrub.step(bytes: Self.stepBytes)
         } _: { result in
             if case .reading(let current)? = replica.scrub?.phase, current === scrub {

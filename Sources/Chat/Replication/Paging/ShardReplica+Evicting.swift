@@ -60,7 +60,7 @@ extension ShardReplica {
             self.host.disk.state == .sound, projection.wantsToStorePages(through: horizon)
         else { return }
         self.paging.isStoring = true
-        self.host.run(on: self.host.bulkPool) { () throws(ProjectionError) in
+        self.host.run(on: self.host.bulkPool, for: self.shard) { () throws(ProjectionError) in
             try projection.storePages(through: horizon)
         } _: { [weak self] result in
             guard let self, self.generation == generation else { return }

@@ -79,6 +79,7 @@ struct NodeRoutes: Sendable {
         writer.field("refused", condition.shardsRefused.count)
         writer.field("damaged", condition.shardsDamaged)
         writer.field("behind", condition.shardsBehind)
+        writer.field("slow", condition.shardsSlow.count)
         writer.field("unavailable", condition.shardsUnavailable)
         writer.endObject()
         writer.field("mail", condition.mail)

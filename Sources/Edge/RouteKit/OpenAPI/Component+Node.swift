@@ -148,7 +148,7 @@ extension Component {
         .init(
             "shards",
             .object([
-                .init("refused", .count), .init("damaged", .count), .init("behind", .count),
+                .init("refused", .count), .init("damaged", .count), .init("behind", .count), .init("slow", .count),
                 .init("unavailable", .described(.count, "Shards of the cluster whose leader this node cannot reach.")),
             ])),
         .init("mail", .described(.text, "`ok`, `off`, or the reason why this node cannot send mail.")),

@@ -120,6 +120,12 @@ extension ClusterNode {
         onLoop("roost_shards_behind", "Replicas waiting for a snapshot.") {
             Double($0.condition.shardsBehind)
         }
+        onLoop("roost_shards_slow", "Replicas that have lately waited seconds for their file.") {
+            Double($0.condition.shardsSlow.count)
+        }
+        onLoop("roost_shard_slowdowns_total", "Times that a shard's file on this node became slow.") {
+            Double($0.statistics.slowdowns)
+        }
         onLoop("roost_reads_vouched_total", "Reads from other nodes confirmed without an extra heartbeat round.") {
             Double($0.statistics.readsVouched)
         }

@@ -12,7 +12,7 @@ extension ShardProjection {
 
     package func pages(_ ranges: [PageRange]) throws(ProjectionError) -> [HistoryPage] {
         let numbers: [ChannelID: Int64] = self.channelNumbers
-        return try self.read { db in
+        return try self.readWithoutWaiting { db in
             try ranges.map { range in
                 guard let number = numbers[range.id.channel] else { throw RestoreError.inconsistent(.channel) }
                 return try PageRows(range, number, keysAfter: Timestamp(milliseconds: .max), db).page(db)

@@ -47,13 +47,14 @@ struct NodeCheck: DoctorCheck {
         }
         let sections: [(String, String)] = [
             ("refused", "A shard is refused"), ("damaged", "A shard is damaged"),
-            ("behind", "Replicas stay damaged or behind"),
+            ("behind", "Replicas stay damaged or behind"), ("slow", "A shard's file is slow"),
         ]
         for (state, section) in sections {
             guard let count = body["shards"]?.asObject?[state]?.asInteger, count > 0 else { continue }
             findings.append(
                 Finding(
-                    status: state == "behind" ? .warning : .failure, message: "Replicas that are \(state): \(count).",
+                    status: ["behind", "slow"].contains(state) ? .warning : .failure,
+                    message: "Replicas that are \(state): \(count).",
                     advice: "See \"\(section)\" in the runbook."))
         }
         for (service, page) in [("mail", "mail"), ("push", "push"), ("bucket", "files")] {
