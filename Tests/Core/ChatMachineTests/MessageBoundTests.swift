@@ -92,6 +92,7 @@ import Testing
         #expect(content.roots(followedBy: user(grace)).count == ShardMachine.followedMax)
         #expect(try rig.restored() == rig.machine)
         rig.apply(LeaveChannel(general, by: actor(grace)))
+        rig.apply(TimersDue())
         #expect(rig.machine.channels[general]?.content.roots(followedBy: user(grace)) == [])
         #expect(try rig.restored() == rig.machine)
     }

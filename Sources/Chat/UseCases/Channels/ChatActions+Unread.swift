@@ -30,7 +30,8 @@ extension ChatActions {
             let query = GetHistoryPage(
                 channel, viewer: actor, .after(last), hidesReplies: true, limit: Self.mentionPageLength)
             let messages = try await self.answer(query).messages
-            mentions += messages.filter { $0.content.names(actor.user, orOneOf: groups) }.map(\.id.seq)
+            mentions += messages.filter { $0.author != actor.user && $0.content.names(actor.user, orOneOf: groups) }
+                .map(\.id.seq)
             guard messages.count == Self.mentionPageLength, let end = messages.last else { break }
             last = end.id.seq
         }

@@ -71,20 +71,29 @@ extension ImportActions {
     }
 
     package func importMessages(_ messages: [ImportedMessage], to channel: ChannelID) async throws -> ImportProgress {
-        var parts: [[ImportedMessage]] = [[]]
-        var bytes = 0
-        for message in messages {
-            let size = message.encoded.count
-            if parts[parts.count - 1].count == ImportMessages.countMax
-                || (bytes > 0 && bytes + size > Self.commandBytesMax)
-            {
-                parts.append([])
-                bytes = 0
-            }
-            parts[parts.count - 1].append(message)
-            bytes += size
+        var rest: ArraySlice<ImportedMessage> = messages[...]
+        var total: ImportCounts = ImportCounts()
+        while true {
+            let step: ImportMessages = ImportMessages(channel, Self.firstBatch(of: rest), by: self.actor)
+            var progress: ImportProgress = try await self.performInOrder([step])
+            // A command takes at least one message, and may leave the others.
+            let counts: ImportCounts = progress.counts
+            rest = rest.dropFirst(Int(counts.imported + counts.repeated + counts.late + counts.expired))
+            total.add(counts)
+            progress.counts = total
+            if rest.isEmpty { return progress }
         }
-        return try await self.performInOrder(parts.map { ImportMessages(channel, $0, by: self.actor) })
+    }
+
+    private static func firstBatch(of messages: ArraySlice<ImportedMessage>) -> [ImportedMessage] {
+        var batch: [ImportedMessage] = []
+        var bytes: Int = 0
+        for message in messages.prefix(ImportMessages.countMax) {
+            bytes += message.encoded.count
+            guard batch.isEmpty || bytes <= Self.commandBytesMax else { break }
+            batch.append(message)
+        }
+        return batch
     }
 
     /// One page, in the order of the ids. Empty at the end.
@@ -103,8 +112,10 @@ extension ImportActions {
         let removals = stride(from: 0, to: removed.count, by: ImportMembers.countMax).map {
             ImportMembers(channel, [], removing: Array(removed[$0...].prefix(ImportMembers.countMax)), by: self.actor)
         }
-        let parts = stride(from: 0, to: max(members.count, 1), by: ImportMembers.countMax).map {
-            ImportMembers(channel, Array(members[$0...].prefix(ImportMembers.countMax)), by: self.actor)
+        let hasMarkers: Bool = members.count { $0.readUntil != nil } > ImportMembers.markersMax
+        let length: Int = hasMarkers ? ImportMembers.markersMax : ImportMembers.countMax
+        let parts = stride(from: 0, to: max(members.count, 1), by: length).map {
+            ImportMembers(channel, Array(members[$0...].prefix(length)), by: self.actor)
         }
         return try await self.performInOrder(removals + parts)
     }

@@ -174,6 +174,7 @@ extension ShardMachine {
         _ effects: inout ApplyEffects
     ) -> DurableEvent {
         let id = self.channels.values[index].takeNumber()
+        self.chargePage(of: MessageID(channel: id.channel, seq: id.seq - 1))
         let event = DurableEvent(channel: id.channel, seq: id.seq, at: self.clock, actor: actor, body: body)
         self.note(MessageIndex.Mark(event), in: index)
         effects.events.append(event)

@@ -9,6 +9,8 @@ struct ErasureTable: Sendable, Equatable {
     private(set) var running: [UserID] = []
     /// Deleted channels that still have members or events, sorted.
     private(set) var purging: [ChannelID] = []
+    /// Channels that have `FormerFollows`, sorted.
+    private(set) var withFormerFollows: [ChannelID] = []
 
     mutating func set(_ erasure: PersonErasure, of user: UserID) {
         self.people[user] = erasure
@@ -16,6 +18,10 @@ struct ErasureTable: Sendable, Equatable {
     }
 
     mutating func set(_ channel: ChannelID, isPurging: Bool) { self.purging.set(channel, isPresent: isPurging) }
+
+    mutating func set(_ channel: ChannelID, hasFormerFollows: Bool) {
+        self.withFormerFollows.set(channel, isPresent: hasFormerFollows)
+    }
 }
 
 /// How far a shard has come with a person: the value of the record `.erasure`.
@@ -55,7 +61,8 @@ extension ShardMachine {
     /// Whether `TimersDue` would go on with an erasure. It has no timer: a step comes after all that is due, so that
     /// it delays no scheduled message. It pauses while effects pile up, as an import does.
     var hasErasureWork: Bool {
-        (!self.erasures.running.isEmpty || self.channelToPurge != nil) && !self.isTooBusyToImport
+        (!self.erasures.running.isEmpty || !self.erasures.withFormerFollows.isEmpty || self.channelToPurge != nil)
+            && !self.isTooBusyToImport
     }
 
     /// For commands that were in flight during the erasure, and would leave something of the person behind.
@@ -76,6 +83,8 @@ extension ShardMachine {
             self.purge(channel, &effects)
         } else if let user = self.erasures.running.first {
             self.continueErasure(of: user, &effects)
+        } else {
+            self.deleteFormerFollows(&effects)
         }
     }
 

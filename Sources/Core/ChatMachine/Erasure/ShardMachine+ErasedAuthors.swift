@@ -42,7 +42,7 @@ extension ShardMachine {
     mutating func continueErasure(of user: UserID, _ effects: inout ApplyEffects) {
         guard var erasure = self.erasures.people[user] else { return }
         var budget = ErasureBudget()
-        while !budget.isSpent, let channel = erasure.channels.first {
+        while !budget.isSpent, !self.stepBudget.isSpent, let channel = erasure.channels.first {
             let changes = budget.changes
             let isDone = self.erase(user, from: channel, &erasure, &budget, &effects)
             let (place, isKnown) = erasure.held.place(of: channel, by: \.self)
@@ -69,16 +69,18 @@ extension ShardMachine {
             _ = self.dismiss(member, at: index, by: EventCause.erasure.actor, key: nil, &effects)
             budget.changes -= 1
         }
+        self.deleteFormerFollows(of: user, in: index, &effects)
+        guard self.channels.values[index].content.formerFollows[user] == nil else { return false }
         guard erasure.messages == .delete else { return true }
         let head = self.channels.values[index].record.seq
         erasure.through = max(erasure.through, self.channels.values[index].index.floor)
         while erasure.through < head, !self.channels.values[index].isFull {
-            guard !budget.isSpent else { return false }
+            guard !budget.isSpent, !self.stepBudget.isSpent else { return false }
             erasure.through += 1
             budget.events -= 1
-            guard let found = self.find(MessageID(channel: channel, seq: erasure.through)), !found.mark.isDeleted else {
-                continue
-            }
+            let event: MessageID = MessageID(channel: channel, seq: erasure.through)
+            self.chargePage(of: event)
+            guard let found = self.find(event), !found.mark.isDeleted else { continue }
             if found.author == user {
                 _ = self.erase(found, by: EventCause.erasure.actor, nil, &effects)
                 budget.changes -= 1

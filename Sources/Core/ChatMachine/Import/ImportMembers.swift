@@ -8,6 +8,8 @@ package struct ImportMembers: ChannelCommand {
     package static var result: ResultCase<ImportProgress> { .importProgress }
     package static var introducedIn: FeatureVersion { .fourth }
     package static let countMax = 128
+    /// A caller sends at most this many members with `readUntil` in one command, because each may need a page.
+    package static var markersMax: Int { PageBudget.pagesMax }
 
     package let channel: ChannelID
     package let members: [ImportedMember]

@@ -2,6 +2,8 @@ import ChatModel
 import ClusterModel
 
 /// Appends messages with their own times. Those that the channel has already are skipped.
+///
+/// From data version 6 it stops early if their roots lie in many pages. The counts say how many messages it has taken.
 package struct ImportMessages: ChannelCommand {
     package static let kind = CommandKind.importMessages
     package static var result: ResultCase<ImportProgress> { .importProgress }

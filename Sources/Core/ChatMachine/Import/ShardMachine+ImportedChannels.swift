@@ -40,7 +40,7 @@ extension ShardMachine {
     private func start(of index: ChannelPlace) -> Timestamp? {
         let events = self.channels.values[index].index
         guard events.floor == 0 else { return nil }
-        return (1..<events.head + 1).first(where: events.isMessage).flatMap(events.time)
+        return events.firstMessage(after: 0, where: { _ in true }).flatMap(events.time)
     }
 
     /// The time of the channel's last event.
@@ -260,7 +260,10 @@ extension ShardMachine {
         after start: UInt64, in index: ChannelPlace, _ effects: inout ApplyEffects
     ) {
         let head = self.channels.values[index].record.seq
-        let roots = self.channels.values[index].content.lastRoots(after: start, limit: Self.importedFollowsMax)
+        // Threads may be so rare that the newest lie all over the history.
+        let reach: UInt64 = self.rules >= .sixth ? UInt64(PageBudget.pagesMax) * PageBudget.pageLength : head
+        let after: UInt64 = max(start, head - min(reach, head))
+        let roots = self.channels.values[index].content.lastRoots(after: after, limit: Self.importedFollowsMax)
         for root in roots {
             let author = self.channels.values[index].index[root]?.author
             let repliers = self.channels.values[index].content.thread(of: root)?.participants ?? []

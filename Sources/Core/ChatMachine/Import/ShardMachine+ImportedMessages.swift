@@ -17,11 +17,14 @@ extension ShardMachine {
         try self.checkFiles(of: new, in: channel, by: actor.user)
         self.beginRun(in: index, by: actor.user, &effects)
         let now = self.clock
+        self.stepBudget = self.newPageBudget()
+        defer { self.stepBudget = .unlimited }
         self.importing(in: index, &effects) { machine, state, effects in
             for message in new {
                 machine.clock = max(machine.clock, min(message.position.at, now))
                 machine.append(message, in: index, &counts, &effects)
                 state.position = message.position
+                if machine.stepBudget.isSpent { break }
             }
         }
         return self.importProgress(in: index, counts)
@@ -59,6 +62,10 @@ extension ShardMachine {
         let channel = self.channels.values[index].record.id
         let id = MessageID(channel: channel, seq: self.nextSeq(in: index))
         let root = message.root.flatMap { self.root(at: $0, in: index) }
+        if let position = message.root {
+            let seq: UInt64 = self.channels.values[index].index.firstSeq(since: position.at)
+            self.chargePage(of: MessageID(channel: channel, seq: seq))
+        }
         if root == nil, message.root != nil { counts.missingRoots += 1 }
         var content = MessageContent(
             text: message.content.text, clientID: message.content.clientID,

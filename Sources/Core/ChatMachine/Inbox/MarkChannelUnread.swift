@@ -10,7 +10,7 @@ package struct MarkChannelUnread: ChannelCommand {
 
     package let channel: ChannelID
     package let seq: UInt64
-    /// The messages from `seq` on that name the actor. The machine forgets a mention when it is read.
+    /// Other people's messages from `seq` on that name the actor. The machine forgets a mention when it is read.
     package let mentions: [UInt64]
     package let actor: Principal
 

@@ -89,10 +89,7 @@ extension ShardMachine {
         self.setWatch(nil, of: user, in: channel, &effects)
         // The follows of a deleted channel go with its history, which is not read for each member.
         guard !self.channels.values[index].isDeleted else { return }
-        for root in self.channels.values[index].content.roots(followedBy: user) {
-            self.channels.values[index].content.removeFollow(of: user, of: root)
-            self.record(.delete(kind: .follow, key: MessageRecordKey.of(channel, root, user)), &effects)
-        }
+        self.endFollows(of: user, in: index, &effects)
     }
 
     private func mentionKey(_ user: UserID, _ seq: UInt64, _ index: ChannelPlace) -> [UInt8] {
@@ -100,8 +97,12 @@ extension ShardMachine {
     }
 
     /// Through where a member has read; nil for who is none.
+    ///
+    /// From data version 6 their own messages do not count, because that needs a page for each member. `readState` skips
+    /// the mentions that this adds.
     private func marker(of user: UserID, in index: ChannelPlace) -> UInt64? {
-        self.channels.values[index].member(user).map { self.marker(of: $0, in: index) }
+        guard let member = self.channels.values[index].member(user) else { return nil }
+        return self.rules >= .sixth ? self.channels.values[index].told(of: member) : self.marker(of: member, in: index)
     }
 
     // MARK: Inboxes

@@ -46,9 +46,9 @@ extension ShardMachine {
         self.replace(member, in: index, &effects)
         for mention in mentions {
             // The message may have been deleted since the caller read it.
-            guard let mark = self.channels.values[index].index[mention], !mark.isDeleted, let author = mark.author,
-                author != actor.user
-            else { continue }
+            guard self.channels.values[index].index.isLive(mention) else { continue }
+            // Finding its author needs its page. From data version 6 the caller omits the actor's own messages.
+            if self.rules < .sixth, self.channels.values[index].index[mention]?.author == actor.user { continue }
             self.addMentions(of: [actor.user], at: mention, in: index, &effects)
         }
         let state = self.readState(of: member, in: index)

@@ -101,6 +101,8 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case reaction = 36
     case thread = 37
     case follow = 38
+    /// The follows of someone who has left a channel, until steps have deleted them.
+    case formerFollows = 68
     case mention = 39
     /// What a member wants to hear of a channel beyond mentions.
     case watch = 138

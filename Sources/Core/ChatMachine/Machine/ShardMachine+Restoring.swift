@@ -233,6 +233,7 @@ extension ShardMachine {
         case .floor: return try self.restoreChannelExtra(.floor, key, value)
         case .messageState, .reaction, .thread, .follow:
             return try self.restoreMessageState(.ofMessage(kind), key, value)
+        case .formerFollows: return try self.restoreFormerFollows(key, value)
         case .mention: return try self.restoreMessageState(.mention, key, value)
         case .watch: return try self.restoreWatch(key, value)
         case .redaction: return try self.restoreMessageState(.redaction, key, value)

@@ -36,6 +36,8 @@ extension ShardMachine {
     }
 
     mutating func timersDue(_ effects: inout ApplyEffects) throws(Refusal) {
+        self.stepBudget = self.newPageBudget()
+        defer { self.stepBudget = .unlimited }
         var left = Self.timersADecisionMax
         var trimmed: UInt64 = 0
         while left > 0, let timer = self.takeTimerDue() {
@@ -43,13 +45,15 @@ extension ShardMachine {
             // Trimming is far more work than anything else that comes of a timer, and is one SQLite transaction. Earlier
             // versions counted each channel alone, so a command could trim millions of events.
             trimmed = self.fire(timer, &effects) + (self.rules >= .fifth ? trimmed : 0)
-            guard trimmed < Self.trimmedADecisionMax else { return }
+            guard trimmed < Self.trimmedADecisionMax, !self.stepBudget.isSpent else { return }
         }
         self.continueErasures(&effects)
     }
 
-    /// The first of both tables that is due, each by its own clock.
+    /// The first of both tables that is due, each by its own clock. From data version 6, deletions come last, because
+    /// their many small steps would delay scheduled messages and reminders.
     private mutating func takeTimerDue() -> TimerTable.Timer? {
+        if self.rules >= .sixth, let timer = self.timers.takeFirstSkippingSteps(dueBy: self.clock) { return timer }
         guard let kept = self.firstRetentionTimer else { return self.timers.takeFirst(dueBy: self.clock) }
         if self.timers.first.map({ kept < $0 }) ?? true,
             let timer = self.retentionTimers.takeFirst(dueBy: self.retentionClock)

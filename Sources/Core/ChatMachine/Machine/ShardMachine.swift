@@ -59,6 +59,8 @@ package struct ShardMachine: Sendable, Equatable {
     package let paging: HistoryPaging?
     /// While there are any, commands and queries must run in `PageFaults.collect`.
     package internal(set) var pagesOnDisk = 0
+    /// The pages of a command that works in steps. Unlimited in all other commands, and between them.
+    var stepBudget: PageBudget = .unlimited
     var messageKeys = MessageKeys()
     var creationKeys = CreationKeys()
     /// Only channels in which a member has keywords or the level `all`.

@@ -17,6 +17,9 @@ enum TimerKind: UInt16, Sendable, Hashable {
     case sessionEnd = 127
     case surfaceEnd = 162
     case inviteMailEnd = 182
+
+    /// Such a timer is always due, and sets itself again until its work is done.
+    var isStep: Bool { self == .redaction || self == .heldContent }
 }
 
 /// What is due when: derived from records, so that it is in none itself.
@@ -60,6 +63,14 @@ struct TimerTable: Sendable, Equatable {
     mutating func takeFirst(dueBy now: Timestamp) -> Timer? {
         guard let first = self.timers.last, first.due <= now else { return nil }
         return self.timers.popLast()
+    }
+
+    /// The same among the timers that were set for a time. Takes a comparison for each step that waits.
+    mutating func takeFirstSkippingSteps(dueBy now: Timestamp) -> Timer? {
+        guard let place = self.timers.lastIndex(where: { !$0.kind.isStep }), self.timers[place].due <= now else {
+            return nil
+        }
+        return self.timers.remove(at: place)
     }
 
     private func place(of timer: Timer) -> (index: Int, isPresent: Bool) {

@@ -45,6 +45,8 @@ struct ChannelContent: Sendable, Equatable {
     private var left: [UserID: [UInt64]] = [:]
     /// Unread messages that name a member, ascending; nobody stands here with none.
     var mentions: [UserID: [UInt64]] = [:]
+    /// Stored follows that have ended. The tables above still have them, as the pages do.
+    var formerFollows: [UserID: FormerFollows] = [:]
     /// Authors who are being erased, and how far that has come.
     var redactions: [UserID: RedactionProgress] = [:]
 
@@ -114,15 +116,23 @@ struct ChannelContent: Sendable, Equatable {
 
     /// Sorted by user.
     func follows(of root: UInt64) -> [ThreadFollow] {
+        let stored: [ThreadFollow] = self.storedFollows(of: root)
+        return self.formerFollows.isEmpty ? stored : stored.filter { !self.hasEnded(root, for: $0.user) }
+    }
+
+    /// With those that have ended. Only for what a start derives from the records.
+    func storedFollows(of root: UInt64) -> [ThreadFollow] {
         self.require(root)
         return self.follows[root] ?? []
     }
 
     func follow(_ user: UserID, of root: UInt64) -> ThreadFollow? {
-        let follows = self.follows(of: root)
+        let follows = self.storedFollows(of: root)
         let (place, isPresent) = follows.place(of: user, by: \.user)
-        return isPresent ? follows[place] : nil
+        return isPresent && !self.hasEnded(root, for: user) ? follows[place] : nil
     }
+
+    private func hasEnded(_ root: UInt64, for user: UserID) -> Bool { self.formerFollows[user]?.contains(root) == true }
 
     /// The caller says with `setUnread` what follows from it.
     mutating func set(_ follow: ThreadFollow, of root: UInt64) {
@@ -153,10 +163,41 @@ struct ChannelContent: Sendable, Equatable {
     /// How many people have a place in the thread, following it or not any more.
     func followers(of root: UInt64) -> Int { self.follows(of: root).count }
 
-    /// The threads in which `user` has a place, ascending.
+    /// Needs no page.
+    func hasStoredFollows(of user: UserID) -> Bool { self.followed[user] != nil || self.followedOnDisk[user] != nil }
+
+    /// The threads in which `user` has a stored follow, ascending.
     func roots(followedBy user: UserID) -> [UInt64] {
         for page in self.pagesOnDisk(followedBy: user) { self.layout.fault(page.seqs) }
         return self.loadedRoots(followedBy: user)
+    }
+
+    /// The first of them after `seq`, in as many pages as the budget has left, which must be one or more.
+    ///
+    /// - Returns: `through` is the seq up to which there are no others.
+    func roots(followedBy user: UserID, after seq: UInt64, within budget: inout PageBudget) -> (
+        roots: [UInt64], through: UInt64
+    ) {
+        let allowed: Int = budget.pagesLeft
+        var roots: [UInt64] = []
+        var (pages, pageEnd): (Int, UInt64) = (0, 0)
+        for root in self.loadedRoots(followedBy: user) where root > seq {
+            if root > pageEnd {
+                guard pages < allowed else { break }
+                (pages, pageEnd) = (pages + 1, PageBudget.end(ofPages: 1, from: root))
+                budget.charge(root...root, of: self.layout.channel)
+            }
+            roots.append(root)
+        }
+        let through: UInt64 = pages < allowed ? UInt64.max : pageEnd
+        let missing: [PageOnDisk] = self.pagesOnDisk(followedBy: user).filter {
+            $0.seqs.upperBound > seq && $0.seqs.lowerBound <= through
+        }
+        for page in missing.prefix(allowed) {
+            self.layout.fault(page.seqs)
+            budget.charge(page.seqs, of: self.layout.channel)
+        }
+        return (roots, through)
     }
 
     /// Those of them that are in memory. The others are in `pagesOnDisk(followedBy:)`.
@@ -168,16 +209,19 @@ struct ChannelContent: Sendable, Equatable {
 
     /// The thread that `user` loses now that there is one too many: whose last reply is the oldest, but for `root`.
     ///
-    /// - Parameter postedAt: the time of a root without replies. Without it, such a thread is older than all others.
-    func quietest(of user: UserID, but root: UInt64, postedAt: ((UInt64) -> Timestamp?)?) -> UInt64? {
-        let roots: [UInt64] = self.loadedRoots(followedBy: user)
-        let count: Int = self.followedOnDisk[user]?.reduce(roots.count) { $0 + Int($1.count) } ?? roots.count
-        guard count > ShardMachine.followedMax else { return nil }
+    /// - Parameters:
+    ///   - candidates: how many of the user's oldest threads are compared.
+    ///   - postedAt: the time of a root without replies. Without it, such a thread is older than all others.
+    func quietest(of user: UserID, but root: UInt64, candidates: Int, postedAt: ((UInt64) -> Timestamp?)?) -> UInt64? {
+        let loaded: Int = self.loadedRoots(followedBy: user).count
+        let count: Int = self.followedOnDisk[user]?.reduce(loaded) { $0 + Int($1.count) } ?? loaded
+        // Follows that have ended are in the count, and must not push out new ones.
+        guard count > ShardMachine.followedMax * (self.formerFollows[user] == nil ? 1 : 2) else { return nil }
+        let (roots, pages): ([UInt64], [PageOnDisk]) = self.oldestFollows(of: user, count: min(candidates, count))
         let times: [(at: Timestamp, root: UInt64)] = roots.filter { $0 != root }.map {
             (self.threads[$0]?.lastReplyAt ?? postedAt?($0) ?? .zero, $0)
         }
         let quietest: (at: Timestamp, root: UInt64)? = times.min { $0 < $1 }
-        let pages: [PageOnDisk] = self.pagesOnDisk(followedBy: user)
         if postedAt == nil {
             for page in pages { self.layout.fault(page.seqs) }
         } else if let rival = pages.min(by: { $0.activity.lowerBound < $1.activity.lowerBound }),
@@ -188,10 +232,29 @@ struct ChannelContent: Sendable, Equatable {
         return quietest?.root
     }
 
+    /// The user's first `count` roots: those that are in memory, and the pages that have the others.
+    private func oldestFollows(of user: UserID, count: Int) -> (roots: [UInt64], pages: [PageOnDisk]) {
+        let loaded: [UInt64] = self.loadedRoots(followedBy: user)
+        var pages: [PageOnDisk] = []
+        var (onDisk, loadedBefore): (Int, Int) = (0, 0)
+        for entry in self.followedOnDisk[user] ?? [] {
+            guard let page = self.pagesOnDisk[UInt64(entry.page)] else { continue }
+            let place: Int = loaded.place(of: page.seqs.lowerBound, by: \.self).index
+            guard place + onDisk < count else { break }
+            pages.append(page)
+            (onDisk, loadedBefore) = (onDisk + Int(entry.count), place)
+        }
+        return (Array(loaded.prefix(max(count - onDisk, loadedBefore))), pages)
+    }
+
     // MARK: Unread threads
 
     /// Ascending. Threads that have lost their root are not among them.
-    func unreadRoots(of user: UserID) -> [UInt64] { self.unread[user] ?? [] }
+    func unreadRoots(of user: UserID) -> [UInt64] {
+        let roots: [UInt64] = self.unread[user] ?? []
+        guard let former = self.formerFollows[user] else { return roots }
+        return roots.filter { !former.contains($0) }
+    }
 
     func isUnread(_ root: UInt64, for user: UserID) -> Bool {
         self.unread[user]?.place(of: root, by: \.self).isPresent ?? false

@@ -4,29 +4,59 @@ import ClusterModel
 // The replies of a thread. Each block knows its own, so a thread needs only the pages that have some of its replies.
 
 extension MessageIndex {
-    /// The newest reply of a thread that is no tombstone. Walks over the tombstones behind it.
-    package func lastLiveReply(to root: UInt64) -> UInt64? { self.lastReply(to: root) { $0.isLive } }
+    /// The newest reply of a thread that is no tombstone. Needs at most the root's page.
+    package func lastLiveReply(to root: UInt64) -> UInt64? { self.lastLiveReply(to: root, after: 0, notBy: nil) }
 
-    /// Whether somebody has a reply in a thread. Looks from the newest, so that erasing a thread from its beginning costs
-    /// little for each.
-    package func hasReply(to root: UInt64, by author: UserID) -> Bool {
-        guard let number = self.authors.number(of: author) else { return false }
-        return self.lastReply(to: root) { $0.isLive && $0.author == number } != nil
-    }
-
-    /// Whether a thread has a live reply after `seq` by somebody else.
+    /// Whether a thread has a live reply after `seq` by somebody else. Needs at most the root's page.
     func hasReply(to root: UInt64, after seq: UInt64, notBy author: UserID) -> Bool {
-        let number: UInt32? = self.authors.number(of: author)
-        return self.lastReply(to: root, after: seq) { $0.isLive && $0.author != number } != nil
+        self.lastLiveReply(to: root, after: seq, notBy: self.authors.number(of: author)) != nil
     }
 
-    /// Who has a reply in a thread, but for `known`: the first by their replies.
-    package func replier(to root: UInt64, besides known: [UserID]) -> UserID? {
-        for seq in self.replies(to: root) {
-            guard let word = self.word(seq), word.isLive, let author = self.authors[word.author] else { continue }
-            if !known.contains(author) { return author }
+    /// Whether somebody has a live reply in a thread, as far as the budget reaches. Looks from the newest, so that erasing
+    /// a thread from its beginning costs little for each.
+    func hasReply(to root: UInt64, by author: UserID, within budget: inout PageBudget) -> Bool {
+        guard let number = self.authors.number(of: author) else { return false }
+        for block in self.blocks(withRepliesTo: root, after: 0).reversed() {
+            guard self.require(block) else { return false }
+            for reply in self.blocks[block].replies.replies(to: UInt32(root)).reversed() {
+                budget.charge(UInt64(reply), in: self)
+                guard !budget.isExceeded else { return false }
+                if let word = self.word(UInt64(reply)), word.isLive, word.author == number { return true }
+            }
         }
-        return nil
+        return false
+    }
+
+    /// The authors of a thread's first live replies, one for each.
+    func repliers(to root: UInt64, within budget: inout PageBudget) -> [UserID] {
+        self.replies(to: root, within: &budget).compactMap { (seq: UInt64) -> UserID? in
+            guard let word = self.word(seq), word.isLive else { return nil }
+            return self.authors[word.author]
+        }
+    }
+
+    /// The replies of a thread after `seq`, deleted ones too, as far as the budget reaches. If that leaves some out, the
+    /// budget is exceeded afterwards.
+    func replies(
+        to root: UInt64, after seq: UInt64 = 0, newestFirst: Bool = false, within budget: inout PageBudget
+    ) -> [UInt64] {
+        var found: [UInt64] = []
+        var blocks: [Int] = self.blocks(withRepliesTo: root, after: seq)
+        if newestFirst { blocks.reverse() }
+        for block in blocks where !budget.isExceeded {
+            // The pages that are missing count too, so that one fetch brings them and no more.
+            if !self.require(block), let seqs = self.blocks[block].outline?.events.seqs {
+                budget.charge(seqs, of: self.layout.channel)
+            }
+            var replies: [UInt32] = self.blocks[block].replies.replies(to: UInt32(root))
+            if newestFirst { replies.reverse() }
+            for reply in replies where UInt64(reply) > seq {
+                budget.charge(UInt64(reply), in: self)
+                guard !budget.isExceeded else { break }
+                found.append(UInt64(reply))
+            }
+        }
+        return found
     }
 
     /// The first replies of a thread after `seq` and above the floor, deleted ones too, ascending. Its root may have been
@@ -53,12 +83,16 @@ extension MessageIndex {
         return Array(found.suffix(limit))
     }
 
-    private func lastReply(to root: UInt64, after seq: UInt64 = 0, where isWanted: (IndexWord) -> Bool) -> UInt64? {
+    private func lastLiveReply(to root: UInt64, after seq: UInt64, notBy author: UInt32?) -> UInt64? {
         for block in self.blocks(withRepliesTo: root, after: seq).reversed() {
+            if let outline = self.blocks[block].outline, root < outline.events.seqs.lowerBound {
+                guard let last = outline.lastLiveReply(to: UInt32(root), notBy: author) else { continue }
+                return last > seq ? last : nil
+            }
             guard self.require(block) else { return nil }
             for reply in self.blocks[block].replies.replies(to: UInt32(root)).reversed() {
                 guard UInt64(reply) > seq else { return nil }
-                if let word = self.word(UInt64(reply)), isWanted(word) { return UInt64(reply) }
+                if let word = self.word(UInt64(reply)), word.isLive, word.author != author { return UInt64(reply) }
             }
         }
         return nil

@@ -145,7 +145,7 @@ extension MessageIndex {
     package func isMessage(_ seq: UInt64) -> Bool { self.isLive(seq) || self.word(seq)?.isMessage == true }
 
     /// Needs no page.
-    private func isLive(_ seq: UInt64) -> Bool {
+    func isLive(_ seq: UInt64) -> Bool {
         self.isOnDisk(seq) ? self.outline(holding: seq)?.isLive(seq) == true : self.word(seq)?.isLive == true
     }
 

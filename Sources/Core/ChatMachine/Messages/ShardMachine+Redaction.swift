@@ -26,7 +26,7 @@ struct RedactionProgress: Hashable, Sendable, Wire {
 extension ShardMachine {
     /// Messages that one timer erases. A command fires two hundred timers, so that it erases a thousand at most.
     static let redactedATimerMax = 5
-    /// Events that one timer looks at, whoever wrote them: eight hundred thousand a command at most, 8 bytes each.
+    /// Events that one timer looks at, whoever wrote them. From data version 6, `stepBudget` limits a command's timers.
     static let redactionExaminedMax: UInt64 = 4096
 
     /// Begins to erase what `user` has written in `channel` by now; a timer goes on with it. Ordered again, it goes on
@@ -60,12 +60,20 @@ extension ShardMachine {
         let (seqs, reached) = self.channels.values[index].index.seqs(
             by: user, after: progress.through, through: progress.end, limit: Self.redactedATimerMax,
             examining: Self.redactionExaminedMax)
+        let start: UInt64 = max(progress.through, self.channels.values[index].index.floor)
+        progress.through = reached
         for seq in seqs {
             guard !self.channels.values[index].isFull, let found = self.find(MessageID(channel: channel, seq: seq))
             else { break }
             _ = self.erase(found, by: self.actor(.redaction, for: user), nil, &effects)
+            if self.stepBudget.isSpent {
+                progress.through = seq
+                break
+            }
         }
-        progress.through = reached
+        // Nothing after the author's last message was examined.
+        let stop: UInt64 = min(reached, self.channels.values[index].index.lastMessage(by: user) ?? 0)
+        if start < stop { self.stepBudget.charge(start + 1...stop, of: channel) }
         if progress.through < progress.end, !self.channels.values[index].isFull {
             self.put(progress, of: user, in: index, &effects)
         } else {

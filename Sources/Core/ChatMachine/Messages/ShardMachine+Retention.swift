@@ -101,8 +101,13 @@ extension ShardMachine {
         through last: UInt64, olderThan horizon: Timestamp, in index: ChannelPlace, _ effects: inout ApplyEffects
     ) -> UInt64 {
         let (channel, marks) = (self.channels.values[index].record.id, self.channels.values[index].index)
-        let (floor, through) = (marks.floor, min(last, marks.floor + Self.trimmedADecisionMax))
+        let floor: UInt64 = marks.floor
+        let limit: UInt64 =
+            self.stepBudget.isLimited
+            ? PageBudget.end(ofPages: self.stepBudget.pagesLeft, from: floor + 1) : floor + Self.trimmedADecisionMax
+        let through: UInt64 = min(last, limit)
         guard through > floor else { return 0 }
+        self.stepBudget.charge(floor + 1...through, of: channel)
         if let last = marks[through] { self.forgetKeys(through: min(last.at, horizon), &effects) }
         self.forgetKeysAhead(of: marks, through: through, in: channel)
         var writer = ByteWriter()

@@ -12,22 +12,40 @@ struct BlockOutline: Equatable, Sendable {
         let mainCount: UInt16
     }
 
+    /// As `PageSummary.EarlierThread`. Replies are counted from 1 at the page's first event, and 0 means none.
+    struct EarlierThread: Equatable, Sendable {
+        let root: UInt32
+        let lastAuthor: UInt32
+        let last: UInt16
+        let lastOfOthers: UInt16
+    }
+
     let events: PageOutline
     /// By number.
     let authors: [Author]
-    /// The roots before the page that have replies in it, ascending.
-    let earlierRoots: [UInt32]
+    /// The threads that begin before the page and have replies in it, by root.
+    let earlierThreads: [EarlierThread]
     /// The replies that the channel shows too, ascending.
     let repliesInChannel: [UInt64]
 
     init(_ summary: PageSummary, numbering number: (PageSummary.Author) -> UInt32) {
         self.events = summary.outline
-        self.authors = summary.authors.map { author in
-            Author(
-                number: number(author), lastOffset: UInt16(author.lastSeq - summary.seqs.lowerBound),
-                mainCount: author.mainCount)
-        }.sorted { $0.number < $1.number }
-        self.earlierRoots = summary.earlierThreads.map { UInt32($0.root) }
+        let first: UInt64 = summary.seqs.lowerBound
+        var numbers: [UserID: UInt32] = [:]
+        var authors: [Author] = []
+        for author in summary.authors {
+            let found: UInt32 = number(author)
+            numbers[author.user] = found
+            authors.append(
+                Author(number: found, lastOffset: UInt16(author.lastSeq - first), mainCount: author.mainCount))
+        }
+        self.authors = authors.sorted { $0.number < $1.number }
+        let position: (UInt64) -> UInt16 = { $0 < first ? 0 : UInt16(clamping: $0 - first + 1) }
+        self.earlierThreads = summary.earlierThreads.map { (thread: PageSummary.EarlierThread) -> EarlierThread in
+            EarlierThread(
+                root: UInt32(thread.root), lastAuthor: numbers[thread.lastAuthor] ?? 0, last: position(thread.last),
+                lastOfOthers: position(thread.lastOfOthers))
+        }
         self.repliesInChannel = summary.repliesInChannel
     }
 
@@ -40,7 +58,15 @@ struct BlockOutline: Equatable, Sendable {
 
     /// - Precondition: the root is not after the page.
     func mayHaveReplies(to root: UInt32) -> Bool {
-        UInt64(root) >= self.events.seqs.lowerBound || self.earlierRoots.place(of: root, by: \.self).isPresent
+        UInt64(root) >= self.events.seqs.lowerBound || self.earlierThreads.place(of: root, by: \.root).isPresent
+    }
+
+    /// The page's last live reply to a root before the page.
+    func lastLiveReply(to root: UInt32, notBy author: UInt32?) -> UInt64? {
+        guard case (let place, true) = self.earlierThreads.place(of: root, by: \.root) else { return nil }
+        let thread: EarlierThread = self.earlierThreads[place]
+        let position: UInt16 = thread.lastAuthor == author ? thread.lastOfOthers : thread.last
+        return position == 0 ? nil : self.events.seqs.lowerBound + UInt64(position) - 1
     }
 }
 

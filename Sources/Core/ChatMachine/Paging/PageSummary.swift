@@ -128,7 +128,7 @@ extension PageSummary {
             if let event = content.state(of: seq)?.pinEvent { self.pins.append(Pin(seq: seq, event: event)) }
             let thread: ThreadSummary? = content.thread(of: seq)
             if thread != nil { self.hasThreads = true }
-            let follows: [ThreadFollow] = content.follows(of: seq)
+            let follows: [ThreadFollow] = content.storedFollows(of: seq)
             guard !follows.isEmpty else { continue }
             let activeAt: Timestamp = thread?.lastReplyAt ?? mark.at
             let known: ClosedRange<Timestamp> = self.activity ?? activeAt...activeAt

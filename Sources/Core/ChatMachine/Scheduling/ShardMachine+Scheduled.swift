@@ -127,6 +127,7 @@ extension ShardMachine {
     mutating func postScheduled(
         _ message: ScheduledMessage, _ actor: Principal, _ effects: inout ApplyEffects
     ) throws(Refusal) -> DurableEvent {
+        if let root = message.content.thread { self.chargePage(of: root) }
         let key = IdempotencyKey(user: actor.user, key: "sch:\(message.id)", fingerprint: 0)
         do throws(Refusal) {
             guard !self.isSuspended(actor.user) else { throw .userDeactivated }

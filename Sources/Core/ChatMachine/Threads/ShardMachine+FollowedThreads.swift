@@ -101,14 +101,14 @@ extension ChannelEntry {
 
     /// The channel's last event is a reply to `root`.
     mutating func replyAdded(to root: UInt64, by author: UserID) {
-        for follow in self.content.follows(of: root)
+        for follow in self.content.storedFollows(of: root)
         where follow.isFollowing && follow.user != author && follow.readSeq < self.index.head {
             self.content.setUnread(true, root, for: follow.user)
         }
     }
 
     mutating func replyDeleted(from root: UInt64) {
-        for follow in self.content.follows(of: root) where self.content.isUnread(root, for: follow.user) {
+        for follow in self.content.storedFollows(of: root) where self.content.isUnread(root, for: follow.user) {
             self.updateUnread(follow, of: root)
         }
     }

@@ -17,16 +17,19 @@ extension ShardMachine {
 
     /// What is shown in the place of such a root.
     func lostView(_ root: FoundMessage) -> MessageView {
-        MessageView(
+        var budget: PageBudget = .unlimited
+        let stored: ThreadSummary? = self.channels.values[root.index].content.thread(of: root.id.seq)
+        let thread: ThreadSummary? = stored ?? self.lostSummary(of: root.id.seq, in: root.index, within: &budget)
+        return MessageView(
             id: root.id, author: root.author, createdAt: root.mark.at,
             content: MessageContent(plain: "", clientID: nil, thread: nil), deletedAt: root.mark.at,
-            thread: self.channels.values[root.index].content.thread(of: root.id.seq)
-                ?? self.lostSummary(of: root.id.seq, in: root.index))
+            thread: thread)
     }
 
     /// Who follows it: the records went with the root, so whoever has a reply there and has not left the thread since.
     func lostFollows(of root: UInt64, in index: ChannelPlace) -> [ThreadFollow]? {
-        guard let thread = self.lostSummary(of: root, in: index) else { return nil }
+        var budget: PageBudget = self.newPageBudget()
+        guard let thread = self.lostSummary(of: root, in: index, within: &budget) else { return nil }
         var follows = self.channels.values[index].content.follows(of: root)
         for user in thread.participants {
             let (place, isPresent) = follows.place(of: user, by: \.user)
@@ -36,11 +39,12 @@ extension ShardMachine {
     }
 
     /// What the replies that are left say of a thread that has lost its root; the record of it went with that.
-    func lostSummary(of root: UInt64, in index: ChannelPlace) -> ThreadSummary? {
+    /// If the budget is exceeded afterwards, it covers only the newest replies.
+    func lostSummary(of root: UInt64, in index: ChannelPlace, within budget: inout PageBudget) -> ThreadSummary? {
         guard self.rules >= .second, root <= self.channels.values[index].index.floor else { return nil }
         let marks = self.channels.values[index].index
         var thread = ThreadSummary(root: root, replyCount: 0, lastReplyAt: nil, participants: [])
-        for seq in marks.replies(to: root) {
+        for seq in marks.replies(to: root, newestFirst: true, within: &budget).reversed() {
             guard let mark = marks[seq], !mark.isDeleted, let author = mark.author else { continue }
             thread.replyCount += 1
             thread.lastReplyAt = mark.at

@@ -10,6 +10,11 @@ extension ShardMachine {
     static let followersMax = 10_000
     /// Threads of one channel that a member follows or has left. Of more the one forgets that was quiet longest.
     static let followedMax = 1_000
+    /// From data version 6, the thread to forget is one of this many oldest, because each may need a page.
+    static let forgettableMax: Int = 32
+    /// The old pages at each end of a thread in which a deletion looks for participants. Both ends fit into one step, so
+    /// that the step can delete many replies of the thread.
+    static let participantPagesMax: Int = 4
 
     // MARK: Counting
 
@@ -17,13 +22,16 @@ extension ShardMachine {
     mutating func countReply(
         to root: UInt64, by author: UserID, in index: ChannelPlace, _ effects: inout ApplyEffects
     ) -> ThreadSummary {
-        var thread = self.summary(of: root, in: index)
+        var budget: PageBudget = self.newPageBudget()
+        var thread = self.summary(of: root, in: index, within: &budget)
+        self.stepBudget.charge(budget)
         thread.replyCount += thread.replyCount < .max ? 1 : 0
         thread.lastReplyAt = self.clock
         if thread.participants.count < Self.participantsMax, !thread.participants.contains(author) {
             thread.participants.append(author)
         }
-        self.put(thread, in: index, &effects)
+        // Queries would show a stored count that is too low. Without a record they count all replies.
+        if !budget.isExceeded { self.put(thread, in: index, &effects) }
         return thread
     }
 
@@ -37,11 +45,14 @@ extension ShardMachine {
     ) -> ThreadSummary? {
         // A root that was trimmed shows nothing any more.
         guard var thread = self.channels.values[index].content.thread(of: root) else { return nil }
+        let channel: ChannelID = self.channels.values[index].record.id
+        self.chargePage(of: MessageID(channel: channel, seq: root))
         thread.replyCount -= thread.replyCount > 0 ? 1 : 0
         if thread.replyCount == 0 {
             thread.lastReplyAt = nil
         } else if thread.lastReplyAt.map({ $0 <= at }) ?? true {
             let last = self.channels.values[index].index.lastLiveReply(to: root)
+            if let last { self.chargePage(of: MessageID(channel: channel, seq: last)) }
             thread.lastReplyAt = last.flatMap { self.channels.values[index].index[$0]?.at }
         }
         if self.rules >= .second { self.dropParticipant(author, of: &thread, in: index) }
@@ -50,21 +61,36 @@ extension ShardMachine {
     }
 
     /// Who has no reply left takes part no more; where the list was full, the next one moves up.
-    private func dropParticipant(_ user: UserID, of thread: inout ThreadSummary, in index: ChannelPlace) {
+    ///
+    /// From data version 6, replies in the middle of a long thread are not seen. That may drop someone too early, but
+    /// never keeps someone who has no reply.
+    private mutating func dropParticipant(_ user: UserID, of thread: inout ThreadSummary, in index: ChannelPlace) {
         guard thread.replyCount > 0 else { return thread.participants = [] }
+        guard let place = thread.participants.firstIndex(of: user) else { return }
         let marks = self.channels.values[index].index
-        guard let place = thread.participants.firstIndex(of: user), !marks.hasReply(to: thread.root, by: user) else {
-            return
-        }
+        var newest: PageBudget = self.newPageBudget(limit: Self.participantPagesMax)
+        var oldest: PageBudget = newest
+        let hasReply: Bool = marks.hasReply(to: thread.root, by: user, within: &newest)
+        self.stepBudget.charge(newest)
+        guard !hasReply else { return }
         let wasFull = thread.participants.count == Self.participantsMax
+        var repliers: [UserID] = []
+        if wasFull || newest.isExceeded { repliers = marks.repliers(to: thread.root, within: &oldest) }
+        self.stepBudget.charge(oldest)
+        guard !repliers.contains(user) else { return }
         thread.participants.remove(at: place)
-        if wasFull, let next = marks.replier(to: thread.root, besides: thread.participants) {
-            thread.participants.append(next)
-        }
+        let known: [UserID] = thread.participants
+        if wasFull, let next = repliers.first(where: { !known.contains($0) }) { thread.participants.append(next) }
     }
 
     private func summary(of root: UInt64, in index: ChannelPlace) -> ThreadSummary {
-        self.channels.values[index].content.thread(of: root) ?? self.lostSummary(of: root, in: index)
+        var budget: PageBudget = self.newPageBudget()
+        return self.summary(of: root, in: index, within: &budget)
+    }
+
+    private func summary(of root: UInt64, in index: ChannelPlace, within budget: inout PageBudget) -> ThreadSummary {
+        if let stored = self.channels.values[index].content.thread(of: root) { return stored }
+        return self.lostSummary(of: root, in: index, within: &budget)
             ?? ThreadSummary(root: root, replyCount: 0, lastReplyAt: nil, participants: [])
     }
 
@@ -119,6 +145,7 @@ extension ShardMachine {
     mutating func put(
         _ follow: ThreadFollow, of root: UInt64, in index: ChannelPlace, _ effects: inout ApplyEffects
     ) {
+        self.renewFollow(of: follow.user, of: root, in: index, &effects)
         self.channels.values[index].content.set(follow, of: root)
         self.channels.values[index].updateUnread(follow, of: root)
         let channel = self.channels.values[index].record.id
@@ -126,10 +153,17 @@ extension ShardMachine {
             .put(kind: .follow, key: MessageRecordKey.of(channel, root, follow.user), value: follow.recordValue),
             &effects)
         // From version 4 a message without replies is as old as itself, or each mention would push out the one before.
-        let quiet = self.channels.values[index].quietest(of: follow.user, but: root, datesRoots: self.rules >= .fourth)
-        guard let quiet else { return }
-        self.channels.values[index].content.removeFollow(of: follow.user, of: quiet)
-        self.record(.delete(kind: .follow, key: MessageRecordKey.of(channel, quiet, follow.user)), &effects)
+        let quiet = self.channels.values[index].quietest(
+            of: follow.user, but: root, candidates: self.rules >= .sixth ? Self.forgettableMax : Int.max,
+            datesRoots: self.rules >= .fourth)
+        if let quiet { self.removeFollow(of: follow.user, of: quiet, in: index, &effects) }
+    }
+
+    mutating func removeFollow(of user: UserID, of root: UInt64, in index: ChannelPlace, _ effects: inout ApplyEffects)
+    {
+        self.channels.values[index].content.removeFollow(of: user, of: root)
+        let key: [UInt8] = MessageRecordKey.of(self.channels.values[index].record.id, root, user)
+        self.record(.delete(kind: .follow, key: key), &effects)
     }
 
     /// Members who want to hear of replies, sorted.
@@ -161,7 +195,7 @@ extension ShardMachine {
                 ThreadFollow(user: actor.user, isFollowing: isFollowing, readSeq: readSeq), of: root.id.seq,
                 in: root.index, &effects)
         }
-        return (self.summary(of: root.id.seq, in: root.index), self.threadState(of: root, for: actor.user))
+        return (self.summary(of: root.id.seq, in: root.index), self.boundedState(of: root, for: actor.user))
     }
 
     /// Never back. Who does not follow has nothing unread, and nothing to remember.
@@ -170,22 +204,21 @@ extension ShardMachine {
     {
         guard let root = self.root(of: message, for: actor) else { throw .notFound }
         guard self.channels.values[root.index].member(actor.user) != nil else { throw .forbidden }
-        let before = self.threadState(of: root, for: actor.user)
         let reached = min(seq, self.channels.values[root.index].record.seq)
         if let known = self.channels.values[root.index].content.follow(actor.user, of: root.id.seq),
-            reached > (self.rules >= .second ? known.readSeq : before.readSeq)
+            reached > (self.rules >= .second ? known.readSeq : self.boundedState(of: root, for: actor.user).readSeq)
         {
             self.put(
                 ThreadFollow(user: actor.user, isFollowing: known.isFollowing, readSeq: reached), of: root.id.seq,
                 in: root.index, &effects)
-            let after = self.threadState(of: root, for: actor.user)
+            let after = self.boundedState(of: root, for: actor.user)
             effects.asides.append(
                 (
                     root.id.channel, actor.user,
                     .threadReadUpdated(root.id, seq: after.readSeq, unread: after.unread)
                 ))
         }
-        return (self.summary(of: root.id.seq, in: root.index), self.threadState(of: root, for: actor.user))
+        return (self.summary(of: root.id.seq, in: root.index), self.boundedState(of: root, for: actor.user))
     }
 
     /// Only followers have unread replies, so the actor becomes one.
@@ -198,7 +231,7 @@ extension ShardMachine {
         self.put(
             ThreadFollow(user: actor.user, isFollowing: true, readSeq: seq - 1), of: root.id.seq, in: root.index,
             &effects)
-        let after = self.threadState(of: root, for: actor.user)
+        let after = self.boundedState(of: root, for: actor.user)
         effects.asides.append(
             (root.id.channel, actor.user, .threadReadUpdated(root.id, seq: after.readSeq, unread: after.unread)))
         return (summary, after)
@@ -213,7 +246,12 @@ extension ShardMachine {
         return self.find(root) ?? self.lostRoot(root)
     }
 
-    func threadState(of root: FoundMessage, for user: UserID) -> ThreadState {
+    /// For a command. From data version 6 it counts only the unread replies in the first pages after the marker.
+    private func boundedState(of root: FoundMessage, for user: UserID) -> ThreadState {
+        self.threadState(of: root, for: user, within: self.newPageBudget())
+    }
+
+    func threadState(of root: FoundMessage, for user: UserID, within budget: PageBudget = .unlimited) -> ThreadState {
         guard let follow = self.channels.values[root.index].content.follow(user, of: root.id.seq) else {
             return ThreadState(isFollowing: false, readSeq: 0, unread: 0)
         }
@@ -222,7 +260,8 @@ extension ShardMachine {
         var state = ThreadState(isFollowing: follow.isFollowing, readSeq: follow.readSeq, unread: 0)
         var others: UInt32 = 0
         // An own reply is read, and in the first version all that came before it.
-        for seq in marks.replies(to: root.id.seq, after: follow.readSeq) {
+        var budget: PageBudget = budget
+        for seq in marks.replies(to: root.id.seq, after: follow.readSeq, within: &budget) {
             guard let mark = marks[seq] else { continue }
             if mark.author == user {
                 if seq < firstThread { others = 0 }
@@ -230,6 +269,10 @@ extension ShardMachine {
             } else if !mark.isDeleted {
                 others += 1
             }
+        }
+        // Clients take 0 to mean that the thread is read.
+        if budget.isExceeded, others == 0, marks.hasReply(to: root.id.seq, after: follow.readSeq, notBy: user) {
+            others = 1
         }
         if follow.isFollowing { state.unread = others }
         return state
@@ -277,7 +320,8 @@ extension ShardMachine {
 }
 
 extension ChannelEntry {
-    fileprivate func quietest(of user: UserID, but root: UInt64, datesRoots: Bool) -> UInt64? {
-        self.content.quietest(of: user, but: root, postedAt: datesRoots ? { self.index.time($0) } : nil)
+    fileprivate func quietest(of user: UserID, but root: UInt64, candidates: Int, datesRoots: Bool) -> UInt64? {
+        self.content.quietest(
+            of: user, but: root, candidates: candidates, postedAt: datesRoots ? { self.index.time($0) } : nil)
     }
 }
