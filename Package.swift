@@ -454,7 +454,7 @@ let package = Package(
         tests(
             "Files", "FileInspection",
             ["ClusterModel", "ChatModel", "ChatService", "CPictures", nioCore, nioPosix, crypto, log]),
-        tests("Files", "BackupWriter", ["ChatModel", "ChatService", "ClusterModel", "Telemetry"]),
+        tests("Files", "BackupWriter", ["ChatModel", "ChatService", "ClusterModel", "Replication", "Telemetry"]),
         tests(
             "Files", "BackupArchive", ["ClusterModel", "FileChunks", "JSON", "PeerTransport", "Projections", "Raft"]),
         tests("Files", "ObjectProtocol", ["ClusterModel", "ChatModel", "JSON", "ClientProtocol"]),

@@ -39,6 +39,7 @@ package final class BackupSource: Sendable {
     // MARK: Cuts
 
     /// What each shard has committed, in the order of the shards. It includes all that was acknowledged before the call.
+    /// Shards without a leader are left out, but the directory must have one.
     ///
     /// It costs one message to each node, pauses nothing and wakes no idle group. If the positions are those of the last
     /// cut, nothing was written since. The heads are not consistent with each other, but `entries` can read up to them.
@@ -50,8 +51,12 @@ package final class BackupSource: Sendable {
     }
 
     /// A consistent cut that includes all that was acknowledged before the call. Writes pause for about one round trip.
-    package func cut() async throws(BackupSourceError) -> BackupCut {
-        guard let result = await self.host.awaitOnLoop({ self.coordinator.cut($0) }) else { throw .cancelled }
+    ///
+    /// - Parameter excused: shards that the cut may lack.
+    package func cut(excusing excused: Set<ShardID> = []) async throws(BackupSourceError) -> BackupCut {
+        guard let result = await self.host.awaitOnLoop({ self.coordinator.cut(excusing: excused, $0) }) else {
+            throw .cancelled
+        }
         return try result.get()
     }
 

@@ -66,7 +66,8 @@ struct ArchiveOpener {
             if isExpected, !self.hasReportedMissingFolder { try await writer.setLostPoint(recorded) }
         }
         return await PointWriter(
-            writer, continuesChains: isOwn && survey.unrecordedCount == 0, isClaimed: claim != nil, context,
+            writer, isOwn: isOwn, continuesChains: isOwn && survey.unrecordedCount == 0, isClaimed: claim != nil,
+            context,
             epoch: self.epoch)
     }
 

@@ -18,6 +18,7 @@ import Telemetry
 ///     Caretaker       expiry and the scrub
 ///     PointWriter     one point: bases, a cut, entries, files, and last the point itself
 ///     ShardCopier     one shard's share of that
+///     ShardFaults     when a point goes on without a shard
 package final class BackupService: Sendable {
     package let client: BackupClient
     /// nil without `--backup-to`.

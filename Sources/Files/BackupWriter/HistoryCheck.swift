@@ -12,7 +12,8 @@ struct HistoryCheck {
     enum Comparison {
         case same
         case different
-        /// The log has released the entries, its quorum was forced, or the archive cannot provide them.
+        /// The shard has no leader, its log has released the entries, its quorum was forced, or the archive cannot provide
+        /// them.
         case unknown
     }
 
@@ -24,8 +25,9 @@ struct HistoryCheck {
     func isOwn(_ survey: ArchiveSurvey) async throws -> Bool {
         guard let point = survey.unknownPoint else { return survey.unrecordedCount <= 1 }
         let heads = try await self.source.heads()
-        let results = try await Array(zip(point.shards, heads)).concurrentMap(width: 4) { shard, head in
-            try await self.compare(shard, with: head.position)
+        let results = try await point.shards.concurrentMap(width: 4) { shard -> Comparison in
+            guard let head = heads.first(where: { $0.shard == shard.shard }) else { return .unknown }
+            return try await self.compare(shard, with: head.position)
         }
         return Self.isOwn(results, unrecordedCount: survey.unrecordedCount)
     }

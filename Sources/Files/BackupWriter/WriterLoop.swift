@@ -62,7 +62,7 @@ struct WriterLoop {
         }
     }
 
-    /// - Returns: whether every write before the call is in a point, as far as a request must know.
+    /// - Returns: whether the last point has every write before the call, except for those of stopped shards.
     private mutating func step(isRequested: Bool) async throws -> Bool {
         let writer = try await self.open()
         let hasNewWrites = try await self.measureLag(writer)
@@ -84,7 +84,7 @@ struct WriterLoop {
         self.context.progress.setPending(since: self.completeAt)
         self.nextPoint = .now + self.context.settings.interval
         do {
-            self.completeAt = try await writer.writePoint()
+            if let moment = try await writer.writePoint() { self.completeAt = moment }
         } catch ArchiveError.unavailable(let reason) {
             // On a full disk, only expiry can make room for the first point.
             if writer.continuesLastPoint { self.startCaretaker(of: writer) }
@@ -107,12 +107,14 @@ struct WriterLoop {
         }
     }
 
-    /// - Returns: whether there are writes that are in no point.
+    /// - Returns: whether there are writes that a new point could add.
     private mutating func measureLag(_ writer: PointWriter) async throws -> Bool {
         let began = ContinuousClock.now
         let hasNewWrites = try await writer.hasNewWrites()
-        if !hasNewWrites { self.completeAt = began }
-        self.context.progress.setPending(since: hasNewWrites ? self.completeAt : nil)
+        // A stopped shard may have writes that are in no point.
+        let isComplete: Bool = await writer.stoppedShards.isEmpty && !hasNewWrites
+        if isComplete { self.completeAt = began }
+        self.context.progress.setPending(since: isComplete ? nil : self.completeAt)
         return hasNewWrites
     }
 

@@ -8,8 +8,9 @@ import JSON
 enum WriterProblem: String, CaseIterable, Sendable {
     case otherWriter = "other_writer"
     case archiveLost = "archive_lost"
-    case damagedObjects = "damaged_objects"
+    /// Before the damage, which it keeps the writer from repairing.
     case unreadableShards = "unreadable_shards"
+    case damagedObjects = "damaged_objects"
     case damagedOldObjects = "damaged_old_objects"
     case chunksMissing = "chunks_missing"
     case futurePoints = "future_points"
@@ -45,7 +46,8 @@ enum WriterProblem: String, CaseIterable, Sendable {
                 "roost_backup_damaged_objects",
                 "Damaged or missing objects of the archive that the writer has not repaired yet."
             )
-        case .unreadableShards: ("roost_backup_unreadable_shards", "Shards that cannot be copied for a new base.")
+        case .unreadableShards:
+            ("roost_backup_unreadable_shards", "Shards that cannot be copied for a restore point or a new base.")
         case .damagedOldObjects:
             ("roost_backup_damaged_old_objects", "Damaged or missing objects that only earlier restore points need.")
         case .chunksMissing:
@@ -72,6 +74,8 @@ struct WriterCondition: Sendable {
     /// Why the last attempt failed, if that is a state of its own.
     var blocker: Finding?
     var unreadableShards: [ShardID: String] = [:]
+    /// The shards that the last point lacks, and why; nil if it is whole.
+    var partialPoint: (shards: Set<ShardID>, message: String)?
     var absentChunks = 0
     var expiryError: String?
 
@@ -95,7 +99,9 @@ struct WriterCondition: Sendable {
         case .damagedObjects:
             return (archive.damaged.count, "the last point needs repair: \(Self.list(archive.damaged))")
         case .unreadableShards:
-            return (self.unreadableShards.count, self.unreadableShards.min { $0.key < $1.key }?.value ?? "")
+            let shards: Set<ShardID> = Set(self.unreadableShards.keys).union(self.partialPoint?.shards ?? [])
+            let readError: String? = self.unreadableShards.min { $0.key < $1.key }?.value
+            return (shards.count, self.partialPoint?.message ?? readError ?? "")
         case .damagedOldObjects:
             let objects = archive.damagedEarlier
             return (objects.count, "some earlier points cannot be restored completely: \(Self.list(objects))")

@@ -19,6 +19,8 @@ final class WriterProgress: Sendable {
         var requested: UInt64 = 0
         var served: UInt64 = 0
         var refused: UInt64 = 0
+        /// These got only a partial point. Unlike refused ones, they cause no further attempt.
+        var servedInPart: UInt64 = 0
         var pause: Task<Void, any Error>?
         var isFinishing = false
     }
@@ -121,17 +123,20 @@ final class WriterProgress: Sendable {
 
     func setPending(since moment: ContinuousClock.Instant?) { self.state.withLock { $0.pendingSince = moment } }
 
-    func wrote(point: Timestamp, absentChunks: Int) {
+    /// - Parameter faults: name the shards that the point lacks.
+    func wrote(point: Timestamp, absentChunks: Int, faults: ShardFaults = ShardFaults(stopped: [])) {
         self.points.increment()
         self.state.withLock { state in
             (state.report.point, state.report.hasCaughtUp, state.condition.absentChunks) = (point, true, absentChunks)
+            state.condition.partialPoint = faults.summary.map { (shards: faults.stopped, message: $0) }
         }
     }
 
     /// Forgets what an earlier writer would have had to withdraw.
     func opened() {
         self.state.withLock {
-            $0.condition = WriterCondition(archive: $0.condition.archive, blocker: $0.condition.blocker)
+            $0.condition = WriterCondition(
+                archive: $0.condition.archive, blocker: $0.condition.blocker, partialPoint: $0.condition.partialPoint)
         }
     }
 
@@ -163,11 +168,15 @@ final class WriterProgress: Sendable {
 
     func endedScrub() { self.state.withLock { $0.eventCount = 0 } }
 
-    /// - Returns: whether the attempt before had failed.
+    /// - Returns: whether the attempt before had failed, and the last point is whole.
     func succeeded(serving request: UInt64?) -> Bool {
         self.state.withLock { state in
             let wasFailing = !state.report.error.isEmpty
             (state.report.error, state.archiveDownSince, state.condition.blocker) = ("", nil, nil)
+            guard state.condition.partialPoint == nil else {
+                state.servedInPart = request ?? state.servedInPart
+                return false
+            }
             state.served = request ?? state.served
             return wasFailing
         }
@@ -192,9 +201,11 @@ final class WriterProgress: Sendable {
     // MARK: Requests
 
     /// The number of the last request, and whether it still lacks its point.
-    var lastRequest: (number: UInt64, isOpen: Bool) { self.state.withLock { ($0.requested, $0.served < $0.requested) } }
+    var lastRequest: (number: UInt64, isOpen: Bool) {
+        self.state.withLock { ($0.requested, max($0.served, $0.servedInPart) < $0.requested) }
+    }
 
-    /// - Returns: whether a point that was taken after this call is in the archive.
+    /// - Returns: whether a whole point that was taken after this call is in the archive.
     func requestPoint(within limit: Duration) async throws -> Bool {
         let deadline = ContinuousClock.now + limit
         let (number, pause) = self.state.withLock { state in
@@ -204,7 +215,7 @@ final class WriterProgress: Sendable {
         pause?.cancel()
         while true {
             let (isServed, isOver) = self.state.withLock {
-                ($0.served >= number, $0.refused >= number || $0.report.role != .writer)
+                ($0.served >= number, max($0.refused, $0.servedInPart) >= number || $0.report.role != .writer)
             }
             if isServed || isOver || ContinuousClock.now >= deadline { return isServed }
             try await Task.sleep(for: .milliseconds(20))

@@ -42,7 +42,9 @@ final class SimulatedBackup: @unchecked Sendable {
         self.coordinate(at: node) { coordinator in
             coordinator.survey { result in
                 guard self.attempt == attempt else { return }
-                guard case .success(let heads) = result else { return self.beginLater() }
+                guard case .success(let heads) = result, heads.count == self.world.shardMap.shardCount + 1 else {
+                    return self.beginLater()
+                }
                 for head in heads { self.leaders[head.shard] = head.leader }
                 self.copyBases(heads.map(\.shard).filter { self.restored[$0] == nil }[...]) { self.cut(at: node) }
             }

@@ -33,7 +33,7 @@ package struct BackupCut: Hashable, Sendable {
 
     /// By the coordinator's clock. The cut has all that was acknowledged before, and nothing that began later.
     package let time: Timestamp
-    /// One for each shard, in order. The directory is first.
+    /// One for each shard, in order. The directory is first. Only an excused shard can be missing.
     package let marks: [Mark]
 }
 
@@ -41,8 +41,9 @@ package struct BackupCut: Hashable, Sendable {
 package enum BackupSourceError: Error, Hashable, CustomStringConvertible {
     /// No node could show that it leads these shards with a majority behind it.
     case noLeader([ShardID])
-    /// In each attempt, a leader changed or resumed its writes before all others had paused theirs.
-    case interrupted
+    /// In each attempt, a leader changed, did not apply its entries, or resumed its writes before all others had paused
+    /// theirs. It names the shards that every attempt lacked.
+    case interrupted([ShardID])
     /// The log no longer continues from the given position: it was truncated, or its quorum was forced.
     case gap(ShardID)
     case unavailable(ShardID, reason: String)
@@ -54,7 +55,7 @@ package enum BackupSourceError: Error, Hashable, CustomStringConvertible {
             let others = shards.count > 5 ? " and \(shards.count - 5) more" : ""
             let names = shards.prefix(5).map { "\($0)" }.joined(separator: ", ")
             return "no leader with a majority responded for shard \(names)\(others)"
-        case .interrupted: return "the leaders did not all pause their writes in time"
+        case .interrupted: return "the leaders did not all pause and apply their writes in time"
         case .gap(let shard): return "the log of shard \(shard) no longer has the entries that the archive lacks"
         case .unavailable(let shard, let reason): return "cannot read shard \(shard): \(reason)"
         case .cancelled: return "the node is stopping"

@@ -19,7 +19,7 @@ package struct ShardHead: Hashable, Sendable {
 
 /// Takes consistent cuts through all shards, from any node.
 ///
-///     survey    all nodes      who leads? If some shard has no leader, no write is paused.
+///     survey    all nodes      who leads? If a shard has none and is not excused, no write is paused.
 ///     hold      the leaders    pause proposals, and name the last index
 ///                              ── the moment of the cut: all have answered, none is released ──
 ///     release   all nodes      leaders: nothing beyond that index was committed; followers: the term is unchanged
@@ -46,49 +46,85 @@ package struct CutCoordinator: Sendable {
         self.shards = host.shardMap.shardsAndDirectory
     }
 
-    /// The head of each shard, in order. It includes all that was acknowledged before the call.
+    /// The head of each shard that has a leader, in order. It includes all that was acknowledged before the call.
+    ///
+    /// It fails only if the directory has no leader.
     package func survey(_ complete: @escaping (Result<[ShardHead], BackupSourceError>) -> Void) {
-        self.gather(.survey, from: self.nodes, within: Self.answerMilliseconds, until: self.provesAll) { tally in
-            let missing = self.shards.filter { tally.provenLeader(of: $0) == nil }
-            guard missing.isEmpty else { return complete(.failure(.noLeader(missing))) }
-            let claims = self.shards.compactMap(tally.provenLeader)
-            complete(
-                .success(
-                    claims.map { ShardHead(shard: $0.leader.shard, leader: $0.node, position: $0.leader.position) }))
+        self.findLeaders(excusing: Set(self.shards)) { result in
+            complete(result.map { claims in claims.map(Self.head) })
         }
     }
 
-    package func cut(_ complete: @escaping (Result<BackupCut, BackupSourceError>) -> Void) {
-        self.cut(attempt: 0, complete)
+    /// - Parameter excused: shards that the cut may lack. The others are consistent with each other all the same.
+    package func cut(
+        excusing excused: Set<ShardID> = [], _ complete: @escaping (Result<BackupCut, BackupSourceError>) -> Void
+    ) {
+        self.cut(excusing: excused.subtracting([.directory]), attempt: 0, missed: Set(self.shards), complete)
     }
 
-    private func cut(attempt: Int, _ complete: @escaping (Result<BackupCut, BackupSourceError>) -> Void) {
+    private static func head(of claim: CutTally.Claim) -> ShardHead {
+        ShardHead(shard: claim.leader.shard, leader: claim.node, position: claim.leader.position)
+    }
+
+    private func findLeaders(
+        excusing excused: Set<ShardID>, _ complete: @escaping (Result<[CutTally.Claim], BackupSourceError>) -> Void
+    ) {
+        self.gather(.survey, from: self.nodes, within: Self.answerMilliseconds, until: self.proves(self.shards)) {
+            tally in
+            let missing: [ShardID] = self.shards.filter { tally.provenLeader(of: $0) == nil }
+            guard !missing.contains(.directory), excused.isSuperset(of: missing) else {
+                return complete(.failure(.noLeader(missing)))
+            }
+            complete(.success(self.shards.compactMap(tally.provenLeader)))
+        }
+    }
+
+    /// - Parameter missed: the shards that all earlier attempts lacked.
+    private func cut(
+        excusing excused: Set<ShardID>, attempt: Int, missed: Set<ShardID>,
+        _ complete: @escaping (Result<BackupCut, BackupSourceError>) -> Void
+    ) {
         let began = self.host.milliseconds
-        self.survey { result in
+        self.findLeaders(excusing: excused) { result in
             switch result {
             case .failure(let error): complete(.failure(error))
-            case .success(let heads):
+            case .success(let claims):
                 let pause = max(Self.holdMilliseconds, 4 * (self.host.milliseconds - began)) << attempt
-                self.hold(Set(heads.map(\.leader)).sorted(), milliseconds: UInt32(clamping: pause)) { cut in
-                    if let cut { return complete(.success(cut)) }
-                    guard attempt + 1 < Self.attemptsMax else { return complete(.failure(.interrupted)) }
+                self.hold(claims, milliseconds: UInt32(clamping: pause)) { cut in
+                    let lacking: Set<ShardID> = Set(claims.map(\.leader.shard)).subtracting(cut.marks.map(\.shard))
+                    let isLast: Bool = attempt + 1 == Self.attemptsMax
+                    // A longer pause may bring in a busy shard, but not one that has stopped applying its entries.
+                    let stuck: [ShardID] = claims.filter { $0.leader.stateHash == nil }.map(\.leader.shard)
+                    guard !lacking.isSubset(of: isLast ? excused : excused.intersection(stuck)) else {
+                        return complete(.success(cut))
+                    }
+                    let stillMissed: Set<ShardID> = missed.intersection(lacking)
+                    guard !isLast else {
+                        return complete(.failure(.interrupted(stillMissed.subtracting(excused).sorted())))
+                    }
                     // Lets the writes through that were paused.
-                    let retry = LoopBox { self.cut(attempt: attempt + 1, complete) }
+                    let retry = LoopBox {
+                        self.cut(excusing: excused, attempt: attempt + 1, missed: stillMissed, complete)
+                    }
                     self.host.loop.scheduleTask(in: .milliseconds(100)) { retry.value() }
                 }
             }
         }
     }
 
-    private func hold(_ leaders: [NodeID], milliseconds: UInt32, _ complete: @escaping (BackupCut?) -> Void) {
+    /// - Parameter complete: gets the marks of those shards that took part from the hold to the release.
+    private func hold(_ claims: [CutTally.Claim], milliseconds: UInt32, _ complete: @escaping (BackupCut) -> Void) {
         let round = self.host.platform.chance()
         let request = CutRequest.hold(round: round, milliseconds: milliseconds)
+        let leaders: [NodeID] = Set(claims.map(\.node)).sorted()
+        let shards: [ShardID] = claims.map(\.leader.shard)
         self.gather(request, from: leaders, within: Self.answerMilliseconds, until: { _ in false }) { held in
             let time = self.now()
             let limit = Self.answerMilliseconds + CutHold.commitMillisecondsMax
-            self.gather(.release(round: round), from: self.nodes, within: limit, until: self.provesAll) { released in
-                let marks = self.shards.compactMap { self.mark(of: $0, held: held, released: released) }
-                complete(marks.count == self.shards.count ? BackupCut(time: time, marks: marks) : nil)
+            self.gather(.release(round: round), from: self.nodes, within: limit, until: self.proves(shards)) {
+                released in
+                let marks = shards.compactMap { self.mark(of: $0, held: held, released: released) }
+                complete(BackupCut(time: time, marks: marks))
             }
         }
     }
@@ -103,7 +139,9 @@ package struct CutCoordinator: Sendable {
 
     private var nodes: [NodeID] { [self.host.node] + self.links.peers }
 
-    private func provesAll(_ tally: CutTally) -> Bool { self.shards.allSatisfy { tally.provenLeader(of: $0) != nil } }
+    private func proves(_ shards: [ShardID]) -> (CutTally) -> Bool {
+        { tally in shards.allSatisfy { tally.provenLeader(of: $0) != nil } }
+    }
 
     /// Completes when the reports suffice, when all nodes have answered, or when the time is up.
     private func gather(

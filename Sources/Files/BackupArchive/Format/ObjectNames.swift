@@ -65,24 +65,34 @@ struct ObjectNames: Sendable {
 }
 
 /// `COUNTDOWN-RANGESTART`. Names compare in the order of writing, even if the clock went back in between.
+///
+/// A partial point has a third field. Earlier releases skip such names, and so cannot take it for a whole point.
 struct PointName: Hashable, Sendable, Comparable, CustomStringConvertible {
     /// By the writer's clock.
     let time: Timestamp
     let rangeStart: Timestamp
+    /// The notes do not store it, because they use names only for their order.
+    var isPartial: Bool = false
 
-    var description: String { "\(Self.countdown(self.time))-\(ObjectNames.decimal(self.rangeStart))" }
+    private static let partialField: Substring = "partial"
+
+    var description: String {
+        let name: String = "\(Self.countdown(self.time))-\(ObjectNames.decimal(self.rangeStart))"
+        return self.isPartial ? "\(name)-\(Self.partialField)" : name
+    }
 
     /// After a step back of the clock, the range starts later than its points are dated, and so keeps the order.
     private var rank: Timestamp { max(self.time, self.rangeStart) }
 
     static func < (left: PointName, right: PointName) -> Bool { (left.rank, left.time) < (right.rank, right.time) }
 
-    /// The name of the point that follows this one.
-    func next(at now: Timestamp, isAfterGap: Bool) -> PointName {
+    /// The name of the point that follows this one. Whole and partial points never share a range.
+    func next(at now: Timestamp, isAfterGap: Bool, isPartial: Bool = false) -> PointName {
         let isStepBack = now.advanced(byMilliseconds: Timeline.toleranceMilliseconds) < self.time
         let time = isStepBack ? now : max(now, self.time.advanced(byMilliseconds: 1))
-        guard isStepBack || isAfterGap else { return PointName(time: time, rangeStart: self.rangeStart) }
-        return PointName(time: time, rangeStart: max(time, self.rank.advanced(byMilliseconds: 1)))
+        let isNewRange: Bool = isStepBack || isAfterGap || isPartial != self.isPartial
+        let start: Timestamp = isNewRange ? max(time, self.rank.advanced(byMilliseconds: 1)) : self.rangeStart
+        return PointName(time: time, rangeStart: start, isPartial: isPartial)
     }
 
     private static func countdown(_ time: Timestamp) -> String {
@@ -100,12 +110,15 @@ extension PointName: Wire {
     }
 
     init?(_ name: String) {
-        let fields = ObjectNames.fields(name)
+        var fields = ObjectNames.fields(name)
+        let isPartial: Bool = fields.last == Self.partialField
+        if isPartial { fields.removeLast() }
         guard fields.count == 2, fields.allSatisfy({ $0.utf8.count == 13 }), let countdown = Int64(fields[0]),
             let start = Int64(fields[1])
         else { return nil }
         self.init(
-            time: Timestamp(milliseconds: ObjectNames.timeMax - countdown), rangeStart: Timestamp(milliseconds: start))
+            time: Timestamp(milliseconds: ObjectNames.timeMax - countdown), rangeStart: Timestamp(milliseconds: start),
+            isPartial: isPartial)
     }
 }
 

@@ -3,7 +3,7 @@ import Foundation
 import Synchronization
 
 extension ClusterArchive {
-    /// The last point at or before `time`.
+    /// The last point at or before `time`. It may be partial.
     ///
     /// - Parameter time: nil for the point that was written last.
     package func point(at time: Timestamp? = nil) async throws -> RestorePoint {
@@ -25,6 +25,12 @@ extension ClusterArchive {
     /// The times of all points, oldest first. Reads only names, so it works with damaged points and a wrong key.
     package func pointTimes() async throws -> [Timestamp] { try await self.timeline().times }
 
+    /// As `pointTimes`, without the partial points.
+    package func wholePointTimes() async throws -> [Timestamp] {
+        let timeline: Timeline = try await self.timeline()
+        return timeline.names.indices.filter { !timeline.names[$0].isPartial }.map { timeline.times[$0] }
+    }
+
     /// Oldest first. A daily or monthly point is a range of its own, if the writer's notes can be read.
     package func ranges() async throws -> [PointRange] {
         let timeline = try await self.timeline()
@@ -39,7 +45,8 @@ extension ClusterArchive {
         var start: Timestamp?
         for (name, time) in zip(timeline.names, timeline.times) {
             let open = name.rangeStart == start ? ranges.popLast() : nil
-            ranges.append(PointRange(from: open?.from ?? time, to: time, count: (open?.count ?? 0) + 1))
+            let count: Int = (open?.count ?? 0) + 1
+            ranges.append(PointRange(from: open?.from ?? time, to: time, count: count, isPartial: name.isPartial))
             start = notes.isThinned(name) ? nil : name.rangeStart
         }
         return ranges

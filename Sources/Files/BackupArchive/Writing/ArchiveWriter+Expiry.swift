@@ -28,7 +28,7 @@ extension ArchiveWriter {
     }
 
     /// Removes what is not needed to restore to a time within `keep`, or to a point of `retention`. The last point
-    /// always stays.
+    /// and the last whole point always stay, and so does all of a stopped shard.
     ///
     /// It may run while shards are written. Cancel it when the node loses the lease. The next call continues.
     @discardableResult
@@ -60,11 +60,19 @@ extension ArchiveWriter {
         let kept = names[(horizon.flatMap { horizon in names.lastIndex { $0 <= horizon } } ?? 0)...]
         // Nothing is removed in favour of a last point that cannot be read.
         let last = try await cluster.point(newest)
-        let oldest = try await kept.dropLast().prefix(Self.overlapPoints).concurrentMap { name in
+        // A writer of an earlier release does not see partial points, and continues the chains from before them.
+        var probed: [PointName] = Array(kept.dropLast().prefix(Self.overlapPoints))
+        if let name = kept.dropLast().first(where: { !$0.isPartial }), !probed.contains(name) { probed.append(name) }
+        let oldest: [RestorePoint?] = try await probed.concurrentMap { name in
             try await unlessDamaged { try await cluster.point(name) }
         }
         let first = kept[kept.startIndex]
-        let retained = retention.points(among: names, before: kept.startIndex, ages: self.notes.ages)
+        let periodic: [PointName] = retention.points(among: names, before: kept.startIndex, ages: self.notes.ages)
+        // A partial point cannot stand in for a whole one.
+        let whole: [PointName] = (periodic + [newest]).filter(\.isPartial).compactMap { partial in
+            names.last { !$0.isPartial && $0 < partial }
+        }
+        let retained: [PointName] = Set(periodic + whole).filter { $0 < first }.sorted()
         let earlier = try await cluster.chains(of: retained)
         let staying = Set(retained)
         let expired = names[..<kept.startIndex].filter { !staying.contains($0) }.map(cluster.names.point)
@@ -79,13 +87,14 @@ extension ArchiveWriter {
         self.notes.thinnedBefore = thinned.flatMap { (retained.first ?? first) < $0 ? $0 : nil }
 
         var report = ExpiryReport(points: expired.count)
-        // If all of the oldest points are damaged, it is unknown which chains the points after them need.
-        guard oldest.isEmpty || oldest.contains(where: { $0 != nil }) else { return report }
         var firstFailure: (any Error)?
-        for shard in last.shards {
+        let stopped: Set<ShardID> = Set(last.stopped.map(\.shard))
+        for shard in last.shards where !stopped.contains(shard.shard) {
+            let chains: [ChainID] = oldest.compactMap { $0?[shard.shard]?.chain.id }
+            // If the oldest points are damaged or lack the shard, it is unknown which chains the points after them need.
+            guard oldest.isEmpty || !chains.isEmpty else { continue }
             let needed = NeededChains(
-                oldest: oldest.compactMap { $0?[shard.shard]?.chain.id }.reduce(shard.chain.id, min),
-                earlier: earlier.map { $0[shard.shard] })
+                oldest: chains.reduce(shard.chain.id, min), earlier: earlier.map { $0[shard.shard] })
             guard try await cluster.hasChain(of: shard.shard, besides: needed) else { continue }
             try await self.confirmRemoval()
             do {

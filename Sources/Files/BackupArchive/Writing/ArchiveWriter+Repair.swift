@@ -8,6 +8,20 @@ package struct Repairs: Sendable {
     fileprivate var objects: [String] = []
 
     package var isEmpty: Bool { self.objects.isEmpty }
+
+    /// Those that a point can do while these shards are stopped.
+    package func excluding(_ stopped: Set<ShardID>) -> Repairs {
+        var repairs: Repairs = self
+        repairs.bases.subtract(stopped)
+        repairs.files.subtract(stopped)
+        repairs.objects.removeAll { name in
+            switch ObjectRole(name) {
+            case .chainPart(let shard, _)?, .chunk(let shard, _)?: stopped.contains(shard)
+            case .point?, .chunkList?, nil: false
+            }
+        }
+        return repairs
+    }
 }
 
 extension ArchiveWriter {

@@ -105,10 +105,20 @@ package actor ArchiveWriter {
 
     /// Writes a point, after everything that it needs has been written. One call at a time.
     ///
-    /// - Parameter isAfterGap: starts a new range, because states since the last point cannot be restored.
-    package func commit(_ shards: [ShardPoint], at time: Timestamp, isAfterGap: Bool) async throws -> RestorePoint {
-        let shards = shards.sorted { $0.shard < $1.shard }
-        guard !shards.isEmpty, shards.indices.allSatisfy({ Int(shards[$0].shard.rawValue) == $0 }) else {
+    /// - Parameters:
+    ///   - stopped: the shards that `copied` lacks. They make the point partial, and keep their state of `previous`.
+    ///   - previous: the last point, unless another copy of the cluster wrote it.
+    ///   - isAfterGap: starts a new range, because states since the last point cannot be restored.
+    package func commit(
+        _ copied: [ShardPoint], without stopped: Set<ShardID> = [], after previous: RestorePoint? = nil,
+        at time: Timestamp, isAfterGap: Bool
+    ) async throws -> RestorePoint {
+        let carried: [ShardPoint] = (previous?.shards ?? []).filter { stopped.contains($0.shard) }
+        let shards: [ShardPoint] = (copied + carried).sorted { $0.shard < $1.shard }
+        let gaps: [StoppedShard] = stopped.sorted().map {
+            StoppedShard(shard: $0, stateTime: previous?.stateTime(of: $0))
+        }
+        guard RestorePoint.shardCount(of: shards, stopped: gaps) != nil else {
             throw ArchiveError.invalidInput("a point must have every shard once")
         }
         if let bad = shards.first(where: { !$0.chain.contains($0.index) }) {
@@ -117,10 +127,10 @@ package actor ArchiveWriter {
         try ObjectNames.requireRoom(for: time)
         try await self.confirm(beforeChange: true)
         let name =
-            self.points.last?.next(at: time, isAfterGap: isAfterGap || self.lastPoint == nil)
-            ?? PointName(time: time, rangeStart: time)
+            self.points.last?.next(at: time, isAfterGap: isAfterGap || self.lastPoint == nil, isPartial: !gaps.isEmpty)
+            ?? PointName(time: time, rangeStart: time, isPartial: !gaps.isEmpty)
         self.points.append(name)
-        let point = RestorePoint(time: name.time, rangeStart: name.rangeStart, shards: shards)
+        let point = RestorePoint(time: name.time, rangeStart: name.rangeStart, shards: shards, stopped: gaps)
         try await self.cluster.put(point, at: self.cluster.names.point(name))
         self.lastPoint = point
         return point
