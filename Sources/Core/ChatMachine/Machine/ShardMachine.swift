@@ -150,6 +150,13 @@ package struct ShardMachine: Sendable, Equatable {
         return (result, head.kind)
     }
 
+    /// For a change that is no command, and so has no rules of its own.
+    mutating func deciding(by rules: FeatureVersion, _ change: (inout ShardMachine) -> Void) {
+        self.rules = rules
+        defer { self.rules = FeatureRange.current.highest }
+        change(&self)
+    }
+
     private mutating func begin(_ index: LogIndex, _ time: Timestamp, _ effects: inout ApplyEffects) {
         self.enter(index)
         if self.followsDictionaryOrder, let first = self.channels.first {

@@ -17,31 +17,55 @@ extension UserRecord {
 extension ShardMachine {
     // MARK: In the directory
 
-    mutating func recreate(_ lost: ShardID, _ effects: inout ApplyEffects) throws(Refusal) {
+    /// - Parameter remains: if a restore starts the shard from an earlier state, and not empty.
+    mutating func recreate(_ lost: ShardID, keeping remains: ShardRemains? = nil, _ effects: inout ApplyEffects)
+        throws(Refusal)
+    {
         guard self.shard == .directory, self.map.contains(lost) else { throw .notFound }
         let map = self.map
-        let names = self.names.keys { owner in
-            if case .channel(let channel) = owner { map.owner(of: .channel(channel)) == lost } else { false }
+        func isLost(_ user: UserID) -> Bool {
+            map.owner(of: .user(user)) == lost && remains?.users.contains(user) != true
         }
+        let names = self.channelNameKeys(in: lost)
         for key in names {
             self.names.set(nil, for: key)
             self.record(.delete(kind: .name, key: key), &effects)
         }
-        let addresses = self.directory.addresses.claims.filter { map.owner(of: .user($0.value.user)) == lost }.keys
+        let addresses = self.directory.addresses.claims.filter { isLost($0.value.user) }.keys
         for address in addresses.sorted(by: { $0.bytes.lexicographicallyPrecedes($1.bytes) }) {
             self.directory.addresses.claims[address] = nil
             self.record(.delete(kind: .addressClaim, key: address.bytes), &effects)
         }
-        let accounts = self.directory.accounts.values.filter { map.owner(of: .user($0.id)) == lost }
-        for account in accounts.sorted(by: { $0.id < $1.id }) { try self.recreateUser(of: account, in: lost, &effects) }
+        let accounts = self.sortedAccounts(in: lost).filter { isLost($0.id) }
+        for account in accounts { try self.recreateUser(of: account, in: lost, &effects) }
         self.sendCopies(to: lost, &effects)
         self.spreadHoldsAgain(for: lost, &effects)
         self.resendSuspensions(to: [lost], &effects)
+        if let remains { self.correct(remains, of: lost, &effects) }
         self.resendErasures(to: lost, &effects)
         // Last in the lane, so the users exist when their memberships arrive.
         self.send(.shardRecreated(lost, .founding), to: .shard(lost), &effects)
+        guard remains == nil else { return }
         let details = [("shards", "\(lost)"), ("channels", "\(names.count)"), ("users", "\(accounts.count)")]
         self.audit("group.recreate", "", details, by: nil, &effects)
+    }
+
+    /// Sorted.
+    func channelNameKeys(in shard: ShardID) -> [[UInt8]] {
+        self.names.keys { owner in
+            if case .channel(let channel) = owner { self.map.owner(of: .channel(channel)) == shard } else { false }
+        }
+    }
+
+    /// Sorted by id.
+    func sortedAccounts(in shard: ShardID) -> [AccountRecord] {
+        self.directory.accounts.values.filter { self.map.owner(of: .user($0.id)) == shard }.sorted { $0.id < $1.id }
+    }
+
+    /// The directory has a queue of its own for each app's subscription.
+    func copiedHooks(of shard: ShardID) -> [OutgoingHook] {
+        let hooks = self.directory.outgoingHooks + self.hookQueues.map(\.hook).filter(\.isSubscription)
+        return hooks.filter { $0.concerns(shard, self.map) }
     }
 
     private mutating func recreateUser(
@@ -78,9 +102,7 @@ extension ShardMachine {
             copies.append(.workspaceChanged(WorkspaceCopy(state.settings, version: state.version)))
         }
         copies += self.directory.userGroups.map { .userGroupChanged($0.id, members: $0.members) }
-        // The directory has a queue of its own for each app's subscription.
-        let hooks = self.directory.outgoingHooks + self.hookQueues.map(\.hook).filter(\.isSubscription)
-        copies += hooks.filter { $0.concerns(lost, self.map) }.map { .hookChanged(self.shardCopy(of: $0)) }
+        copies += self.copiedHooks(of: lost).map { .hookChanged(self.shardCopy(of: $0)) }
         copies += self.approvalCopies(for: lost)
         for copy in copies { self.send(copy, to: .shard(lost), &effects) }
     }
@@ -110,11 +132,14 @@ extension ShardMachine {
             for member in members where map.owner(of: .user(member.user)) == lost {
                 // The settings that asked for a watch are gone.
                 self.setWatch(nil, of: member.user, in: channel, &effects)
-                let version = self.acrossLives(member.joinedSeq)
-                self.send(
-                    .setMembership(member.user, channel, isMember: true, version: version), to: .user(member.user),
-                    &effects)
+                self.resend(member, of: channel, &effects)
             }
         }
+    }
+
+    mutating func resend(_ member: MemberRecord, of channel: ChannelID, _ effects: inout ApplyEffects) {
+        let version: UInt64 = self.acrossLives(member.joinedSeq)
+        self.send(
+            .setMembership(member.user, channel, isMember: true, version: version), to: .user(member.user), &effects)
     }
 }

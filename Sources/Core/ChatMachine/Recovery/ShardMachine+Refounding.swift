@@ -18,6 +18,9 @@ package struct Refounding: Sendable {
     package let hashToken: @Sendable (BotRecord, ClusterSecrets) -> Digest
     /// The restore undoes a legal hold or a change of one, or damage keeps it from telling.
     package var undoesHolds = false
+    package var incomplete = IncompleteShards()
+    /// The active one at the point. Nodes that know no later version must be able to apply what `incomplete` causes.
+    package var dataVersion: FeatureVersion = FeatureRange.current.highest
 
     package init(
         source: ClusterID, point: String, now: Timestamp, secrets: ClusterSecrets, label: UInt32,
@@ -68,6 +71,7 @@ extension ShardMachine {
             self.dropHeldFile(file, &effects)
         }
         self.refoundHolds(keepingEverything: plan.undoesHolds, &effects)
+        self.deciding(by: plan.dataVersion) { $0.reconcile(plan.incomplete, &effects) }
     }
 
     // MARK: The directory
@@ -83,7 +87,12 @@ extension ShardMachine {
         if let later, later.secrets != self.secrets { self.dropAllInvites(&effects) }
         self.replaceSecrets(with: plan.secrets, &effects)
         for invite in self.waitingInviteMails.sorted() { self.inviteMailEnded(invite, .dropped, &effects) }
-        self.audit("cluster.restore", plan.source.description, [("point", plan.point)], by: nil, &effects)
+        var details: [(String, String)] = [("point", plan.point)]
+        if !plan.incomplete.shards.isEmpty {
+            let shards: [String] = plan.incomplete.shards.sorted().map { $0.description }
+            details.append(("incomplete_shards", shards.joined(separator: ",")))
+        }
+        self.audit("cluster.restore", plan.source.description, details, by: nil, &effects)
         for place in self.directory.outgoingHooks.indices {
             guard let hook = self.directory.outgoingHooks[place].pausedByRestore else { continue }
             self.directory.outgoingHooks[place] = hook

@@ -1,0 +1,52 @@
+import ChatModel
+import ClusterModel
+import Placement
+
+/// The shards that a restore has only in an earlier state or not at all, and what the restored states know of them.
+package struct IncompleteShards: Sendable {
+    package let shards: Set<ShardID>
+    /// Only of those that have an earlier state.
+    private(set) var remains: [ShardID: ShardRemains] = [:]
+    /// The copies that the users' shards have of the memberships in these shards' channels.
+    private(set) var memberships: [ChannelID: [UserID: MembershipCopy]] = [:]
+
+    /// - Precondition: the directory is not among them.
+    package init(_ shards: Set<ShardID> = []) {
+        precondition(!shards.contains(.directory), "a restore needs the directory's own state")
+        self.shards = shards
+    }
+
+    /// Call it for each shard that has a state, before any is refounded.
+    package mutating func add(_ machine: ShardMachine) {
+        if self.shards.contains(machine.shard) { self.remains[machine.shard] = ShardRemains(machine) }
+        for (user, entry) in machine.users {
+            for copy in entry.memberships where self.shards.contains(machine.map.owner(of: .channel(copy.channel))) {
+                self.memberships[copy.channel, default: [:]][user] = copy
+            }
+        }
+    }
+}
+
+/// What the directory must know of a shard's earlier state, to bring that state up to date.
+struct ShardRemains: Sendable {
+    let users: Set<UserID>
+    let usersWithSecondFactors: Set<UserID>
+    let unapprovedBots: Set<UserID>
+    let erasures: [UserID: ErasedMessages]
+    /// With their names, and without the deleted ones.
+    let channels: [ChannelID: String]
+    let hooks: [OutgoingHook]
+    let userGroups: [UserGroupID]
+    let holds: [HoldID]
+
+    init(_ machine: ShardMachine) {
+        self.users = Set(machine.users.keys)
+        self.usersWithSecondFactors = Set(machine.secondFactors.filter { $0.value.isEnrolled }.keys)
+        self.unapprovedBots = machine.unapprovedBots
+        self.erasures = machine.erasures.people.mapValues { $0.messages }
+        self.channels = machine.channels.filter { !$0.value.isDeleted }.mapValues { $0.record.name }
+        self.hooks = machine.hookQueues.map { $0.hook }
+        self.userGroups = machine.userGroupMembers.keys.sorted()
+        self.holds = machine.holds.copies.keys.sorted()
+    }
+}
