@@ -41,21 +41,26 @@ struct LaterState {
         of newest: ShardPoint, after restored: ShardMachine, in source: PointSource, scratch: ShardFolder
     ) async throws -> ShardReplay {
         let (base, projection) = try await ShardReplay.base(of: newest, in: source, into: scratch)
-        let audit = Result { try Self.audit(in: projection, after: restored.auditCount) }
+        let audit = Result { try projection.auditEntries(after: restored.auditCount) { _ in true } }
         try projection.close()
         try scratch.removeProjection(of: newest.shard)
         return base.inMemory(audit: try audit.get())
     }
+}
 
-    private static func audit(in projection: ShardProjection, after count: UInt64) throws -> [AuditEntry] {
+extension ShardProjection {
+    /// In the directory's projection, oldest first.
+    func auditEntries(after count: UInt64, where isWanted: (AuditEntry) -> Bool) throws -> [AuditEntry] {
         var entries: [AuditEntry] = []
+        var last: UInt64 = count
         while true {
             let page = ItemPage(
-                kind: .audit, from: ItemKey.of((entries.last?.number ?? count) + 1), to: ItemKey.of(UInt64.max),
+                kind: .audit, from: ItemKey.of(last + 1), to: ItemKey.of(UInt64.max),
                 limit: ShardMachine.pageMax, isDescending: false)
             let request = HistoryRequest.items(page, as: .audit(AuditFilter(), limit: page.limit))
-            guard case .audit(let found, _) = try projection.answer(request), !found.isEmpty else { return entries }
-            entries += found
+            guard case .audit(let found, _) = try self.answer(request), let end = found.last else { return entries }
+            entries += found.filter(isWanted)
+            last = end.number
         }
     }
 }

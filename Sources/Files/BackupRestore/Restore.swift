@@ -20,6 +20,8 @@ package struct RestoreReport: Sendable {
     package var undone: [AuditEntry] = []
     package var regainedAccess: [RegainedAccess] = []
     package var files = FileLosses()
+    /// In ascending order.
+    package var incompleteShards: [IncompleteShard] = []
     /// A legal hold or a change of one is or may be undone, so the cluster erases nothing for good until its settings are saved.
     package var keepsEverything = false
     /// Damage after the point, which may have left `undone` and `regainedAccess` incomplete.
@@ -44,6 +46,7 @@ package struct Restore: Sendable {
     /// Whether an earlier run has left work in the data directory.
     package let isResuming: Bool
     private let point: RestorePoint
+    private let allowsPartial: Bool
     private let source: PointSource
     private let folder: RestoreFolder
     private let shards: ShardFolder
@@ -60,11 +63,24 @@ package struct Restore: Sendable {
         let guests: Set<UserID>
     }
 
+    /// The outcome of the first step for one shard.
+    private struct BuiltShard: Sendable {
+        let shard: ShardID
+        /// nil if the shard is left out.
+        let state: RestoreJournal.Shard?
+        /// nil unless its state of the point is damaged.
+        let gap: ShardGap?
+    }
+
+    /// - Parameter allowsPartial: a shard that is stopped or damaged in the point gets its last good state, or else starts
+    ///   empty. That never applies to the directory.
     package init(
-        _ point: RestorePoint, of cluster: ClusterArchive, into folder: RestoreFolder, progress: RestoreProgress,
-        logger: Logger
+        _ point: RestorePoint, of cluster: ClusterArchive, allowsPartial: Bool, into folder: RestoreFolder,
+        progress: RestoreProgress, logger: Logger
     ) throws {
+        guard allowsPartial || !point.isPartial else { throw RestoreFailure.partialPoint(point.stopped.map(\.shard)) }
         self.point = point
+        self.allowsPartial = allowsPartial
         self.source = try PointSource(point, in: cluster, progress: progress)
         self.folder = folder
         self.shards = ShardFolder(directory: folder.path + "/shards")
@@ -88,19 +104,44 @@ package struct Restore: Sendable {
         try self.folder.journal.save(RestoreJournal.Clusters(source: self.source.cluster.id, new: self.cluster))
         if bucket != nil { try self.folder.removeFiles() }
         try self.shards.create()
-        let built = try await self.source.eachShard(self.point.shards, step: "messages") { point in
-            try await self.build(point, space: space, countingFiles: bucket == nil)
+        let results: [BuiltShard] = try await self.source.eachShard(self.point.shards, step: "messages") { point in
+            try await self.buildLastGood(point, space: space, countingFiles: bucket == nil)
         }
-        _ = try await self.source.eachShard(self.point.shards, step: "search") { point in
-            try await self.index(built[Int(point.shard.rawValue)], space: space)
+        let built: [RestoreJournal.Shard] = results.compactMap(\.state)
+        var gaps: [ShardID: ShardGap] = [:]
+        for stopped in self.point.stopped {
+            gaps[stopped.shard] = ShardGap(stateTime: stopped.stateTime, reason: "the backup could not copy it")
+        }
+        for result in results { gaps[result.shard] = result.gap ?? gaps[result.shard] }
+        _ = try await self.source.eachShard(built, step: "search") { state in
+            try await self.index(state, space: space)
         }
         let losses = try await self.copyFiles(of: built, into: bucket)
-        let report = try await self.refound(built, losses, at: now())
+        let report = try await self.refound(built, gaps, losses, at: now())
         try self.folder.finish()
         return report
     }
 
     // MARK: States
+
+    private func buildLastGood(
+        _ point: ShardPoint, space: RestoreSpace, countingFiles: Bool
+    ) async throws -> BuiltShard {
+        let shard: ShardID = point.shard
+        do {
+            let state = try await self.build(point, space: space, countingFiles: countingFiles)
+            return BuiltShard(shard: shard, state: state, gap: nil)
+        } catch {
+            let isDamage: Bool = ShardFailure(shard: shard, cause: error).isArchiveDamage
+            guard isDamage, self.allowsPartial, shard != .directory else { throw error }
+            let verifier = Verifier(self.source.cluster, progress: RestoreProgress())
+            let earlier: RestorePoint? = try await verifier.lastGoodPoint(for: shard, before: self.point.time)
+            let gap = ShardGap(stateTime: earlier?.stateTime(of: shard), reason: "\(error)")
+            guard let good = earlier?[shard] else { return BuiltShard(shard: shard, state: nil, gap: gap) }
+            let state = try await self.build(good, space: space, countingFiles: countingFiles)
+            return BuiltShard(shard: shard, state: state, gap: gap)
+        }
+    }
 
     private func build(_ point: ShardPoint, space: RestoreSpace, countingFiles: Bool) async throws
         -> RestoreJournal.Shard
@@ -158,6 +199,7 @@ package struct Restore: Sendable {
 
     // MARK: Files
 
+    /// - Returns: in the order of `built`.
     private func copyFiles(of built: [RestoreJournal.Shard], into bucket: (any ChunkTarget)?) async throws
         -> [FileLosses]
     {
@@ -167,10 +209,9 @@ package struct Restore: Sendable {
             logger: self.logger)
         let target = bucket ?? DiskTarget(chunks: chunks)
         do {
-            let losses = try await self.source.eachShard(self.point.shards, step: "files") { point in
-                try await self.source.withState(of: built[Int(point.shard.rawValue)], in: self.shards) {
-                    replay, projection in
-                    try await ShardFiles(at: point, replay.machine, projection)
+            let losses = try await self.source.eachShard(built, step: "files") { state in
+                try await self.source.withState(of: state, in: self.shards) { replay, projection in
+                    try await ShardFiles(at: state.point, replay.machine, projection)
                         .read(from: self.source, into: target, isResuming: self.isResuming)
                 }
             }
@@ -185,7 +226,7 @@ package struct Restore: Sendable {
     // MARK: The new cluster
 
     private func refound(
-        _ built: [RestoreJournal.Shard], _ losses: [FileLosses], at now: Timestamp
+        _ built: [RestoreJournal.Shard], _ gaps: [ShardID: ShardGap], _ losses: [FileLosses], at now: Timestamp
     ) async throws -> RestoreReport {
         var plan = Refounding(
             source: self.source.cluster.id, point: CalendarTime(self.point.time).text, now: now, secrets: .generate(),
@@ -194,11 +235,17 @@ package struct Restore: Sendable {
         var report = RestoreReport(cluster: self.cluster)
         let newest = try await self.newestPoint(warnings: &report.warnings)
         plan.undoesHolds = try await self.mayUndoHolds(built[0], until: newest, isLast: report.warnings.isEmpty)
+        if !gaps.isEmpty { report.incompleteShards = try await self.survey(gaps, in: built, for: &plan) }
         report.keepsEverything = plan.undoesHolds
-        let shards = try await self.source.eachShard(self.point.shards, step: "finishing") { [plan] point in
-            let number = Int(point.shard.rawValue)
-            return try await self.refound(
-                built[number], by: plan, until: newest[point.shard] ?? point, dropping: losses[number].dropped)
+        let dropped: [ShardID: [FileID]] = Dictionary(
+            uniqueKeysWithValues: zip(built.map(\.shard), losses.map(\.dropped)))
+        let shards: [RestoredShard] = try await self.source.eachShard(built, step: "finishing") { [plan] state in
+            try await self.refound(
+                state, by: plan, until: newest[state.shard] ?? state.point, dropping: dropped[state.shard] ?? [])
+        }
+        var starts: [RestoredLog.Start] = shards.map(\.start)
+        for leftOut in report.incompleteShards where leftOut.stateTime == nil {
+            starts.append(try await self.foundEmpty(leftOut.shard, by: plan))
         }
         var random = SystemRandomNumberGenerator()
         // As a founder it registers itself in the directory, whose registry is empty now.
@@ -206,8 +253,7 @@ package struct Restore: Sendable {
             cluster: self.cluster, node: .random(using: &random), boot: BootCounter(1),
             shardCount: self.source.map.shardCount, isFounding: true)
         try RestoredLog.write(
-            shards.map(\.start), of: self.source.map, node: identity.node, dataDirectory: self.folder.path,
-            logger: self.logger)
+            starts, of: self.source.map, node: identity.node, dataDirectory: self.folder.path, logger: self.logger)
         try IdentityFile(dataDirectory: self.folder.path).save(identity)
         report.undone = shards.flatMap(\.undone)
         let guests = shards.first?.guests ?? []
@@ -220,6 +266,45 @@ package struct Restore: Sendable {
         report.warnings += shards.compactMap(\.warning)
         report.usernames = shards.first?.usernames ?? [:]
         return report
+    }
+
+    /// Collects what the states know of the incomplete shards, and adds it to the plan.
+    private func survey(
+        _ gaps: [ShardID: ShardGap], in built: [RestoreJournal.Shard], for plan: inout Refounding
+    ) async throws -> [IncompleteShard] {
+        var incomplete = IncompleteShards(Set(gaps.keys))
+        for state in built.dropFirst() {
+            let machine: ShardMachine = try await self.source.withState(of: state, in: self.shards) { replay, _ in
+                replay.machine
+            }
+            incomplete.add(machine)
+        }
+        plan.incomplete = incomplete
+        var shards: [IncompleteShard] = []
+        plan.dataVersion = try await self.source.withState(of: built[0], in: self.shards) {
+            replay, projection -> FeatureVersion in
+            for (shard, gap) in gaps.sorted(by: { $0.key < $1.key }) {
+                shards.append(
+                    try IncompleteShard(
+                        shard, gap, among: incomplete, directory: replay.machine, projection, in: self.source))
+            }
+            return replay.machine.registry.activeVersion
+        }
+        // Such a shard gets its holds again only after effects that may erase what they cover.
+        if shards.contains(where: { !$0.loss.holds.isEmpty }) { plan.undoesHolds = true }
+        return shards
+    }
+
+    private func foundEmpty(_ shard: ShardID, by plan: Refounding) async throws -> RestoredLog.Start {
+        try await self.source.withEmptyState(
+            of: shard, incarnation: self.point[shard]?.chain.incarnation ?? .founding,
+            checksums: plan.dataVersion >= .fifth, in: self.shards
+        ) { replay, projection in
+            try replay.refound(plan, later: nil, dropping: [])
+            try Self.index(projection)
+            try Self.sync(projection, at: replay.index)
+            return RestoredLog.Start(shard: shard, index: replay.index, incarnation: replay.machine.incarnation)
+        }
     }
 
     /// Every shard must know this before it serves, and only the directory can tell. Damage after the point may hide a hold.

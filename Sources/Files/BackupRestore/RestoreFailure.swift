@@ -9,10 +9,15 @@ package enum RestoreFailure: Error, Sendable, CustomStringConvertible {
     /// The objects are authentic, but do not give the state that the point records.
     case inconsistent(String)
     case newerData(String)
+    /// The point lacks the present state of these shards, and the operator has not allowed that.
+    case partialPoint([ShardID])
 
     package var description: String {
         switch self {
         case .folder(let reason), .inconsistent(let reason), .newerData(let reason): reason
+        case .partialPoint(let shards):
+            "the point is partial: the backup could not copy \(shards.count == 1 ? "shard" : "shards") "
+                + shards.map(\.description).joined(separator: ", ")
         }
     }
 }

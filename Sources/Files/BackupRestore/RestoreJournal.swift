@@ -16,12 +16,14 @@ struct RestoreJournal: Sendable {
         let new: ClusterID
     }
 
-    struct Shard: Sendable {
+    struct Shard: ShardItem {
         let point: ShardPoint
         /// The shard's file does not hold it.
         let incarnation: GroupIncarnation
         /// Of the file, before it got its search index.
         let bytes: UInt64
+
+        var shard: ShardID { self.point.shard }
     }
 
     let directory: String

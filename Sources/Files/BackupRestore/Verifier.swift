@@ -37,15 +37,18 @@ package final class Verifier: Sendable {
         return FileLosses(joining: shards)
     }
 
-    /// The last point before `time` that can be restored, or else the archive's last one if that can.
+    /// The last whole point before `time` that can be restored, or else the archive's last one if that can.
     ///
     /// Damage affects a series of points, so the search bisects with the failing shard alone, and verifies only its result
     /// in full. It reads no files, because their damage stops no restore.
     ///
     /// - Parameter failure: why the point at `time` is bad.
     package func lastGoodPoint(besides time: Timestamp?, failure: any Error) async throws -> Timestamp? {
-        let times = try await self.cluster.pointTimes()
-        let failed = times.lastIndex { $0 <= time ?? $0 } ?? 0
+        let all: [Timestamp] = try await self.cluster.pointTimes()
+        let whole: Set<Timestamp> = Set(try await self.cluster.wholePointTimes())
+        let failedTime: Timestamp? = all.last { $0 <= time ?? $0 }
+        let times: [Timestamp] = all.filter { whole.contains($0) || $0 == failedTime }
+        let failed = times.lastIndex { $0 == failedTime } ?? 0
         var (bad, suspect) = (failed, (failure as? ShardFailure)?.shard)
         for _ in 0..<Self.candidatesMax {
             guard let candidate = try await self.lastIndex(before: bad, in: times, goodFor: suspect) else { break }
@@ -56,6 +59,14 @@ package final class Verifier: Sendable {
         }
         guard failed < times.count - 1, let last = times.last else { return nil }
         return try await self.damage(at: last, in: { $0.shards }) == nil ? last : nil
+    }
+
+    /// The last point before `time` in which this shard is not damaged. That point may have no state of it.
+    func lastGoodPoint(for shard: ShardID, before time: Timestamp) async throws -> RestorePoint? {
+        let times: [Timestamp] = try await self.cluster.pointTimes()
+        let bad: Int = times.count { $0 < time }
+        guard let index = try await self.lastIndex(before: bad, in: times, goodFor: shard) else { return nil }
+        return try await self.cluster.point(at: times[index])
     }
 
     /// - Parameter shard: nil if only the point's own object has to be readable.

@@ -22,8 +22,9 @@ struct ArchiveListing {
 
     var json: String {
         let objects = self.clusters.map { id, ranges in
-            let ranges = ranges.map {
-                #"{"from":"\#(CalendarTime($0.from).text)","to":"\#(CalendarTime($0.to).text)"}"#
+            let ranges = ranges.map { range -> String in
+                let mark: String = range.isPartial ? #","partial":true"# : ""
+                return #"{"from":"\#(CalendarTime(range.from).text)","to":"\#(CalendarTime(range.to).text)"\#(mark)}"#
             }
             return #"{"id":"\#(id)","ranges":[\#(ranges.joined(separator: ","))]}"#
         }
@@ -33,7 +34,10 @@ struct ArchiveListing {
     var table: String {
         var lines = ["CLUSTER                           FROM                      TO                        POINTS"]
         for (id, ranges) in self.clusters {
-            lines += ranges.map { "\(id)  \(CalendarTime($0.from).text)  \(CalendarTime($0.to).text)  \($0.count)" }
+            for range in ranges {
+                let points: String = range.isPartial ? "\(range.count) partial" : "\(range.count)"
+                lines.append("\(id)  \(CalendarTime(range.from).text)  \(CalendarTime(range.to).text)  \(points)")
+            }
         }
         if self.clusters.count > 1, let newest = self.clusters.last {
             lines.append(

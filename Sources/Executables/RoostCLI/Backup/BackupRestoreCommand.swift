@@ -29,6 +29,11 @@ struct BackupRestoreCommand: AsyncParsableCommand {
             valueName: "disk|s3://bucket[/prefix]"))
     var filesStore: String?
     @OptionGroup var point: PointOptions
+    @Flag(
+        help: ArgumentHelp(
+            "Go on if a shard is stopped or damaged in the point. It gets its last good state, or else starts empty. "
+                + "Never applies to shard 0."))
+    var allowPartial = false
     @OptionGroup var outage: RetryOptions
     @Flag(help: "Print JSON.")
     var json = false
@@ -75,7 +80,8 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         var logger = Logger(label: "roost.restore") { StreamLogHandler.standardError(label: $0) }
         logger.logLevel = .warning
         let restore = try Restore(
-            found.point, of: found.cluster, into: folder, progress: found.progress, logger: logger)
+            found.point, of: found.cluster, allowsPartial: self.allowPartial, into: folder, progress: found.progress,
+            logger: logger)
         if restore.isResuming { ProgressLine.note("Continuing the unfinished restore in \(self.data).") }
         let retry = try self.outage.retry()
         let fileBytes =
@@ -94,6 +100,9 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         }
         if report.files.hasDamage {
             ProgressLine.warn("some files are damaged in the archive; the output lists what was left out")
+        }
+        if !report.incompleteShards.isEmpty {
+            ProgressLine.warn("some shards are incomplete; the output lists what may be missing")
         }
         let summary = RestoreSummary(point: found.point.time, report: report, timeWarning: found.warning)
         return PointTask.Outcome(

@@ -48,6 +48,10 @@ struct BackupVerifyCommand: AsyncParsableCommand {
         }
         let losses = try await Verifier(found.cluster, progress: found.progress).verify(found.point, journal: journal)
         var problems: [String] = []
+        if found.point.isPartial {
+            let failure = RestoreFailure.partialPoint(found.point.stopped.map(\.shard))
+            problems.append("\(failure); \(PointTask.partialAdvice)")
+        }
         if let first = (losses.damaged + losses.damagedPreviews).first {
             problems.append("\(first.reason); 'roost backup restore' goes on without the damaged files")
         }
@@ -65,11 +69,16 @@ struct BackupVerifyCommand: AsyncParsableCommand {
     private static func text(_ found: PointTask.Found, _ age: PointAge, _ losses: FileLosses) -> String {
         let counts = found.progress.counts
         let files = "\(counts.files) \(counts.files == 1 ? "file" : "files")"
-        let verdict =
-            losses.hasDamage
-            ? "has damage in \(losses.damaged.count + losses.damagedPreviews.count) of \(files). "
+        let verdict: String
+        if found.point.isPartial {
+            verdict = "is partial. Only --allow-partial restores it: \(counts.shards) shards, \(files)."
+        } else if losses.hasDamage {
+            verdict =
+                "has damage in \(losses.damaged.count + losses.damagedPreviews.count) of \(files). "
                 + "A restore saves all messages and the other files."
-            : "can be restored: \(counts.shards) shards, \(files)."
+        } else {
+            verdict = "can be restored: \(counts.shards) shards, \(files)."
+        }
         return """
             The point \(CalendarTime(found.point.time).text) of cluster \(found.cluster.id) \(verdict)
             It is \(age) \(age.seconds < 0 ? "in the future" : "old").
@@ -81,6 +90,7 @@ struct BackupVerifyCommand: AsyncParsableCommand {
             writer.field("point", found.point.time)
             writer.field("cluster", found.cluster.id.description)
             writer.field("age_seconds", age.seconds)
+            writer.field("partial", found.point.isPartial)
             writer.fileLosses(losses)
         }
         return String(decoding: bytes, as: UTF8.self)

@@ -33,6 +33,9 @@ struct PointTask: Sendable {
 
     typealias Work = @Sendable (Found) async throws -> Outcome
 
+    static let partialAdvice: String =
+        "'roost backup restore --allow-partial' keeps all that the other shards have at this point, and lists what may be missing"
+
     /// SIGINT and SIGTERM cancel `work`, so that it can close or remove what it has written.
     func run(_ work: @escaping Work) async throws {
         let (time, prefix) = (try self.point.time(), try self.point.clusterPrefix())
@@ -128,7 +131,14 @@ struct PointTask: Sendable {
                 }
                 return
             }
+            if case RestoreFailure.partialPoint = failure {
+                Roost.complain(Self.partialAdvice)
+                let whole: Timestamp? = try await cluster.wholePointTimes().last { $0 <= time ?? $0 }
+                guard let text = whole.map({ CalendarTime($0).text }) else { return }
+                return Roost.complain("the last whole point is \(text); --at \(text) returns all shards to that time")
+            }
             guard failure.isArchiveDamage else { return }
+            if let shard = (failure as? ShardFailure)?.shard, shard != .directory { Roost.complain(Self.partialAdvice) }
             let good = try await ProgressLine.showing(progress, as: "Looking for a good point") {
                 try await Verifier(cluster, progress: progress).lastGoodPoint(besides: time, failure: failure)
             }

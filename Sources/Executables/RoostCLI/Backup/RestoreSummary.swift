@@ -15,6 +15,7 @@ struct RestoreSummary {
     let timeWarning: String?
 
     var json: String {
+        let warnings: [String] = self.report.incompleteShards.map(\.warning) + self.report.warnings + self.timeWarnings
         let bytes = JSONWriter.object { writer in
             writer.field("point", self.point)
             writer.field("cluster", self.report.cluster.description)
@@ -22,13 +23,19 @@ struct RestoreSummary {
             writer.list("access_regained", self.report.regainedAccess) { $0.access($1) }
             writer.list("erasures_undone", self.erasedPeople) { $0.value($1) }
             writer.fileLosses(self.report.files)
+            writer.list("incomplete_shards", self.report.incompleteShards) { $0.incomplete($1) }
             writer.field("keeps_everything", self.report.keepsEverything)
-            writer.list("warnings", self.report.warnings + self.timeWarnings) { $0.value($1) }
+            writer.list("warnings", warnings) { $0.value($1) }
         }
         return String(decoding: bytes, as: UTF8.self)
     }
 
     func text(dataDirectory: String, bucket: BucketAddress?) -> String {
+        let shards: [String] = self.report.incompleteShards.map { $0.text(describing: self.line) }
+        return self.overview(dataDirectory: dataDirectory, bucket: bucket) + shards.joined()
+    }
+
+    private func overview(dataDirectory: String, bucket: BucketAddress?) -> String {
         """
         Restored the point \(CalendarTime(self.point).text) as cluster \(self.report.cluster).
         Start it with: roost serve --data \(dataDirectory)\(bucket.map { " --files-store \($0)" } ?? "")
@@ -58,8 +65,9 @@ struct RestoreSummary {
 
     private var holdWarning: String {
         guard self.report.keepsEverything else { return "" }
+        let isCertain: Bool = self.report.warnings.isEmpty && self.report.incompleteShards.isEmpty
         return """
-            \n\nA legal hold, or a change of one, \(self.report.warnings.isEmpty ? "is" : "may be") undone. Until an administrator saves the workspace's settings, \
+            \n\nA legal hold, or a change of one, \(isCertain ? "is" : "may be") undone. Until an administrator saves the workspace's settings, \
             retention pauses and everything that is deleted is kept. Repeat the changes of the holds first.
             """
     }
@@ -86,7 +94,7 @@ struct RestoreSummary {
             )
     }
 
-    private static func section(_ title: String, _ lines: [String]) -> String {
+    static func section(_ title: String, _ lines: [String]) -> String {
         lines.isEmpty ? "" : "\n\n\(title):\n" + lines.map { "  \($0)" }.joined(separator: "\n")
     }
 
@@ -140,7 +148,7 @@ extension JSONWriter {
         self.endObject()
     }
 
-    fileprivate mutating func list<Element>(
+    mutating func list<Element>(
         _ name: StaticString, _ elements: [Element], _ write: (inout JSONWriter, Element) -> Void
     ) {
         self.key(name)

@@ -1,5 +1,6 @@
 import BackupArchive
 import BackupWriter
+import ChatService
 import ClientProtocol
 import ClusterModel
 import JSON
@@ -69,6 +70,11 @@ struct BackupCheck: DoctorCheck {
         if let time = health.lostPoint {
             let message = "The archive was found empty, without the points up to \(CalendarTime(time).text)."
             faults.append(.failure(message, advice: Self.see("The archive is lost")))
+        }
+        if point.isPartial {
+            let shards: String = point.stopped.map(\.shard).listed
+            let message: String = "The last restore point is partial: the backup could not copy \(shards)."
+            faults.append(.failure(message, advice: Self.see("The backup cannot copy a shard")))
         }
         if let object = health.damaged.first {
             let message = "The last restore point needs repair: \(object) is damaged or missing."
