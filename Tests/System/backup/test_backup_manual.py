@@ -129,6 +129,11 @@ def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
         assert old_id not in shell.run(list_points)
         assert new_id in shell.run(verify)
 
+    (tmp_path / "data").rename(tmp_path / "data-restored")
+    for piece in tmp_path.glob("mount/roost/*/bases/0001/*-00000000"):
+        piece.unlink()
+    assert "Shard 1 is left out" in shell.run(*COMMANDS["Restore without a shard"])
+
 
 def in_bucket(store):
     return {"=KEY_ID": f"={store.USER}", "=SECRET": f"={store.SECRET}", "my-backups": store.BUCKET,
@@ -206,5 +211,5 @@ def test_the_page_has_no_other_commands():
     general = [heading for heading in COMMANDS if not heading.endswith("with the Debian package")]
     assert general == ["Turn on backups", "In a bucket", "At another provider", "Keep daily and monthly points",
                        "Check the backup", "Verify every day", "Rehearse a restore", "Restore",
-                       "Restore files into a bucket", "The archive after a restore",
+                       "Restore without a shard", "Restore files into a bucket", "The archive after a restore",
                        "Get objects back from a versioned bucket"]
