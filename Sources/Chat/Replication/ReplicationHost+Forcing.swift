@@ -64,7 +64,7 @@ extension ReplicationHost {
             self.eraseLog(of: shard)
         }
         let (log, store) = (self.currentLog, self.platform.shards)
-        self.writerPool.submit {
+        self.writerPool.submit(in: .file(shard)) {
             do throws(ReplicationFailure) {
                 do throws(ProjectionError) {
                     try store.removeAll(of: shard)

@@ -44,7 +44,7 @@ extension ReplicationHost {
 
     private func store(_ note: DamageNote?, of shard: ShardID) {
         let store: any ShardStore = self.platform.shards
-        self.run(on: self.writerPool) { () throws(ProjectionError) in
+        self.run(on: self.writerPool, for: shard) { () throws(ProjectionError) in
             try store.setDamageNote(note, of: shard)
         } _: { result in
             guard case .failure(let error) = result else { return }
@@ -113,7 +113,7 @@ extension ReplicationHost {
         replica.damage?.localRepair = .running
         let live: ShardMachine = replica.machine
         let (store, shard, generation) = (self.platform.shards, replica.shard, replica.generation)
-        self.run(on: self.bulkPool) { () throws(ProjectionError) in
+        self.run(on: self.bulkPool, for: shard) { () throws(ProjectionError) in
             try store.salvage(shard, live: live)
         } _: { result in
             guard replica.generation == generation, replica.damage?.localRepair == .running else {
@@ -146,7 +146,7 @@ extension ReplicationHost {
 
     private func removeSalvaged(_ shard: ShardID) {
         let store: any ShardStore = self.platform.shards
-        self.run(on: self.bulkPool) { () throws(ProjectionError) in
+        self.run(on: self.bulkPool, for: shard) { () throws(ProjectionError) in
             try store.removeSalvaged(of: shard)
         } _: { result in
             guard case .failure(let error) = result else { return }

@@ -40,6 +40,8 @@ extension ShardReplica {
         let keep: UInt64 = min(settings.keepMilliseconds, isCrowded ? settings.crowdedKeepMilliseconds : .max)
         self.paging.fetchedAt = self.paging.fetchedAt.filter { now - $0.value < keep }
         var pages: [PageRange] = self.machine.oldPages.filter { self.paging.fetchedAt[$0.id] == nil }
+        let fetching: [PageRange] = (self.paging.entryFetch ?? []) + (self.paging.readFetch ?? [])
+        pages.removeAll { page in fetching.contains { $0.id == page.id } }
         if !pages.isEmpty, !self.host.settings.faults.contains(.evictsUnwrittenPages) {
             let unwritten: [PageID: Timestamp] = self.pendingRows.changedPages(length: self.machine.pageLength)
             pages.removeAll { unwritten[$0.id] != nil }

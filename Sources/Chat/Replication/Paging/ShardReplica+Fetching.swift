@@ -26,8 +26,9 @@ struct ReplicaPaging {
     var entries: [Entry] = []
     var missing: [PageRange] = []
     var waiters: Deque<Waiter> = []
-    /// One fetch at a time, so that a page cannot be installed, changed and evicted while another fetch reads it.
-    var isFetching: Bool = false
+    /// The pages of the running fetches. They are not evicted, so one that is still on disk afterwards has not changed.
+    var entryFetch: [PageRange]?
+    var readFetch: [PageRange]?
     /// Times are milliseconds of the loop's clock.
     var fetchedAt: [PageID: UInt64] = [:]
     var evictionNotBefore: UInt64 = 0
@@ -59,7 +60,7 @@ extension ShardReplica {
         guard self.machine.pagesOnDisk > 0 else { return read(self.machine) }
         let (value, missing): (Value, [PageRange]) = PageFaults.collect { read(self.machine) }
         guard !missing.isEmpty else { return value }
-        if self.isSwitchingState || self.awaitsState || self.isLeaving || self.host.isStopped {
+        if self.isSwitchingState || self.awaitsState || self.isLeaving || self.host.isStopped || !self.mayQueueRead {
             resume(.unavailable)
         } else {
             self.paging.waiters.append(ReplicaPaging.Waiter(pages: missing, since: since, resume: resume))
@@ -70,18 +71,22 @@ extension ShardReplica {
 
     /// Entries come first, and then the reads in their order. Also once a second, after a failure.
     func fetchPages() {
-        guard !self.paging.isFetching, !self.isLeaving, !self.host.isStopped else { return }
         let isForEntry: Bool = !self.paging.entries.isEmpty
+        let fetch: WritableKeyPath<ReplicaPaging, [PageRange]?> = isForEntry ? \.entryFetch : \.readFetch
+        guard self.paging[keyPath: fetch] == nil, !self.isLeaving, !self.host.isStopped else { return }
         let needed: [PageRange] = isForEntry ? self.paging.missing : self.paging.waiters.first?.pages ?? []
         let wanted: [PageRange] = Array(needed.filter(self.machine.isOnDisk).prefix(Self.pagesFetchedAtOnce))
         guard !needed.isEmpty else { return }
-        self.paging.isFetching = true
+        self.paging[keyPath: fetch] = wanted
         let (projection, generation, transactions) = (self.projection, self.generation, self.host.transactions)
-        self.host.run(on: self.host.readerPool) { () throws(ProjectionError) in
+        let pool: any WorkPool = isForEntry ? self.host.entryPool : self.host.readerPool
+        self.host.run(on: pool, for: self.shard) { () throws(ProjectionError) in
             try transactions.time { Result { () throws(ProjectionError) in try projection.pages(wanted) } }.get()
         } _: { [weak self] result in
             guard let self, self.generation == generation else { return }
-            self.paging.isFetching = false
+            self.paging[keyPath: fetch] = nil
+            // The other fetch was faster, and an entry may have changed the page. Even an error means nothing then.
+            guard wanted.allSatisfy(self.machine.isOnDisk) else { return self.resumeAfterFetch() }
             do throws(ProjectionError) {
                 try self.install(result.get())
             } catch {
