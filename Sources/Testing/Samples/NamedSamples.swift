@@ -9,7 +9,26 @@ extension ValueGenerator {
     func namedSamples() -> [Sample] {
         let person: UserID = UserID(high: 0x0202_0202_0202_0202, low: 0x0202_0202_0202_0202)
         let erasure: ErasureOrder = ErasureOrder(person, messages: .delete, wasImported: true)
+        let channel: ChannelID = ChannelID(high: 0x0101_0101_0101_0101, low: 0x0101_0101_0101_0101)
         let values: [Sample] = [
+            self.sample("spared") { _ -> TimersDue in
+                var command: TimersDue = TimersDue()
+                command.spared.addDeletions(in: channel)
+                return command
+            },
+            self.sample("isBlocked") { _ -> ApplyEffect in
+                let entry: OutboxEntry = OutboxEntry(
+                    source: .directory, position: .zero, target: .channel(channel),
+                    effect: .joinDefaultChannel(channel, person))
+                var command: ApplyEffect = ApplyEffect(entry)
+                command.isBlocked = true
+                return command
+            },
+            self.sample("incompleteChannels") { _ -> ErasureProgress in
+                var progress: ErasureProgress = ErasureProgress(.delete, channelsLeft: 3, heldChannels: 2)
+                progress.incompleteChannels = 1
+                return progress
+            },
             Sample("setSuspension", ShardEffect.setSuspension([person], .redacted)),
             Sample("relayErasure", ShardEffect.relayErasure(erasure, username: "a", shard: ShardID(7))),
             Sample("demoteBots", ShardEffect.demoteBots([person], owner: person, from: .admin, to: .member)),

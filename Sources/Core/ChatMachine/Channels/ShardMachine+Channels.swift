@@ -110,7 +110,7 @@ extension ShardMachine {
     package func erasesHistory(of channel: ChannelID) -> Bool {
         guard let index = self.channels.index(forKey: channel) else { return false }
         return self.retentionDue(in: index) != nil || !self.channels.values[index].content.redactions.isEmpty
-            || self.isBeingErased(channel)
+            || self.isBeingErased(channel) || self.erasures.purging.contains(channel)
     }
 
     /// Who is in the channel, without asking for whom: for the shell's own use.

@@ -7,6 +7,8 @@ struct ErasureTable: Sendable, Equatable {
     private(set) var people: [UserID: PersonErasure] = [:]
     /// Those with channels left, sorted.
     private(set) var running: [UserID] = []
+    /// Those of whom damaged history may hold something, sorted.
+    private(set) var incomplete: [UserID] = []
     /// Deleted channels that still have members or events, sorted.
     private(set) var purging: [ChannelID] = []
     /// Channels that have `FormerFollows`, sorted.
@@ -15,6 +17,7 @@ struct ErasureTable: Sendable, Equatable {
     mutating func set(_ erasure: PersonErasure, of user: UserID) {
         self.people[user] = erasure
         self.running.set(user, isPresent: !erasure.channels.isEmpty)
+        self.incomplete.set(user, isPresent: !erasure.incomplete.isEmpty)
     }
 
     mutating func set(_ channel: ChannelID, isPurging: Bool) { self.purging.set(channel, isPresent: isPurging) }
@@ -25,7 +28,7 @@ struct ErasureTable: Sendable, Equatable {
 }
 
 /// How far a shard has come with a person: the value of the record `.erasure`.
-struct PersonErasure: Sendable, Equatable {
+struct PersonErasure: Equatable, Extensible {
     var messages: ErasedMessages
     /// What is left to do, sorted. The first is in work.
     var channels: [ChannelID] = []
@@ -33,6 +36,12 @@ struct PersonErasure: Sendable, Equatable {
     var through: UInt64 = 0
     /// The person's channels that a hold covered during the erasure, sorted.
     var held: [ChannelID] = []
+    /// The channels in which it has skipped damaged history, sorted. They are examined again after a repair.
+    var incomplete: [ChannelID] = []
+
+    static let taggedFields: [TaggedField<Self>] = [TaggedField(1, \.incomplete, since: .sixth)]
+
+    mutating func noteIncomplete(_ channel: ChannelID) { self.incomplete.set(channel, isPresent: true) }
 }
 
 extension PersonErasure: Wire {
@@ -41,11 +50,13 @@ extension PersonErasure: Wire {
         writer.write(self.channels)
         writer.writeVariable(self.through)
         writer.write(self.held)
+        writer.write(fieldsAtEndOf: self)
     }
     init(from reader: inout ByteReader) throws(WireError) {
         self.init(
             messages: try reader.read(), channels: try reader.readArray(bytesEach: 16),
             through: try reader.readVariable(), held: try reader.readArray(bytesEach: 16))
+        try reader.readFieldsAtEnd().assign(to: &self)
     }
 }
 
@@ -61,7 +72,8 @@ extension ShardMachine {
     /// Whether `TimersDue` would go on with an erasure. It has no timer: a step comes after all that is due, so that
     /// it delays no scheduled message. It pauses while effects pile up, as an import does.
     var hasErasureWork: Bool {
-        (!self.erasures.running.isEmpty || !self.erasures.withFormerFollows.isEmpty || self.channelToPurge != nil)
+        let hasPeople: Bool = !self.erasures.running.isEmpty || !self.erasures.incomplete.isEmpty
+        return (hasPeople || !self.erasures.withFormerFollows.isEmpty || self.channelToPurge != nil)
             && !self.isTooBusyToImport
     }
 
@@ -71,9 +83,11 @@ extension ShardMachine {
     }
 
     func isBeingErased(_ channel: ChannelID) -> Bool {
-        self.erasures.running.contains {
+        let isRunning: Bool = self.erasures.running.contains {
             self.erasures.people[$0]?.channels.place(of: channel, by: \.self).isPresent == true
         }
+        return isRunning
+            || self.erasures.incomplete.contains { self.erasures.people[$0]?.incomplete.contains(channel) == true }
     }
 
     /// One bounded step. A channel goes first, because its members are waiting for it to disappear.
@@ -81,7 +95,11 @@ extension ShardMachine {
         guard self.hasErasureWork else { return }
         if let channel = self.channelToPurge {
             self.purge(channel, &effects)
+            effects.finished(nil, RecordKey.of(channel))
         } else if let user = self.erasures.running.first {
+            self.continueErasure(of: user, &effects)
+        } else if self.spared.isEmpty, let user = self.erasures.incomplete.first {
+            // A leader that spares nothing knows of no damage.
             self.continueErasure(of: user, &effects)
         } else {
             self.deleteFormerFollows(&effects)

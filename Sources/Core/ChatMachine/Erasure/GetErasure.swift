@@ -29,9 +29,19 @@ package struct GetErasure: Query {
             return .answer(ErasureProgress(messages, channelsLeft: 0, heldChannels: 0))
         }
         guard let erasure = machine.erasures.people[self.user] else { return .answer(nil) }
-        return .answer(
-            ErasureProgress(
-                erasure.messages, channelsLeft: UInt64(erasure.channels.count),
-                heldChannels: UInt64(erasure.held.count { machine.isCovered($0) })))
+        var progress: ErasureProgress = ErasureProgress(
+            erasure.messages, channelsLeft: UInt64(erasure.channels.count),
+            heldChannels: UInt64(erasure.held.count { machine.isCovered($0) }))
+        var incomplete: Set<ChannelID> = Set(erasure.incomplete)
+        // A deletion may find the damage only when its rows are written. The damaged file then still has the text.
+        // A shard has tickets only from data version 6, before which other nodes cannot read the field.
+        if erasure.messages == .delete, !machine.tickets.isEmpty {
+            for channel in machine.channelsWithGaps
+            where machine.channels[channel]?.index.lastMessage(by: self.user) != nil {
+                incomplete.insert(channel)
+            }
+        }
+        if !incomplete.isEmpty { progress.incompleteChannels = UInt64(incomplete.count) }
+        return .answer(progress)
     }
 }

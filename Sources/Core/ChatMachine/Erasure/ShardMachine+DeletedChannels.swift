@@ -67,7 +67,9 @@ extension ShardMachine {
     /// Needs no page.
     var channelToPurge: ChannelID? {
         self.erasures.purging.first { channel in
-            guard let entry = self.channels[channel] else { return false }
+            guard let entry = self.channels[channel], !self.spared.postpones(nil, RecordKey.of(channel)) else {
+                return false
+            }
             return entry.members.count > 0 || entry.index.messages(after: 0) > 0
                 || entry.index.time(entry.index.head).map { $0 < self.purgeHorizon } ?? true
         }

@@ -41,6 +41,7 @@ extension ShardMachine {
 
     mutating func continueErasure(of user: UserID, _ effects: inout ApplyEffects) {
         guard var erasure = self.erasures.people[user] else { return }
+        if erasure.channels.isEmpty { (erasure.channels, erasure.incomplete) = (erasure.incomplete, []) }
         var budget = ErasureBudget()
         while !budget.isSpent, !self.stepBudget.isSpent, let channel = erasure.channels.first {
             let changes = budget.changes
@@ -65,12 +66,21 @@ extension ShardMachine {
         guard let index = self.channels.index(forKey: channel), !self.channels.values[index].isDeleted,
             !self.channels.values[index].isFull
         else { return true }
+        let whole: MessageID = MessageID(channel: channel, seq: 0)
+        guard self.spared.lastSkipped(with: whole) == nil else {
+            erasure.noteIncomplete(channel)
+            return true
+        }
         if !self.channels.values[index].isDirectOrGroup, let member = self.channels.values[index].member(user) {
             _ = self.dismiss(member, at: index, by: EventCause.erasure.actor, key: nil, &effects)
             budget.changes -= 1
         }
+        effects.finished(.erasure(whole))
         self.deleteFormerFollows(of: user, in: index, &effects)
-        guard self.channels.values[index].content.formerFollows[user] == nil else { return false }
+        if self.channels.values[index].content.formerFollows[user] != nil {
+            guard self.spared.postpones(nil, RecordKey.of(channel, user)) else { return false }
+            erasure.noteIncomplete(channel)
+        }
         guard erasure.messages == .delete else { return true }
         let head = self.channels.values[index].record.seq
         erasure.through = max(erasure.through, self.channels.values[index].index.floor)
@@ -79,6 +89,12 @@ extension ShardMachine {
             erasure.through += 1
             budget.events -= 1
             let event: MessageID = MessageID(channel: channel, seq: erasure.through)
+            if let last = self.spared.lastSkipped(with: event) {
+                erasure.through = min(last, head)
+                erasure.noteIncomplete(channel)
+                continue
+            }
+            defer { effects.finished(.erasure(event)) }
             self.chargePage(of: event)
             guard let found = self.find(event), !found.mark.isDeleted else { continue }
             if found.author == user {

@@ -8,6 +8,10 @@ package struct ApplyEffect: Command {
     package static var awaitsEffects: Bool { false }
 
     package let entry: OutboxEntry
+    /// Set by a leader that cannot read the history that the effect needs. The effect then fails, and those behind it go on.
+    package var isBlocked: Bool = false
+
+    package static let taggedFields: [TaggedField<Self>] = [TaggedField(1, \.isBlocked, since: .sixth)]
 
     package init(_ entry: OutboxEntry) {
         self.entry = entry
@@ -16,6 +20,14 @@ package struct ApplyEffect: Command {
     package var shardKey: ShardKey { self.entry.target }
 
     package var isWellFormed: Bool { true }
+
+    /// Whether a channel may refuse the effect anyway. One that takes a right away must wait instead.
+    package var mayFail: Bool {
+        switch self.entry.effect {
+        case .postScheduled, .joinDefaultChannel, .joinInvitedChannel, .joinAsImported: true
+        default: false
+        }
+    }
 
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.entry)
@@ -26,6 +38,6 @@ package struct ApplyEffect: Command {
 
     package func decide(on machine: inout ShardMachine, _ effects: inout ApplyEffects) throws(Refusal) -> CommandResult
     {
-        machine.receive(self.entry, &effects)
+        machine.receive(self.entry, isBlocked: self.isBlocked, &effects)
     }
 }

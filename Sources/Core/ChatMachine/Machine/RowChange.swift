@@ -232,6 +232,8 @@ package struct ApplyEffects: Sendable {
     package var accountsChanged = false
     /// The step of a scrub that the replica must carry out.
     package var scrub: Scrub.Step?
+    /// In a trial of `TimersDue`: the work that has met the first page fault.
+    package var faultedWork: TimedWork?
 
     package init() {}
 
@@ -248,5 +250,6 @@ package struct ApplyEffects: Sendable {
         self.directoryChanged = false
         self.accountsChanged = false
         self.scrub = nil
+        self.faultedWork = nil
     }
 }

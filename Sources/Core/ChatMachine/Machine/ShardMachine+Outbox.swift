@@ -47,12 +47,16 @@ extension ShardMachine {
     }
 
     /// Below the mark it has been applied before.
-    mutating func receive(_ entry: OutboxEntry, _ effects: inout ApplyEffects) -> CommandResult {
+    mutating func receive(_ entry: OutboxEntry, isBlocked: Bool, _ effects: inout ApplyEffects) -> CommandResult {
         guard entry.position > self.inboxMarks[entry.source] ?? .zero else { return .done }
         self.inboxMarks[entry.source] = entry.position
         let key = RecordKey.of(entry.source)
         self.record(.put(kind: .inboxMark, key: key, value: entry.position.encoded), &effects)
-        return self.perform(entry.effect, &effects)
+        guard isBlocked else { return self.perform(entry.effect, &effects) }
+        if case .postScheduled(let message, let actor) = entry.effect {
+            self.returnScheduled(message, to: actor.user, .conflict, &effects)
+        }
+        return .refused(.conflict)
     }
 
     private mutating func perform(_ effect: ShardEffect, _ effects: inout ApplyEffects) -> CommandResult {

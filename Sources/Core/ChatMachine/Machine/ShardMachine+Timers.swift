@@ -45,6 +45,7 @@ extension ShardMachine {
             // Trimming is far more work than anything else that comes of a timer, and is one SQLite transaction. Earlier
             // versions counted each channel alone, so a command could trim millions of events.
             trimmed = self.fire(timer, &effects) + (self.rules >= .fifth ? trimmed : 0)
+            effects.finished(timer.kind, timer.key)
             guard trimmed < Self.trimmedADecisionMax, !self.stepBudget.isSpent else { return }
         }
         self.continueErasures(&effects)
@@ -53,14 +54,19 @@ extension ShardMachine {
     /// The first of both tables that is due, each by its own clock. From data version 6, deletions come last, because
     /// their many small steps would delay scheduled messages and reminders.
     private mutating func takeTimerDue() -> TimerTable.Timer? {
-        if self.rules >= .sixth, let timer = self.timers.takeFirstSkippingSteps(dueBy: self.clock) { return timer }
-        guard let kept = self.firstRetentionTimer else { return self.timers.takeFirst(dueBy: self.clock) }
-        if self.timers.first.map({ kept < $0 }) ?? true,
-            let timer = self.retentionTimers.takeFirst(dueBy: self.retentionClock)
+        let spared: SparedWork = self.spared
+        let isWanted: (TimerTable.Timer) -> Bool = { !spared.postpones($0.kind, $0.key) }
+        let (clock, retentionClock): (Timestamp, Timestamp) = (self.clock, self.retentionClock)
+        if self.rules >= .sixth,
+            let timer = self.timers.takeFirst(dueBy: clock, where: { !$0.kind.isStep && isWanted($0) })
         {
             return timer
         }
-        return self.timers.takeFirst(dueBy: self.clock) ?? self.retentionTimers.takeFirst(dueBy: self.retentionClock)
+        guard !self.holds.keepsEverything,
+            let kept = self.retentionTimers.first(dueBy: retentionClock, where: isWanted),
+            self.timers.first(dueBy: clock, where: isWanted).map({ kept < $0 }) ?? true
+        else { return self.timers.takeFirst(dueBy: clock, where: isWanted) }
+        return self.retentionTimers.takeFirst(dueBy: retentionClock, where: isWanted)
     }
 
     /// The timer is out of the table: what has to happen again is inserted again.

@@ -57,8 +57,13 @@ package struct ShardMachine: Sendable, Equatable {
     var suspensions: [UserID: Suspension] = [:]
     /// Nil keeps all history in memory.
     package let paging: HistoryPaging?
-    /// While there are any, commands and queries must run in `PageFaults.collect`.
+    /// See `mayFault` for both.
     package internal(set) var pagesOnDisk = 0
+    var hasLostReactions: Bool = false
+    /// This replica's file lacks some of their events. Only for what an erasure reports.
+    package var channelsWithGaps: Set<ChannelID> = []
+    /// What the `TimersDue` at hand leaves undone. Empty in all other commands, and between them.
+    var spared: SparedWork = SparedWork()
     /// The pages of a command that works in steps. Unlimited in all other commands, and between them.
     var stepBudget: PageBudget = .unlimited
     var messageKeys = MessageKeys()

@@ -59,18 +59,19 @@ struct TimerTable: Sendable, Equatable {
         if isPresent { self.timers.remove(at: place) }
     }
 
-    /// Takes out the first timer if it is due. O(1).
-    mutating func takeFirst(dueBy now: Timestamp) -> Timer? {
-        guard let first = self.timers.last, first.due <= now else { return nil }
-        return self.timers.popLast()
+    /// Takes a step for each timer that is due before it.
+    func first(dueBy now: Timestamp, where isWanted: (Timer) -> Bool) -> Timer? {
+        for timer in self.timers.reversed() {
+            guard timer.due <= now else { return nil }
+            if isWanted(timer) { return timer }
+        }
+        return nil
     }
 
-    /// The same among the timers that were set for a time. Takes a comparison for each step that waits.
-    mutating func takeFirstSkippingSteps(dueBy now: Timestamp) -> Timer? {
-        guard let place = self.timers.lastIndex(where: { !$0.kind.isStep }), self.timers[place].due <= now else {
-            return nil
-        }
-        return self.timers.remove(at: place)
+    mutating func takeFirst(dueBy now: Timestamp, where isWanted: (Timer) -> Bool = { _ in true }) -> Timer? {
+        guard let timer = self.first(dueBy: now, where: isWanted) else { return nil }
+        self.remove(timer.kind, timer.key, due: timer.due)
+        return timer
     }
 
     private func place(of timer: Timer) -> (index: Int, isPresent: Bool) {

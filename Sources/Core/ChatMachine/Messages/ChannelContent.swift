@@ -49,6 +49,8 @@ struct ChannelContent: Sendable, Equatable {
     var formerFollows: [UserID: FormerFollows] = [:]
     /// Authors who are being erased, and how far that has come.
     var redactions: [UserID: RedactionProgress] = [:]
+    /// The messages whose reactions this replica's file has lost.
+    var lostReactions: [ClosedRange<UInt64>] = []
 
     init(_ layout: PageLayout) { self.layout = layout }
 
@@ -83,6 +85,7 @@ struct ChannelContent: Sendable, Equatable {
 
     func reactions(to seq: UInt64) -> MessageReactions {
         self.require(seq)
+        if let lost = self.lostReactions.first(where: { $0.contains(seq) }) { self.layout.fault(lost: lost) }
         return self.reactions[seq] ?? MessageReactions()
     }
 

@@ -35,6 +35,8 @@ package struct PageID: Hashable, Sendable, Comparable {
 package struct PageRange: Hashable, Sendable {
     package let id: PageID
     package let seqs: ClosedRange<UInt64>
+    /// It stands for reactions that a salvaged file lacks, and not for a page that could be fetched.
+    package fileprivate(set) var isLost: Bool = false
 
     /// Nil if the channel has no event in that page.
     package init?(_ id: PageID, length: UInt64, floor: UInt64, head: UInt64) {
@@ -60,4 +62,10 @@ struct PageLayout: Equatable, Sendable {
     }
 
     func fault(_ seqs: ClosedRange<UInt64>) { PageFaults.record(self.page(seqs)) }
+
+    func fault(lost seqs: ClosedRange<UInt64>) {
+        var range: PageRange = self.page(seqs)
+        range.isLost = true
+        PageFaults.record(range)
+    }
 }

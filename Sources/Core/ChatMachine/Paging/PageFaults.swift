@@ -20,10 +20,14 @@ package final class PageFaults: @unchecked Sendable {
         return (value, faults.pages)
     }
 
+    static var hasFault: Bool { Self.current?.pages.isEmpty == false }
+
     static func record(_ page: PageRange) {
         guard let faults = Self.current else {
             preconditionFailure("events \(page.seqs) of channel \(page.id.channel) are used while they are on disk")
         }
+        // Only the first fault is sure to be needed, and only a sure one may fail the run.
+        guard !page.isLost || faults.pages.isEmpty else { return }
         if faults.pages.count < Self.countMax, !faults.pages.contains(page) { faults.pages.append(page) }
     }
 }

@@ -133,10 +133,17 @@ extension ShardMachine {
             guard !self.isSuspended(actor.user) else { throw .userDeactivated }
             return try self.post(message.content, to: message.channel, actor, key, isOwed: true, &effects)
         } catch {
-            self.holdFiles(message.content.files.map(\.id), of: actor.user, until: nil, &effects)
-            self.send(.scheduledFailed(actor.user, message, error), to: .user(actor.user), &effects)
+            self.returnScheduled(message, to: actor.user, error, &effects)
             throw error
         }
+    }
+
+    /// The channel's side: tells the author that the message was not posted.
+    mutating func returnScheduled(
+        _ message: ScheduledMessage, to author: UserID, _ refusal: Refusal, _ effects: inout ApplyEffects
+    ) {
+        self.holdFiles(message.content.files.map(\.id), of: author, until: nil, &effects)
+        self.send(.scheduledFailed(author, message, refusal), to: .user(author), &effects)
     }
 
     /// The author's side: the channel refused.

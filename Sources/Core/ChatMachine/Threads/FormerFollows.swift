@@ -75,9 +75,11 @@ extension ShardMachine {
     /// - Returns: how many follows it has deleted.
     @discardableResult
     mutating func deleteFormerFollows(of user: UserID, in index: ChannelPlace, _ effects: inout ApplyEffects) -> Int {
-        guard var former = self.channels.values[index].content.formerFollows[user], !self.stepBudget.isSpent else {
-            return 0
-        }
+        let key: [UInt8] = RecordKey.of(self.channels.values[index].record.id, user)
+        guard var former = self.channels.values[index].content.formerFollows[user], !self.stepBudget.isSpent,
+            !self.spared.postpones(nil, key)
+        else { return 0 }
+        defer { effects.finished(nil, key) }
         var budget: PageBudget = self.stepBudget
         let (roots, through): ([UInt64], UInt64) = self.channels.values[index].content.roots(
             followedBy: user, after: former.through, within: &budget)

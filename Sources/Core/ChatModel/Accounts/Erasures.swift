@@ -43,11 +43,15 @@ extension ErasureOrder: Wire {
     }
 }
 
-package struct ErasureProgress: Hashable, Sendable {
+package struct ErasureProgress: Hashable, Extensible {
     package let messages: ErasedMessages
     package var channelsLeft: UInt64
     /// The person's conversations that a hold covers.
     package var heldChannels: UInt64
+    /// The conversations whose damaged history may still hold something of the person. Nil if there are none.
+    package var incompleteChannels: UInt64?
+
+    package static let taggedFields: [TaggedField<Self>] = [TaggedField(1, \.incompleteChannels, since: .sixth)]
 
     package init(_ messages: ErasedMessages, channelsLeft: UInt64, heldChannels: UInt64) {
         self.messages = messages
@@ -60,9 +64,12 @@ extension ErasureProgress: Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.messages)
         writer.writeVariable(self.channelsLeft)
-        writer.writeVariable(self.heldChannels)
+        writer.write(fieldsOf: self, beforeVariable: self.heldChannels)
     }
     package init(from reader: inout ByteReader) throws(WireError) {
-        self.init(try reader.read(), channelsLeft: try reader.readVariable(), heldChannels: try reader.readVariable())
+        let (messages, channelsLeft): (ErasedMessages, UInt64) = (try reader.read(), try reader.readVariable())
+        let fields: EncodedFields = try reader.readFields()
+        self.init(messages, channelsLeft: channelsLeft, heldChannels: try reader.readVariable())
+        try fields.assign(to: &self)
     }
 }
