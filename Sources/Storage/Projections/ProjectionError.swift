@@ -7,7 +7,9 @@ import GRDB
 package enum ProjectionError: Error, Equatable, Sendable {
     /// The file is damaged: delete it and build it again from the log or a peer.
     case corrupt(path: String, detail: String)
-    /// Its records do not make a state; the same remedy.
+    /// The disk has reported a read error. The file may be sound, so try again before giving up any of it.
+    case unreadable(path: String, detail: String)
+    /// Its records do not make a state; the same remedy as for `corrupt`.
     case unrestorable(path: String, RestoreError)
     /// Written by a newer version: run that one.
     case unknownSchema(path: String, version: Int)
@@ -30,6 +32,8 @@ package enum ProjectionError: Error, Equatable, Sendable {
         case let error as ProjectionError: self = error
         case let error as RestoreError: self = .unrestorable(path: path, error)
         case let error as WireError: self = .corrupt(path: path, detail: "\(error)")
+        case let error as DatabaseError where error.isReadError:
+            self = .unreadable(path: path, detail: "the disk reports a read error")
         case let error as DatabaseError where error.isDamage:
             self = .corrupt(path: path, detail: error.message ?? error.description)
         case let error as DatabaseError:
@@ -46,10 +50,10 @@ package enum ProjectionError: Error, Equatable, Sendable {
 
 extension DatabaseError {
     /// A wrong checksum, an invalid structure, or a sector that the disk cannot read.
-    var isDamage: Bool {
-        [.SQLITE_CORRUPT, .SQLITE_NOTADB].contains(self.resultCode)
-            || [.SQLITE_IOERR_READ, .SQLITE_IOERR_CORRUPTFS].contains(self.extendedResultCode)
-    }
+    var isDamage: Bool { [.SQLITE_CORRUPT, .SQLITE_NOTADB].contains(self.resultCode) || self.isReadError }
+
+    /// A running statement reports `EIO` as `SQLITE_CORRUPT`; see `Database.hasMetReadError`.
+    var isReadError: Bool { [.SQLITE_IOERR_READ, .SQLITE_IOERR_CORRUPTFS].contains(self.extendedResultCode) }
 
     /// Of the database, its log, or the index of that.
     fileprivate var isRefusedWrite: Bool {

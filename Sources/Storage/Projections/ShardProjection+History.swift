@@ -9,6 +9,13 @@ import GRDB
 extension ShardProjection {
     /// The answer to what the machine could not answer from memory.
     package func answer(_ request: HistoryRequest) throws(ProjectionError) -> QueryAnswer {
+        let answer: QueryAnswer = try self.readAnswer(request)
+        let gaps: FileGaps = self.gaps
+        guard !gaps.spoils(answer, to: request) else { throw .corrupt(path: self.path, detail: gaps.summary) }
+        return answer
+    }
+
+    private func readAnswer(_ request: HistoryRequest) throws(ProjectionError) -> QueryAnswer {
         switch request {
         case .messages(let channel, let position, let limit, let head):
             return .views(try self.history(channel, position, limit: limit, head: head), head: head)

@@ -20,6 +20,7 @@ extension ShardProjection {
         let loaded: MachineLoader = try self.read { db in
             var loader = MachineLoader(machine: empty)
             try loader.loadRecords(db)
+            try loader.loadGaps(db)
             for (channel, number) in numbers { try loader.loadHistory(of: channel, number, db) }
             let (_, index, hash) = try Self.readMark(db, self.path)
             try loader.finish(appliedIndex: index, stateHash: hash)
@@ -32,8 +33,10 @@ extension ShardProjection {
         }
     }
 
-    /// - Parameter condition: on `kind`.
-    static func loadRecords(_ db: Database, where condition: String = "1", into machine: inout ShardMachine) throws {
+    /// - Parameter condition: on `kind`. The negative ones mark gaps.
+    static func loadRecords(_ db: Database, where condition: String = "kind >= 0", into machine: inout ShardMachine)
+        throws
+    {
         let rows = try Row.fetchCursor(
             db, sql: "SELECT kind, key, value FROM record WHERE \(condition) ORDER BY kind, key")
         while let row = try rows.next() {
@@ -48,7 +51,7 @@ extension ShardProjection {
 
 private struct MachineLoader {
     private(set) var machine: ShardMachine
-    private(set) var gaps: [HistoryGap] = []
+    private(set) var gaps: FileGaps = FileGaps()
     private(set) var unstoredPages: [PageID: Timestamp] = [:]
     private var keys: [(key: StoredKey, channel: ChannelID, seq: UInt64, at: Timestamp)] = []
 
@@ -57,12 +60,30 @@ private struct MachineLoader {
     mutating func loadRecords(_ db: Database) throws {
         guard self.machine.paging != nil else { return try ShardProjection.loadRecords(db, into: &self.machine) }
         // Two ranges of the table, so that SQLite does not step through the records of pages.
-        for condition in ["kind < \(RecordKind.messageState.rawValue)", "kind > \(RecordKind.follow.rawValue)"] {
+        let before: String = "kind >= 0 AND kind < \(RecordKind.messageState.rawValue)"
+        for condition in [before, "kind > \(RecordKind.follow.rawValue)"] {
             try ShardProjection.loadRecords(db, where: condition, into: &self.machine)
         }
         for floor in self.machine.floors {
             try PageRows.readRecords(HistoryPage.recordKinds, of: floor.channel, 0...floor.seq, db) {
                 try self.machine.restore(.record($0, key: $1, value: $2))
+            }
+        }
+    }
+
+    mutating func loadGaps(_ db: Database) throws {
+        self.gaps = try FileGaps(markedIn: db)
+        for (place, gap) in self.gaps.records.enumerated() {
+            guard gap.kind != .reaction else {
+                self.machine.markReactionsLost(gap.events)
+                continue
+            }
+            // Only a page on disk can stand for the other kinds.
+            guard self.machine.paging != nil else { throw RestoreError.inconsistent(gap.kind) }
+            // Threads that have lost their root keep records below the floor, which are in no page.
+            let floor: UInt64 = self.machine.head(of: gap.events.channel) ?? 0
+            if gap.kind != .messageState, gap.events.seqs.lowerBound <= floor {
+                self.gaps.records[place].isExact = false
             }
         }
     }
@@ -80,8 +101,15 @@ private struct MachineLoader {
             let rows = try PageRows(range, number, keysAfter: horizon, db)
             let page: HistoryPage = try rows.page(db)
             try self.machine.restore(page.summary, of: channel, &threads)
-            if page.summary.newest > self.machine.pagingHorizon || !rows.gaps.isEmpty { try self.machine.install(page) }
-            for gap in rows.gaps { HistoryGap.add(gap.marks, from: gap.first, of: channel, to: &self.gaps) }
+            if self.gaps.hides(range) {
+                for (place, gap) in self.gaps.records.enumerated()
+                where gap.kind != .reaction && gap.events.overlaps(range) {
+                    self.gaps.records[place].isExact = false
+                }
+            } else if page.summary.newest > self.machine.pagingHorizon || !rows.gaps.isEmpty {
+                try self.machine.install(page)
+            }
+            for gap in rows.gaps { HistoryGap.add(gap.marks, from: gap.first, of: channel, to: &self.gaps.events) }
             for entry in rows.keys { self.keys.append((entry.key, channel, entry.seq, entry.at)) }
             self.unstoredPages[range.id] = page.summary.newest
         }
@@ -97,7 +125,9 @@ private struct MachineLoader {
             let (id, count): (Int64, Int64) = (row[0], row[1])
             let first = EventRow.seq(id)
             let entries = try EventRun.entries(ShardProjection.bytes(row, 2), first: first, count: count)
-            if row[3] as Int64? == 0 { HistoryGap.add(entries.map(\.mark), from: first, of: channel, to: &self.gaps) }
+            if row[3] as Int64? == 0 {
+                HistoryGap.add(entries.map(\.mark), from: first, of: channel, to: &self.gaps.events)
+            }
             try self.machine.restore(.run(channel, first: first, entries.map(\.mark)))
             for (place, entry) in entries.enumerated() where entry.mark.at > horizon {
                 guard let key = entry.key else { continue }
@@ -111,6 +141,7 @@ private struct MachineLoader {
         for entry in self.keys {
             try self.machine.restore(.key(entry.key, entry.channel, seq: entry.seq, at: entry.at))
         }
+        self.machine.channelsWithGaps = Set(self.gaps.events.map(\.channel))
         self.machine.finishRestoring(appliedIndex: appliedIndex, stateHash: stateHash)
     }
 }

@@ -88,10 +88,12 @@ extension ShardProjection {
             let queue = try DatabaseQueue(path: path, configuration: Self.configuration(isReader: true))
             defer { try? queue.close() }  // Nothing was written through it.
             return try queue.read { db in
-                guard try db.tableExists("mark") else {
-                    throw ProjectionError.corrupt(path: path, detail: "tables are missing")
+                try db.blamingReadErrors { () throws -> LogIndex in
+                    guard try db.tableExists("mark") else {
+                        throw ProjectionError.corrupt(path: path, detail: "tables are missing")
+                    }
+                    return try Self.readMark(db, path).1
                 }
-                return try Self.readMark(db, path).1
             }
         } catch {
             throw ProjectionError(error, path: path)

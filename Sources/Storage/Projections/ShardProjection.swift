@@ -39,7 +39,7 @@ package final class ShardProjection: Sendable {
         var wasIndexInconsistent = false
         var hasChecksums: Bool
         /// Known once the machine has been loaded.
-        var gaps: [HistoryGap] = []
+        var gaps: FileGaps = FileGaps()
         /// Pages that `StoredPages` lacks, each with a time that its newest event has at least.
         var unstoredPages: [PageID: Timestamp] = [:]
         /// Set while the file is converted.
@@ -114,7 +114,9 @@ package final class ShardProjection: Sendable {
             // A power loss may cost the last transactions, never the file: the log has them.
             // A step of the index writes some hundred pages: with less room it writes some of them twice. A search reads a few
             // pages for each word and level.
-            try db.execute(sql: "PRAGMA synchronous = NORMAL; PRAGMA cache_size = -\(isReader ? 512 : 2_048)")
+            try db.blamingReadErrors {
+                try db.execute(sql: "PRAGMA synchronous = NORMAL; PRAGMA cache_size = -\(isReader ? 512 : 2_048)")
+            }
             if !isReader {
                 // 8 MiB: a page that changes often goes to the file once.
                 try db.execute(sql: "PRAGMA wal_autocheckpoint = 2000")
@@ -163,7 +165,7 @@ package final class ShardProjection: Sendable {
     }
 
     package var hasChecksums: Bool { self.state.withLock { $0.hasChecksums } }
-    package var gaps: [HistoryGap] { self.state.withLock { $0.gaps } }
+    package var gaps: FileGaps { self.state.withLock { $0.gaps } }
     /// Set for good once a sync has failed, also in a call that succeeded. Only opening the file again makes it reliable.
     package var syncFailure: ProjectionError? { self.state.withLock { $0.syncFailure } }
     /// Zero if the file is gone.
@@ -172,7 +174,8 @@ package final class ShardProjection: Sendable {
     /// A file with gaps is never copied or compared.
     func requireWhole() throws(ProjectionError) {
         guard !self.isClosed else { throw .closed(path: self.path) }
-        if let gap = self.gaps.first { throw .corrupt(path: self.path, detail: "\(gap) are lost") }
+        let gaps: FileGaps = self.gaps
+        guard gaps.isEmpty else { throw .corrupt(path: self.path, detail: gaps.summary) }
     }
 
     /// The log index that the file stands at.

@@ -199,13 +199,13 @@ import Testing
         let folder = try Folder()
         try self.damageRun(of: seq, in: try self.filled(folder))
         let files = ShardFolder(directory: folder.path)
-        let gaps = try files.salvage(ShardID(1))
+        let gaps = try files.salvage(ShardID(1)).gaps.events
         try files.switchToSalvaged(ShardID(1))
         let lost = try #require(gaps.first).seqs
         #expect(gaps.count == 1 && lost.contains(UInt64(seq)) && lost.count < 25)
 
         var shard = try Shard(folder.file)
-        #expect(shard.projection.gaps == gaps && shard.machine.head(of: general) == 301)
+        #expect(shard.projection.gaps.events == gaps && shard.machine.head(of: general) == 301)
         shard.now = shard.machine.clock
         shard.post("after")
         try shard.write()
@@ -224,8 +224,8 @@ import Testing
         var live = try self.filled(folder)
         try self.damageRun(of: 150, in: live)
         let files = ShardFolder(directory: folder.path)
-        #expect(try files.salvage(ShardID(1)).map(\.isExact) == [false])
-        #expect(try files.salvage(ShardID(1), live: live.machine).map(\.isExact) == [true])
+        #expect(try files.salvage(ShardID(1)).gaps.events.map(\.isExact) == [false])
+        #expect(try files.salvage(ShardID(1), SalvagePlan(live: live.machine)).gaps.events.map(\.isExact) == [true])
         try files.switchToSalvaged(ShardID(1))
         var salvaged = try Shard(folder.file)
         salvaged.now = live.now
@@ -242,7 +242,9 @@ import Testing
         let shard = try self.filled(folder, checksums: checksums, batch: 10)
         try shard.projection.damage("UPDATE run SET body = substr(body, 2) WHERE id = \(EventRow.id(1, 12))")
         var gaps: [HistoryGap] = []
-        let isRefused = self.isCorrupt { gaps = try ShardFolder(directory: folder.path).salvage(ShardID(1)) }
+        let isRefused = self.isCorrupt {
+            gaps = try ShardFolder(directory: folder.path).salvage(ShardID(1)).gaps.events
+        }
         #expect(isRefused != checksums && gaps.map(\.seqs) == (checksums ? [12...21] : []))
     }
 
@@ -265,7 +267,7 @@ import Testing
         let folder = try Folder()
         try self.damageRun(of: 150, in: try self.filled(folder))
         let files = ShardFolder(directory: folder.path)
-        let lost = try #require(try files.salvage(ShardID(1)).first).seqs
+        let lost = try #require(try files.salvage(ShardID(1)).gaps.events.first).seqs
         try files.switchToSalvaged(ShardID(1))
         let shard = try Shard(folder.file)
         try shard.projection.write(

@@ -162,6 +162,6 @@ import Testing
         try self.store(shard.projection, shard.machine)
         try shard.projection.damage("UPDATE run SET head = X'FF' WHERE id & 0xFFFFFFFF = 1")
         try shard.projection.close()
-        #expect(try ShardFolder(directory: folder.path).salvage(ShardID(1)).map(\.isExact) == [true])
+        #expect(try ShardFolder(directory: folder.path).salvage(ShardID(1)).gaps.events.map(\.isExact) == [true])
     }
 }

@@ -38,7 +38,7 @@ final class FileScrub: ProjectionScrub, @unchecked Sendable {
         self.reader = try DatabaseQueue(path: projection.path, configuration: configuration)
         let (_, index, stateHash) = try self.reader.inDatabase { db in
             try db.beginTransaction(.deferred)
-            return try ShardProjection.readMark(db, projection.path)
+            return try db.blamingReadErrors { try ShardProjection.readMark(db, projection.path) }
         }
         var mark = ByteWriter()
         mark.write(index)
@@ -67,7 +67,7 @@ final class FileScrub: ProjectionScrub, @unchecked Sendable {
         switch self.position {
         case .keyed(let table, let kind, let key):
             self.position = try self.reader.inDatabase { db in
-                try Self.readKeyed(table, after: (kind, key), into: &content, bytesMax, db)
+                try db.blamingReadErrors { try Self.readKeyed(table, after: (kind, key), into: &content, bytesMax, db) }
             }
         case .runs(let channels, let seq):
             guard let channel = channels.last else {
@@ -77,7 +77,9 @@ final class FileScrub: ProjectionScrub, @unchecked Sendable {
                 return false
             }
             let next: UInt64? = try self.reader.inDatabase { db in
-                try Self.readRuns(of: channel.id, channel.number, from: seq, into: &content, bytesMax, db)
+                try db.blamingReadErrors {
+                    try Self.readRuns(of: channel.id, channel.number, from: seq, into: &content, bytesMax, db)
+                }
             }
             self.position = next.map { .runs(channels, fromSeq: $0) } ?? .runs(channels.dropLast(), fromSeq: 0)
         case .pages, .done: return false

@@ -5,53 +5,156 @@ import GRDB
 
 /// Copies what is readable of a damaged file. It is the last resort, when no replica is whole.
 ///
-/// The search index is rebuilt, and damaged history becomes gaps. Damage to records or items fails the salvage: without a
-/// row there, a removed member or the old text of an edited message could return.
+/// The search index is rebuilt, and damaged history becomes gaps. Damage to any other record fails the salvage: without a
+/// row there, a removed member could return.
 struct Salvage {
     private let copy: ShardCopy
-    /// The running machine, which still knows the authors and times of damaged events.
-    private let live: ShardMachine?
-    private var gaps: [HistoryGap] = []
+    private let path: String
+    private let plan: SalvagePlan
+    private var gaps: FileGaps = FileGaps()
+    private var wasOvertaken: Bool = false
 
-    /// - Returns: the history that the new file lacks.
     static func run(
-        _ shard: ShardID, from path: String, to copyPath: String, live: ShardMachine?
-    ) throws(ProjectionError) -> [HistoryGap] {
+        _ shard: ShardID, from path: String, to copyPath: String, _ plan: SalvagePlan
+    ) throws(ProjectionError) -> SalvageResult {
         do {
             try FileWork.requireRoom(forCopyOf: path)
-            let gaps: [HistoryGap] = try ShardCopy.make(of: path, at: copyPath) { copy in
-                var salvage = Salvage(copy: copy, live: live)
-                try salvage.copyState(of: shard)
-                return salvage.gaps
+            let result: SalvageResult = try ShardCopy.make(of: path, at: copyPath) { (copy: ShardCopy) in
+                var salvage: Salvage = Salvage(copy: copy, path: path, plan: plan)
+                // Only a file with checksums knows where its channels end, and which rows are sound.
+                if copy.source.hasChecksums {
+                    try salvage.copyReadable(of: shard)
+                } else {
+                    try salvage.copyAll(of: shard)
+                }
+                try SearchTodo.noteEverything(copy.target)
+                return SalvageResult(
+                    gaps: salvage.gaps, hasMetReadError: copy.source.hasMetReadError, wasOvertaken: salvage.wasOvertaken
+                )
             }
             try FileWork.sync(copyPath)
-            return gaps
+            return result
         } catch {
             throw ProjectionError(error, path: path)
         }
     }
 
-    private mutating func copyState(of shard: ShardID) throws {
-        // Only a file with checksums knows where its channels end, and which rows are sound.
-        let findsGaps: Bool = self.copy.source.hasChecksums
-        try self.copy.copy(ShardCopy.stateTables.filter { $0 != "run" || !findsGaps })
-        var machine = ShardMachine(shard: shard)
-        try ShardProjection.loadRecords(self.copy.target, into: &machine)
-        for (channel, number) in try ShardProjection.readChannelNumbers(self.copy.target).sorted(by: {
-            $0.value < $1.value
-        }) {
-            guard findsGaps else {
-                try self.decodeRuns(of: channel, number)
-                continue
-            }
-            let last: UInt64? = try UInt64.fetchOne(
-                self.copy.target, sql: "SELECT last_seq FROM channel WHERE number = ?", arguments: [number])
-            // Before any run is loaded, a channel's head is the last event that retention has removed.
-            guard let floor = machine.head(of: channel), let last, floor < last else { continue }
-            try self.copyRuns(floor + 1...last, of: channel, number: number, now: machine.clock)
-        }
-        try SearchTodo.noteEverything(self.copy.target)
+    private init(copy: ShardCopy, path: String, plan: SalvagePlan) {
+        (self.copy, self.path, self.plan) = (copy, path, plan)
     }
+
+    private func copyAll(of shard: ShardID) throws {
+        try self.copy.copy(ShardCopy.stateTables)
+        var machine: ShardMachine = ShardMachine(shard: shard)
+        try ShardProjection.loadRecords(self.copy.target, into: &machine)
+        for (channel, number) in try ShardProjection.readChannelNumbers(self.copy.target) {
+            try self.decodeRuns(of: channel, number)
+        }
+    }
+
+    private mutating func copyReadable(of shard: ShardID) throws {
+        let target: Database = self.copy.target
+        try self.copy.copy(["mark", "channel"])
+        let numbers: [ChannelID: Int64] = try ShardProjection.readChannelNumbers(target)
+        var channels: [(events: EventRange, number: Int64)] = []
+        for (channel, number) in numbers.sorted(by: { $0.value < $1.value }) {
+            let head: UInt64 = try PageRows.head(of: number, target)
+            if head > 0 { channels.append((EventRange(channel, 1...head), number)) }
+        }
+        try self.copyKeyedRows(channels.map { $0.events })
+        var machine: ShardMachine = ShardMachine(shard: shard)
+        try ShardProjection.loadRecords(target, into: &machine)
+        for (events, number) in channels {
+            // Before any run is loaded, a channel's head is the last event that retention has removed.
+            guard let floor = machine.head(of: events.channel), floor < events.seqs.upperBound else { continue }
+            try self.copyRuns(
+                floor + 1...events.seqs.upperBound, of: events.channel, number: number, now: machine.clock)
+        }
+        if let live = self.plan.live { try self.takeRecords(from: live, numbers) }
+        guard !self.plan.givesUp else { return try LostHistory(gaps: self.gaps, db: target).close() }
+        try self.gaps.mark(in: target)
+        try self.copySummaries(numbers)
+    }
+
+    // MARK: Records and items
+
+    private mutating func copyKeyedRows(_ channels: [EventRange]) throws {
+        let lostRecords: [ReadableRows.Loss] = try ReadableRows(table: "record", copy: self.copy).copyAll()
+        // The file may be the result of an earlier salvage.
+        self.gaps = try FileGaps(markedIn: self.copy.target)
+        for loss in lostRecords {
+            guard self.gaps.add(records: loss, channels) else {
+                throw ProjectionError.corrupt(path: self.path, detail: "cannot read the table record")
+            }
+        }
+        for loss in try ReadableRows(table: "item", copy: self.copy).copyAll() { self.gaps.add(items: loss, channels) }
+    }
+
+    /// Brings the copy to the running machine's state. The records that it has in memory then close their gaps.
+    private mutating func takeRecords(from live: ShardMachine, _ numbers: [ChannelID: Int64]) throws {
+        guard !self.gaps.records.isEmpty else { return }
+        let target: Database = self.copy.target
+        var batch: RowBatch = RowBatch(channelNumbers: numbers)
+        let (_, index, hash): (ShardID, LogIndex, UInt64) = try ShardProjection.readMark(target, self.path)
+        if hash != live.stateHash {
+            guard let unwritten = self.plan.unwritten else { return }
+            guard unwritten.after == index else {
+                self.wasOvertaken = true
+                return
+            }
+            for rows in unwritten.batches { try batch.write(rows, to: target) }
+            try ShardProjection.writeMark(unwritten.through, live.stateHash, target)
+        }
+        var left: [RecordGap] = []
+        for gap in self.gaps.records {
+            var lost: [ClosedRange<UInt64>] = []
+            for seqs in Self.pages(of: gap.events.seqs) {
+                if let rows = live.records(gap.kind, of: EventRange(gap.events.channel, seqs)) {
+                    try batch.write(QueuedRows(rows), to: target)
+                } else if let last = lost.last, last.upperBound + 1 == seqs.lowerBound {
+                    lost[lost.count - 1] = last.lowerBound...seqs.upperBound
+                } else {
+                    lost.append(seqs)
+                }
+            }
+            left += lost.map { RecordGap(kind: gap.kind, events: EventRange(gap.events.channel, $0)) }
+        }
+        self.gaps.records = left
+    }
+
+    /// A page that lacks records cannot be summarised again, so it keeps its stored summary.
+    private func copySummaries(_ numbers: [ChannelID: Int64]) throws {
+        for gap in self.gaps.records where gap.kind != .reaction {
+            guard let number = numbers[gap.events.channel] else { continue }
+            let runs: [HistoryGap] = self.gaps.events.filter { $0.channel == gap.events.channel }
+            for seqs in Self.pages(of: gap.events.seqs) {
+                let page: UInt64 = (seqs.lowerBound - 1) / StoredPages.length
+                let all: ClosedRange<UInt64> = (page * StoredPages.length + 1)...((page + 1) * StoredPages.length)
+                // A start finds gaps of events only in pages without a summary.
+                guard !runs.contains(where: { $0.seqs.overlaps(all) }) else { continue }
+                let id: Int64 = EventRow.id(number, page)
+                let stored: ColumnBytes?? = try self.copy.ifReadable { () throws -> ColumnBytes? in
+                    try ColumnBytes.fetchOne(
+                        self.copy.source, sql: "SELECT summary FROM page_summary WHERE id = ?", arguments: [id])
+                }
+                guard case .some(.some(let summary)) = stored else { continue }
+                try self.copy.target.execute(
+                    sql: "INSERT OR REPLACE INTO page_summary (id, summary) VALUES (?, ?)", arguments: [id, summary])
+            }
+        }
+    }
+
+    /// Cuts the range where pages of history end.
+    private static func pages(of seqs: ClosedRange<UInt64>) -> [ClosedRange<UInt64>] {
+        let length: UInt64 = StoredPages.length
+        let numbers: ClosedRange<UInt64> = ((seqs.lowerBound - 1) / length)...((seqs.upperBound - 1) / length)
+        return numbers.map { (number: UInt64) -> ClosedRange<UInt64> in
+            let page: ClosedRange<UInt64> = (number * length + 1)...((number + 1) * length)
+            return page.clamped(to: seqs)
+        }
+    }
+
+    // MARK: Runs
 
     private func decodeRuns(of channel: ChannelID, _ number: Int64) throws {
         let rows: RowCursor = try Row.fetchCursor(
@@ -86,16 +189,13 @@ struct Salvage {
 
     /// A lookup by key reads only the pages on its path, so damage next to the row does not hide it.
     private func readableRun(at seq: UInt64, _ number: Int64) throws -> (Row, [MessageIndex.Mark])? {
-        do {
+        let found: (Row, [MessageIndex.Mark])?? = try self.copy.ifReadable { () throws -> (Row, [MessageIndex.Mark])? in
             let select: Statement = try self.copy.source.cachedStatement(
                 sql: "SELECT id, count, head, body FROM run WHERE id = ?")
             guard let row = try Row.fetchOne(select, arguments: [EventRow.id(number, seq)]) else { return nil }
             return (row, try EventRun.entries(ShardProjection.bytes(row, 2), first: seq, count: row[1]).map(\.mark))
-        } catch let error as DatabaseError where error.isDamage {
-            return nil
-        } catch is WireError {
-            return nil
         }
+        return found.flatMap { $0 }
     }
 
     private mutating func addUnknown(
@@ -104,7 +204,8 @@ struct Salvage {
         guard !seqs.isEmpty else { return }
         let stored: [UInt64: MessageIndex.Mark] = try self.storedMarks(seqs, channel, number)
         let marks: [MessageIndex.Mark] = seqs.map {
-            self.live?.mark(of: MessageID(channel: channel, seq: $0)) ?? stored[$0] ?? HistoryGap.unknownEvent(at: time)
+            self.plan.live?.mark(of: MessageID(channel: channel, seq: $0)) ?? stored[$0]
+                ?? HistoryGap.unknownEvent(at: time)
         }
         try self.addGap(marks, from: seqs.lowerBound, channel, number)
     }
@@ -115,14 +216,12 @@ struct Salvage {
     ) throws -> [UInt64: MessageIndex.Mark] {
         var found: [UInt64: MessageIndex.Mark] = [:]
         for id in Set(seqs.map { PageID(holding: MessageID(channel: channel, seq: $0), length: StoredPages.length) }) {
-            do {
-                guard let stored = try StoredPages.marks(of: id, number, self.copy.source) else { continue }
-                for (seq, mark) in zip(stored.first..., stored.marks) { found[seq] = mark }
-            } catch let error as DatabaseError where error.isDamage {
-                continue
-            } catch is WireError {
-                continue
+            let read: (first: UInt64, marks: [MessageIndex.Mark])?? = try self.copy.ifReadable {
+                () throws -> (first: UInt64, marks: [MessageIndex.Mark])? in
+                try StoredPages.marks(of: id, number, self.copy.source)
             }
+            guard case .some(.some(let stored)) = read else { continue }
+            for (seq, mark) in zip(stored.first..., stored.marks) { found[seq] = mark }
         }
         return found
     }
@@ -131,6 +230,6 @@ struct Salvage {
         _ marks: [MessageIndex.Mark], from first: UInt64, _ channel: ChannelID, _ number: Int64
     ) throws {
         try HistoryGap.write(marks, from: first, of: number, self.copy.target)
-        HistoryGap.add(marks, from: first, of: channel, to: &self.gaps)
+        HistoryGap.add(marks, from: first, of: channel, to: &self.gaps.events)
     }
 }

@@ -24,27 +24,48 @@ struct ShardCopy {
             reading.allowsUnsafeTransactions = true
             // The transaction ends with its connection. SQLite refuses to commit one that has met damage.
             return try DatabaseQueue(path: path, configuration: reading).inDatabase { source in
-                try source.beginTransaction(.deferred)
-                _ = try ShardProjection.readMark(source, path)
-                let checksums: Bool = addingChecksums || source.hasChecksums
-                var configuration: Configuration = ShardProjection.configuration(isReader: false, checksums: checksums)
-                configuration.journalMode = .default
-                configuration.prepareDatabase { db in
-                    // A copy that fails is thrown away.
-                    try db.execute(sql: "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY")
+                try source.blamingReadErrors { () throws -> Value in
+                    try source.beginTransaction(.deferred)
+                    _ = try ShardProjection.readMark(source, path)
+                    return try Self.write(from: source, to: copyPath, addingChecksums: addingChecksums, fill)
                 }
-                let writer = try DatabaseQueue(path: copyPath, configuration: configuration)
-                try Schema.migrator.migrate(writer)
-                try writer.write(StoredPages.makeTables)
-                // The source's index answers until `SearchMigration` has replaced it.
-                if addingChecksums { try writer.write(LegacyIndex.create) }
-                let value: Value = try writer.write { try fill(ShardCopy(source: source, target: $0)) }
-                try writer.close()
-                return value
             }
         } catch {
             try FileWork.removeDatabase(copyPath)
             throw error
+        }
+    }
+
+    private static func write<Value>(
+        from source: Database, to path: String, addingChecksums: Bool, _ fill: (ShardCopy) throws -> Value
+    ) throws -> Value {
+        let checksums: Bool = addingChecksums || source.hasChecksums
+        var configuration: Configuration = ShardProjection.configuration(isReader: false, checksums: checksums)
+        configuration.journalMode = .default
+        configuration.prepareDatabase { db in
+            // A copy that fails is thrown away.
+            try db.execute(sql: "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY")
+        }
+        let writer = try DatabaseQueue(path: path, configuration: configuration)
+        try Schema.migrator.migrate(writer)
+        try writer.write(StoredPages.makeTables)
+        // The source's index answers until `SearchMigration` has replaced it.
+        if addingChecksums { try writer.write(LegacyIndex.create) }
+        let value: Value = try writer.write { try fill(ShardCopy(source: source, target: $0)) }
+        try writer.close()
+        return value
+    }
+
+    /// Reads from the source. Nil if that meets damage.
+    func ifReadable<Value>(_ read: () throws -> Value) throws -> Value? {
+        do {
+            return try read()
+        } catch let error as DatabaseError where error.isDamage {
+            // Some read errors end the transaction, and later reads would be of another moment.
+            guard self.source.isInsideTransaction else { throw error }
+            return nil
+        } catch is WireError {
+            return nil
         }
     }
 

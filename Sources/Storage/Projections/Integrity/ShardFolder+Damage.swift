@@ -44,10 +44,9 @@ extension ShardFolder {
     }
 
     /// Copies what is readable of the shard's file, for `switchToSalvaged`.
-    ///
-    /// - Returns: the history that the copy lacks.
-    package func salvage(_ shard: ShardID, live: ShardMachine? = nil) throws(ProjectionError) -> [HistoryGap] {
-        try Salvage.run(shard, from: self.projection(of: shard), to: self.path(shard, "salvaged"), live: live)
+    package func salvage(_ shard: ShardID, _ plan: SalvagePlan = SalvagePlan()) throws(ProjectionError) -> SalvageResult
+    {
+        try Salvage.run(shard, from: self.projection(of: shard), to: self.path(shard, "salvaged"), plan)
     }
 
     package func removeSalvaged(_ shard: ShardID) throws(ProjectionError) {

@@ -11,7 +11,8 @@ extension ShardProjection {
     private static let pagesStoredAtOnce: Int = 4
 
     package func pages(_ ranges: [PageRange]) throws(ProjectionError) -> [HistoryPage] {
-        let numbers: [ChannelID: Int64] = self.channelNumbers
+        let (numbers, gaps): ([ChannelID: Int64], FileGaps) = (self.channelNumbers, self.gaps)
+        guard !ranges.contains(where: { gaps.hides($0) }) else { throw .corrupt(path: self.path, detail: gaps.summary) }
         return try self.readWithoutWaiting { db in
             try ranges.map { range in
                 guard let number = numbers[range.id.channel] else { throw RestoreError.inconsistent(.channel) }
