@@ -117,7 +117,7 @@ package protocol ReplicaProjection: AnyObject, Sendable {
     var hasChecksums: Bool { get }
     func addChecksums() throws(ProjectionError)
     /// The history that a salvaged file lacks; known after `load`. Does not block.
-    var gaps: [HistoryGap] { get }
+    var gaps: FileGaps { get }
     var fileBytes: UInt64 { get }
     /// Set once a sync of the file has failed. Does not block.
     var syncFailure: ProjectionError? { get }

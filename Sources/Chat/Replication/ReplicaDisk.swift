@@ -23,6 +23,8 @@ struct ReplicaDisk: Sendable {
     /// The projection was damaged, and is built anew.
     var wasRebuilt = false
     var damage: DamageNote?
+    /// The file could not be loaded or salvaged for a reason that may pass.
+    var mayBeRepaired: Bool = false
 
     /// The log does not reach back to the state: somebody else's has to take its place.
     var isStateLost: Bool { self.appliedIndex < self.baseIndex || self.projection is UnreadableProjection }
@@ -134,6 +136,7 @@ extension ReplicationHost {
         var note = try self.platform.shards.damageNote(of: shard)
         var projection: any ReplicaProjection = UnreadableProjection()
         var machine = self.emptyMachine(of: shard)
+        var mayBeRepaired: Bool = false
         do throws(ProjectionError) {
             if note?.isDiverged != true {
                 projection = try self.openProjection(of: shard)
@@ -144,21 +147,28 @@ extension ReplicationHost {
             try projection.close()
             guard let detail = error.damage else { throw error }
             (projection, note) = (UnreadableProjection(), DamageNote(detail))
+            mayBeRepaired = error.isReadError
         }
         return ReplicaDisk(
             machine: machine, projection: projection, appliedIndex: projection.appliedIndex, baseIndex: .zero,
-            lastIndex: .zero, tail: [], damage: note)
+            lastIndex: .zero, tail: [], damage: note, mayBeRepaired: mayBeRepaired)
     }
 
     /// The only copy cannot be loaded. If it cannot be salvaged either, it stays as it is.
     private func salvage(_ shard: ShardID, _ unreadable: ReplicaDisk) throws(ProjectionError) -> ReplicaDisk {
         let store = self.platform.shards
         do throws(ProjectionError) {
-            _ = try store.salvage(shard, live: nil)
+            let salvaged: SalvageResult = try store.salvage(shard, SalvagePlan())
+            // Whether the error stays is for the running replica's repair to find out.
+            guard salvaged.gaps.isEmpty || !salvaged.hasMetReadError else {
+                try store.removeSalvaged(of: shard)
+                throw .unreadable(path: "shard \(shard)", detail: "the disk reports a read error")
+            }
             try store.switchToSalvaged(of: shard)
         } catch {
             var disk = unreadable
             disk.damage = DamageNote(error.damage ?? "\(error)")
+            disk.mayBeRepaired = error.mayPass
             return disk
         }
         var disk = try self.open(shard)
@@ -231,13 +241,22 @@ extension ReplicationHost {
 }
 
 extension ProjectionError {
-    /// The file itself is no good; another built in its place would be.
+    /// The file is no good, at least for now; another built in its place would be.
     var isDamage: Bool { self.damage != nil }
+
+    var isReadError: Bool { if case .unreadable = self { true } else { false } }
+
+    fileprivate var mayPass: Bool {
+        switch self {
+        case .unreadable, .diskFull, .noDescriptor: true
+        case .corrupt, .unrestorable, .unknownSchema, .wrongShard, .notContiguous, .closed, .storage: false
+        }
+    }
 
     /// What is wrong with the file; nil for other errors.
     var damage: String? {
         switch self {
-        case .corrupt(_, let detail): detail
+        case .corrupt(_, let detail), .unreadable(_, let detail): detail
         case .unrestorable(_, let error): "its records form no valid state: \(error)"
         case .unknownSchema, .wrongShard, .notContiguous, .closed, .diskFull, .noDescriptor, .storage: nil
         }

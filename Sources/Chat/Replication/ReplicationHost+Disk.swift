@@ -77,9 +77,11 @@ extension ReplicationHost {
         return (self.disk.state == .sound && !isStopping) || !replica.hasOtherVoters
     }
 
-    /// A leader on a stalled disk that nobody has taken over from falls silent, so that somebody does.
+    /// A leader on a stalled disk that nobody has taken over from falls silent, so that somebody does. So does one that has
+    /// stopped at damage: no damaged replica accepts a transfer, but one that is damaged elsewhere can win an election.
     func isMute(_ replica: ShardReplica) -> Bool {
-        self.disk.state == .stalled && replica.isLeader && self.disk.silencesLeaders(at: self.milliseconds)
+        if replica.awaitsState, replica.isLeader, replica.hasOtherVoters, replica.isBeyondRepair { return true }
+        return self.disk.state == .stalled && replica.isLeader && self.disk.silencesLeaders(at: self.milliseconds)
             && replica.hasOtherVoters
     }
 

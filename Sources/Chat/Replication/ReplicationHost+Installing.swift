@@ -13,6 +13,10 @@ enum StateSource: Equatable, Sendable {
     case snapshot
     /// The readable rows of its damaged file, or an empty file if the log has every entry.
     case salvage
+    /// The file that it has, loaded again after a read error.
+    case ownFile
+    /// A salvaged file without the history that an operator has given up.
+    case loss
 }
 
 extension ReplicationHost {
@@ -25,7 +29,8 @@ extension ReplicationHost {
             try old.close()
             switch source {
             case .snapshot: try store.switchToSealed(of: shard)
-            case .salvage: try store.switchToSalvaged(of: shard)
+            case .salvage, .loss: try store.switchToSalvaged(of: shard)
+            case .ownFile: break
             }
             return try self.openProjection(of: shard)
         } _: { result in
@@ -41,7 +46,8 @@ extension ReplicationHost {
         let (shard, log) = (replica.shard, self.currentLog)
         let (applied, configurations) = (replica.appliedIndex, replica.configurations)
         // A salvaged file must lead to the state that was acknowledged.
-        let expectedHash: UInt64? = source == .salvage && applied > .zero ? replica.machine.stateHash : nil
+        let isOwnState: Bool = source == .salvage || source == .ownFile
+        let expectedHash: UInt64? = isOwnState && applied > .zero ? replica.machine.stateHash : nil
         self.run(on: self.bulkPool, for: shard) { () throws(ProjectionError) -> ShardMachine in
             do throws(ProjectionError) {
                 var machine = self.emptyMachine(of: shard)
@@ -74,6 +80,7 @@ extension ReplicationHost {
     }
 
     private static let replayDiffers: String = "its salvaged state differs from the one that was acknowledged"
+    static let replayBlocked: String = "its log needs history that the salvaged file lacks"
 
     /// The old file is closed, so the replica serves nothing until another attempt succeeds.
     private func switchFailed(_ error: ProjectionError, of replica: ShardReplica) {
@@ -85,7 +92,8 @@ extension ReplicationHost {
         replica.projection = UnreadableProjection()
         replica.awaitState()
         self.snapshots.forgetArrival(of: replica.shard)
-        self.repairFailed(error, of: replica)
+        self.retryRepair(of: replica, after: error)
+        if error.damage == Self.replayBlocked { replica.damage?.isBlocked = true }
         // Its rows are wrong now, so a restart must not serve them.
         if error.damage == Self.replayDiffers {
             self.markDamaged(replica, DamageNote(Self.replayDiffers, isDiverged: true))

@@ -106,7 +106,7 @@ extension ReplicationHost {
 
     private func bringBack(_ replica: KnownReplica, _ disk: ReplicaDisk) throws(ReplicationFailure) {
         let shard = replica.shard
-        guard !disk.isStateLost || !replica.isAlone else {
+        guard !disk.isStateLost || !replica.isAlone || disk.mayBeRepaired else {
             do throws(ProjectionError) {
                 try disk.projection.close()
             } catch {

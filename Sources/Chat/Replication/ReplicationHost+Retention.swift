@@ -99,7 +99,7 @@ extension ReplicationHost {
             self.logger.warning(
                 "Checkpoint postponed: out of file descriptors", metadata: ["shard": "\(replica.shard)"])
         // A file that cannot be checkpointed would keep the log, and erased text, for good.
-        case .failure(let error) where error.isDamage: replica.stopProjecting(after: [], error.damage ?? "")
+        case .failure(let error) where error.isDamage: replica.stopProjecting(after: QueuedRows(), error.damage ?? "")
         case .failure(let error): self.stop(.projection("shard \(replica.shard), checkpoint: \(error)"))
         }
     }
@@ -107,7 +107,7 @@ extension ReplicationHost {
     /// Lets the log go below what the projection holds durably, but for what lagging followers may want.
     private func release(_ replica: ShardReplica) {
         // The salvaged copy needs the entries after it.
-        guard replica.damage?.localRepair != .running else { return }
+        guard !replica.isRepairing else { return }
         let last = replica.retention.release(
             nodeBytes: self.disk.logBytes, milliseconds: self.milliseconds,
             hold: self.disk.state == .full ? nil : self.snapshots.logHold(of: replica))

@@ -211,7 +211,7 @@ extension ReplicationHost {
     /// Shards with a replica here that know no leader.
     package var shardsWithoutLeader: Int {
         self.replicas.lazy.compactMap { $0 }.count {
-            !$0.isDetached && $0.leaderNode == nil && !$0.raft.configuration.members.isEmpty
+            !$0.isDetached && $0.workingLeader == nil && !$0.raft.configuration.members.isEmpty
         }
     }
 
@@ -226,10 +226,10 @@ extension ReplicationHost {
 
     /// How this node sees the groups that it leads, or all that it has a replica of.
     package func groups(ledOnly: Bool) -> [GroupStatus] {
-        self.replicas.compactMap { $0 }.filter { !ledOnly || $0.isLeader }.map { replica in
+        self.replicas.compactMap { $0 }.filter { !ledOnly || ($0.isLeader && !$0.awaitsState) }.map { replica in
             let configuration = replica.raft.configuration
             return GroupStatus(
-                shard: replica.shard, leader: replica.leaderNode, term: replica.raft.term,
+                shard: replica.shard, leader: replica.workingLeader, term: replica.raft.term,
                 replicas: configuration.members.map { member in
                     GroupStatus.Member(
                         node: member.node, isVoter: configuration.isVoter(member.id),

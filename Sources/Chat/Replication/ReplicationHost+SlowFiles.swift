@@ -18,7 +18,7 @@ extension ReplicationHost {
         for case let replica? in self.replicas {
             let wasSlow: Bool = replica.fileWatch.isSlow
             // The entries of a damaged replica wait for a repair, which has its own report.
-            let entry: LogIndex? = replica.damage == nil ? replica.paging.entries.first?.index : nil
+            let entry: LogIndex? = replica.damage == nil ? replica.waitingEntry : nil
             replica.fileWatch.observe(waitingEntry: entry, isDelayed: delayed.contains(.file(replica.shard)), at: now)
             if replica.fileWatch.isSlow != wasSlow { self.reportSpeed(of: replica) }
         }
@@ -52,6 +52,11 @@ extension ReplicationHost {
 
 extension ShardReplica {
     private static var waitingReadsMax: Int { 1_024 }
+
+    /// The entry that waits for a page, or the one that a waiting proposal would become.
+    fileprivate var waitingEntry: LogIndex? {
+        self.paging.entries.first?.index ?? (self.paging.screen.missing.isEmpty ? nil : self.raft.lastIndex.next())
+    }
 
     /// Whether one more read may wait for rows, a page or an entry. A file can hang for hours.
     var mayQueueRead: Bool {

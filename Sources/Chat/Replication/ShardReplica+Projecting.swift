@@ -56,7 +56,7 @@ extension ShardReplica {
     private func failedToProject(_ rows: QueuedRows, _ error: ProjectionError, _ generation: UInt64) {
         self.isProjecting = false
         guard generation == self.generation, let detail = error.damage else { return self.project() }
-        self.stopProjecting(after: rows.channels, detail)
+        self.stopProjecting(after: rows, detail)
     }
 
     private func projected(_ index: LogIndex, _ generation: UInt64) {

@@ -3,7 +3,6 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
-import Projections
 import Raft
 
 extension ShardReplica {
@@ -13,7 +12,8 @@ extension ShardReplica {
         guard self.isLeader else { return complete(.notLeader(self.leaderNode)) }
         let host = self.host
         if let refusal = host.refusalOfDisk(for: self) { return complete(refusal) }
-        if self.damage != nil, let refusal = self.refusalOfDamage(copy proposed) { return complete(refusal) }
+        // Without a file that takes rows the log could never be truncated.
+        guard self.damage?.isWritable != false else { return complete(self.refusalOfDamage) }
         // Only a well-formed command is sure to decode from the log again, on every replica.
         guard proposed.isWellFormed else { return complete(.applied(.refused(.invalid))) }
         guard self.proposalsWaiting < self.pendingProposalsMax, !host.isProjectionBehind else {
@@ -24,21 +24,16 @@ extension ShardReplica {
         host.markDirty(self)
     }
 
-    /// Without a file that takes rows the log could never be truncated.
-    private func refusalOfDamage(_ proposed: ProposedCommand) -> ProposeOutcome? {
-        guard let damage = self.damage else { return nil }
-        guard damage.isWritable else { return self.isBeyondRepair ? .damaged : .notLeader(nil) }
-        guard case .command(let logged) = proposed else { return nil }
-        // The other voters may have gaps that this replica does not know.
-        let needsHistory = logged.command.earlierMessage != nil || logged.command is TimersDue
-        let isUnsafe = needsHistory && self.hasOtherVoters && !self.host.mayHaveWholePeer(self)
-        return isUnsafe || self.gaps.concern(logged.command, in: self.machine) ? .damaged : nil
-    }
-
     /// Hands the core what was queued in this turn, posts that follow each other as one entry.
     func proposeQueued() {
-        let queued = self.queuedProposals
+        let ready: Int = self.screenProposals()
+        guard ready > 0 else { return }
+        var queued = self.queuedProposals
         self.queuedProposals.removeAll(keepingCapacity: true)
+        if ready < queued.count {
+            self.queuedProposals += queued[ready...]
+            queued.removeSubrange(ready...)
+        }
         let host = self.host
         var proposals: [Proposal] = []
         var place = 0

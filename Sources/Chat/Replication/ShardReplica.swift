@@ -60,11 +60,13 @@ final class ShardReplica {
     /// Set from when its file is found damaged until another one has replaced it.
     var damage: ReplicaDamage?
     /// Of the projection, which would need a lock.
-    var gaps: [HistoryGap]
+    var gaps: FileGaps
     /// When other members last asked for a state, which they do while they have none to serve from.
     var damagedPeers: [ReplicaID: UInt64] = [:]
-    /// When salvaged files have replaced its file.
-    var salvagedAt: [UInt64] = []
+    /// An attempt to repair it is running. There is one at a time, also across changes of its state.
+    var isRepairing: Bool = false
+    /// The recent repairs of its file.
+    var repairs: [(source: RepairSource, at: UInt64)] = []
     var scrub: ReplicaScrub?
     /// While this replica leads, it begins a scrub without waiting for the interval.
     var wantsScrub = false
@@ -124,12 +126,16 @@ final class ShardReplica {
         private(set) var proposed: ProposedCommand?
         let ticket: Ticket?
         let complete: (ProposeOutcome) -> Void
+        /// The history that it needs is in memory.
+        var isScreened: Bool = false
 
         init(_ proposed: ProposedCommand, ticket: Ticket?, complete: @escaping (ProposeOutcome) -> Void) {
             self.proposed = proposed
             self.ticket = ticket
             self.complete = complete
         }
+
+        func replace(with logged: LoggedCommand) { self.proposed = .command(logged) }
 
         /// Its entry holds it from here on. A received post lets go of its bytes, which are those of a whole frame: one that
         /// waits for its commit must not hold a megabyte.
@@ -191,6 +197,8 @@ final class ShardReplica {
 
     var isLeader: Bool { self.raft.role == .leader }
     var leaderNode: NodeID? { self.raft.leader?.node }
+    /// A leader without a state keeps its office, but applies and answers nothing.
+    var workingLeader: NodeID? { self.awaitsState && self.isLeader ? nil : self.leaderNode }
 
     /// Feeds one input and obeys what comes out, in order.
     func step(_ input: RaftInput) {

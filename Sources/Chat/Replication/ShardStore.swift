@@ -32,10 +32,8 @@ package protocol ShardStore: Sendable {
     /// The sealed file takes the projection's place, which nobody has open.
     func switchToSealed(of shard: ShardID) throws(ProjectionError)
 
-    /// Copies the readable rows of a damaged projection, and returns the history that the copy lacks.
-    ///
-    /// - Parameter live: the shard's machine, if it is loaded.
-    func salvage(_ shard: ShardID, live: ShardMachine?) throws(ProjectionError) -> [HistoryGap]
+    /// Copies the readable rows of a damaged projection.
+    func salvage(_ shard: ShardID, _ plan: SalvagePlan) throws(ProjectionError) -> SalvageResult
     func removeSalvaged(of shard: ShardID) throws(ProjectionError)
     /// Sets the projection aside. The salvaged copy takes its place, if there is one. Nobody has it open.
     func switchToSalvaged(of shard: ShardID) throws(ProjectionError)
@@ -91,8 +89,8 @@ struct DiskShardStore: ShardStore {
     func removeIncoming(of shard: ShardID) throws(ProjectionError) { try self.folder.removeIncoming(shard) }
     func sealedIndex(of shard: ShardID) throws(ProjectionError) -> LogIndex? { try self.folder.sealedIndex(of: shard) }
     func switchToSealed(of shard: ShardID) throws(ProjectionError) { try self.folder.switchToSealed(shard) }
-    func salvage(_ shard: ShardID, live: ShardMachine?) throws(ProjectionError) -> [HistoryGap] {
-        try self.folder.salvage(shard, live: live)
+    func salvage(_ shard: ShardID, _ plan: SalvagePlan) throws(ProjectionError) -> SalvageResult {
+        try self.folder.salvage(shard, plan)
     }
     func removeSalvaged(of shard: ShardID) throws(ProjectionError) { try self.folder.removeSalvaged(shard) }
     func switchToSalvaged(of shard: ShardID) throws(ProjectionError) { try self.folder.switchToSalvaged(shard) }

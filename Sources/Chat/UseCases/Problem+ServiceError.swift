@@ -11,8 +11,7 @@ extension Problem {
         case .overloaded: self.init(ProblemCode.overloaded)
         case .storageFull: self.init(ProblemCode.diskFull)
         case .damaged:
-            self.init(
-                .unavailable, detail: "The stored data is damaged. An administrator must restore it from a backup.")
+            self.init(.unavailable, detail: "The stored data is damaged. An administrator must repair it.")
         case .refused(let refusal): self.init(refusal)
         case .foreignAnswer: self.init(ProblemCode.internal)
         }

@@ -82,7 +82,7 @@ final class NodeProjection: ReplicaProjection, @unchecked Sendable {
     // Memory has no pages to check.
     var hasChecksums: Bool { true }
     func addChecksums() {}
-    var gaps: [HistoryGap] { [] }
+    var gaps: FileGaps { FileGaps() }
     var fileBytes: UInt64 { 0 }
     func beginScrub() -> any ProjectionScrub {
         NodeScrub(digest: NodeShards.digest(of: self.snapshot(withoutKeys: false)))

@@ -143,7 +143,7 @@ final class NodeShards: ShardStore, @unchecked Sendable {
         }
     }
 
-    func salvage(_ shard: ShardID, live: ShardMachine?) throws(ProjectionError) -> [HistoryGap] {
+    func salvage(_ shard: ShardID, _ plan: SalvagePlan) throws(ProjectionError) -> SalvageResult {
         throw .corrupt(path: "shard \(shard)", detail: "a projection in memory has no sound pages to copy")
     }
     func removeSalvaged(of shard: ShardID) {}

@@ -74,7 +74,7 @@ extension ForwardingProjection {
     func rebuildIndex() throws(ProjectionError) { try self.base.rebuildIndex() }
     var hasChecksums: Bool { self.base.hasChecksums }
     func addChecksums() throws(ProjectionError) { try self.base.addChecksums() }
-    var gaps: [HistoryGap] { self.base.gaps }
+    var gaps: FileGaps { self.base.gaps }
     var fileBytes: UInt64 { self.base.fileBytes }
     var syncFailure: ProjectionError? { self.base.syncFailure }
     func beginScrub() throws(ProjectionError) -> any ProjectionScrub { try self.base.beginScrub() }

@@ -6,20 +6,34 @@ import Projections
 /// What is wrong with a replica's file, and what has been tried.
 ///
 /// The machine in memory is still right, so the replica goes on applying entries until another file takes this one's place.
-/// It stops only at an entry that needs a page of history which the file cannot give.
+/// It stops only at an entry that needs history which the file cannot give.
 struct ReplicaDamage: Sendable {
-    enum LocalRepair: Equatable, Sendable {
-        /// Not before this time of the loop's clock.
-        case due(UInt64)
-        case running
-        /// Only a whole replica or a backup can help.
-        case failed
-    }
+    private static let droppedRowsMax: Int = 100_000
 
     var note: DamageNote
-    var localRepair: LocalRepair = .due(0)
+    var schedule: RepairSchedule = RepairSchedule()
     /// Set once the file refuses writes: the channels whose rows it lacks since.
     var staleChannels: Set<ChannelID>?
+    /// The rows after the file's state that will never be written to it. Nil if some of them are not known.
+    private(set) var droppedRows: [QueuedRows]? = []
+    private var droppedCount: Int = 0
+    /// The file has failed to give a page, so a copy with gaps would serve more than it does.
+    var hasFailedFetch: Bool = false
+    /// A committed entry needs one of the gaps, so another salvage cannot help.
+    var isBlocked: Bool = false
+    /// What the last salvage could not read. Nil unless the rest of the file was sound.
+    var gaps: FileGaps?
+    /// The entry with which an operator has given up `gaps`.
+    var givenUpAt: LogIndex?
+
+    init(note: DamageNote) { self.note = note }
+
+    /// - Parameter rows: nil if they do not follow the earlier ones without a gap.
+    mutating func keep(dropped rows: QueuedRows?) {
+        guard let rows, self.droppedCount + rows.count <= Self.droppedRowsMax else { return self.droppedRows = nil }
+        self.droppedCount += rows.count
+        if !rows.isEmpty { self.droppedRows?.append(rows) }
+    }
 
     var isWritable: Bool { self.staleChannels == nil }
 
@@ -39,23 +53,43 @@ struct ReplicaDamage: Sendable {
 
 extension Command {
     /// The message that it changes or replies to.
-    var earlierMessage: MessageID? { (self as? any MessageCommand)?.message ?? self.post?.content.thread }
+    fileprivate var earlierMessage: MessageID? {
+        if let effect = (self as? ApplyEffect)?.entry.effect, case .postScheduled(let message, _) = effect {
+            return message.content.thread
+        }
+        return (self as? any MessageCommand)?.message ?? self.post?.content.thread
+    }
 }
 
-extension [HistoryGap] {
-    /// Whether the command's result may depend on a lost event whose author, thread or time is unknown.
-    func concern(_ command: any Command, in machine: ShardMachine) -> Bool {
-        let message: MessageID? = command.earlierMessage
-        return self.contains { gap in
-            guard !gap.isExact else { return false }
-            guard let message else { return command is TimersDue && machine.erasesHistory(of: gap.channel) }
-            return gap.channel == message.channel && gap.seqs.contains(message.seq)
-        }
+extension PostMessage {
+    /// It reads nothing of the history but the channel's last page.
+    var isStandalone: Bool { self.content.thread == nil && self.content.mentions.isEmpty }
+}
+
+extension FileGaps {
+    /// The channels of which the machine knows less than a whole replica's, in ways that cause no page fault.
+    var inexactChannels: [ChannelID] {
+        self.events.filter { !$0.isExact }.map(\.channel) + self.records.filter { !$0.isExact }.map(\.events.channel)
     }
 
-    /// For the status and the log.
-    var summary: String {
-        let named: String = self.prefix(10).map(\.description).joined(separator: ", ")
-        return "cannot read " + named + (self.count > 10 ? ", and \(self.count - 10) more ranges" : "")
+    /// Whether the command's result may depend on that.
+    func concern(_ command: any Command, in machine: ShardMachine) -> Bool {
+        let channels: [ChannelID] = self.inexactChannels
+        guard !channels.isEmpty else { return false }
+        if let timers = command as? TimersDue {
+            return channels.contains { machine.erasesHistory(of: $0) && !timers.spared.hasDeletions(in: $0) }
+        }
+        let message: MessageID? = command.earlierMessage
+        if let message,
+            self.events.contains(where: {
+                !$0.isExact && $0.channel == message.channel && $0.seqs.contains(message.seq)
+            })
+        {
+            return true
+        }
+        guard command.post?.isStandalone != true,
+            let channel = message?.channel ?? (command as? any ChannelCommand)?.channel
+        else { return false }
+        return self.records.contains { !$0.isExact && $0.events.channel == channel }
     }
 }

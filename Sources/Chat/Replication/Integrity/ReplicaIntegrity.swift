@@ -34,17 +34,35 @@ extension ReplicaIntegrity: Wire {
     }
 }
 
+extension ShardReplica {
+    /// `roost ctl status` and the web client choose their advice by the last clause.
+    fileprivate var damageReport: String? {
+        guard let damage = self.damage else { return nil }
+        var clauses: [String] = [damage.note.detail]
+        if self.awaitsState {
+            clauses.append("the replica is stopped")
+        } else if !damage.isWritable {
+            clauses.append("the file refuses writes")
+        }
+        if !self.isBeyondRepair {
+            clauses.append("a repair is in progress")
+        } else if self.lostHistory != nil {
+            clauses.append("this history can be given up")
+        }
+        return clauses.joined(separator: "; ")
+    }
+}
+
 extension ReplicationHost {
     /// On the loop. Includes the shards that are refused here.
     package var integrity: [ReplicaIntegrity] {
         let held: [ReplicaIntegrity] = self.replicas.compactMap { $0 }.filter { !$0.isDetached }.map { replica in
-            let readOnly: String = replica.damage?.isWritable == false ? "; the file refuses writes" : ""
             let lost: String? = replica.raft.isDamaged ? "its log has lost entries" : nil
             return ReplicaIntegrity(
                 shard: replica.shard, appliedIndex: replica.appliedIndex, scrub: replica.machine.scrub,
                 hasChecksums: replica.projection.hasChecksums,
                 isIndexMigrating: replica.projection.indexLag.rowsToMigrate > 0,
-                damage: replica.damage.map { $0.note.detail + readOnly } ?? lost)
+                damage: replica.damageReport ?? lost)
         }
         return held
             + self.refused.sorted { $0.key < $1.key }.map { shard, refused in

@@ -12,9 +12,6 @@ import Raft
 extension ReplicationHost {
     /// A damaged replica asks for a state every few seconds. After this long without a request it counts as whole.
     private static var damageHeardMillisecondsMax: UInt64 { 3_500 }
-    private static var repairRetryMilliseconds: UInt64 { 10_000 }
-    /// Damage that returns after so many salvages within an hour is in the rows that they copy.
-    private static var salvagesMax: Int { 3 }
 
     /// Every operation on a projection reports its failure here. Errors other than damage are ignored.
     ///
@@ -29,7 +26,8 @@ extension ReplicationHost {
         self.logger.error(
             "A shard's file is damaged", metadata: ["shard": "\(replica.shard)", "reason": "\(note.detail)"])
         if replica.damage == nil { self.statistics.damageFound += 1 }
-        replica.damage = ReplicaDamage(note: note, staleChannels: replica.damage?.staleChannels)
+        replica.damage = replica.damage ?? ReplicaDamage(note: note)
+        replica.damage?.note = note
         if replica.scrub?.isRunning == true { replica.scrub?.phase = .foundDamage }
         self.store(note, of: replica.shard)
         if note.isDiverged, !replica.isSwitchingState { replica.awaitState() }
@@ -63,10 +61,8 @@ extension ReplicationHost {
         let active: [NodeID] = replica.raft.configuration.voters
             .filter { replica.raft.progress(of: $0.id)?.isActive == true }.map(\.node)
         if let heir = self.successor(of: replica, active.contains) { replica.step(.transferLeadership(to: heir.id)) }
-        if case .due(let time) = damage.localRepair, time <= self.milliseconds, !damage.note.isDiverged,
-            !self.mayHaveWholePeer(replica)
-        {
-            self.repairLocally(replica)
+        if !replica.isRepairing, !damage.note.isDiverged, damage.schedule.isDue(at: self.milliseconds) {
+            self.continueRepair(of: replica)
         }
     }
 
@@ -99,69 +95,63 @@ extension ReplicationHost {
         replica.raft.configuration.voters.contains { $0.node != self.node && !self.isDamaged($0.id, of: replica) }
     }
 
-    // MARK: Without a whole peer
+    // MARK: Trying the sources
 
-    private func repairLocally(_ replica: ShardReplica) {
-        guard replica.raft.baseIndex > .zero || replica.raft.isDamaged else {
-            // The log still has every entry.
-            return replica.replaceState(from: .salvage, at: .zero)
-        }
-        replica.salvagedAt.removeAll { self.milliseconds - $0 > 3_600_000 }
-        guard replica.salvagedAt.count < Self.salvagesMax else {
-            return self.giveUpRepair(of: replica, replica.damage?.note.detail ?? "")
-        }
-        replica.damage?.localRepair = .running
-        let live: ShardMachine = replica.machine
-        let (store, shard, generation) = (self.platform.shards, replica.shard, replica.generation)
-        self.run(on: self.bulkPool, for: shard) { () throws(ProjectionError) in
-            try store.salvage(shard, live: live)
-        } _: { result in
-            guard replica.generation == generation, replica.damage?.localRepair == .running else {
-                return self.removeSalvaged(shard)
+    /// Tries the schedule's source, and then each later one while they are of no use.
+    private func continueRepair(of replica: ShardReplica) {
+        guard let source = replica.damage?.schedule.source else { return }
+        let generation: UInt64 = replica.generation
+        replica.isRepairing = true
+        self.repair(replica, from: source) { (outcome: RepairOutcome) in
+            replica.isRepairing = false
+            guard replica.generation == generation, replica.damage != nil, !replica.isLeaving else {
+                if source == .salvage, case .ready = outcome { self.removeSalvaged(of: replica.shard) }
+                return
             }
-            self.salvaged(result, of: replica)
+            switch outcome {
+            case .ready(let file):
+                replica.repairs.append((source, self.milliseconds))
+                let isInUse: Bool = file == .ownFile && !replica.awaitsState && replica.damage?.isWritable == true
+                if isInUse { self.endDamage(of: replica) } else { replica.replaceState(from: file, at: .zero) }
+            case .waiting: break
+            case .failed(let error): self.retryRepair(of: replica, after: error)
+            case .useless(let reason, let isReadError):
+                if replica.damage?.schedule.advance() == true { return self.continueRepair(of: replica) }
+                self.exhaustRepair(of: replica, reason, afterReadError: isReadError)
+            }
         }
     }
 
-    private func salvaged(_ result: Result<[HistoryGap], ProjectionError>, of replica: ShardReplica) {
-        switch result {
-        case .success(let gaps) where gaps.isEmpty || replica.awaitsState || replica.damage?.isWritable == false:
-            replica.salvagedAt.append(self.milliseconds)
-            replica.replaceState(from: .salvage, at: .zero)
-        case .success(let gaps):
-            // The damaged file still works, and the machine knows more than a file with gaps would tell it.
-            self.removeSalvaged(replica.shard)
-            self.giveUpRepair(of: replica, gaps.summary)
-        case .failure(let error): self.repairFailed(error, of: replica)
-        }
+    /// A full disk or a read error is no reason to give up.
+    func retryRepair(of replica: ShardReplica, after error: ProjectionError) {
+        self.logger.warning(
+            "Cannot repair a shard's file yet; trying again",
+            metadata: ["shard": "\(replica.shard)", "error": "\(error)"])
+        if replica.damage == nil { replica.damage = ReplicaDamage(note: DamageNote("its new file cannot be used")) }
+        // The disk explains why the damage has returned, so earlier repairs do not count against the next.
+        if error.isReadError { replica.repairs = [] }
+        let now: UInt64 = self.milliseconds
+        replica.damage?.schedule.retry(afterReadError: error.isReadError, at: now, pauseMax: 60_000)
     }
 
-    /// A full disk, for example, is no reason to give up.
-    func repairFailed(_ error: ProjectionError, of replica: ShardReplica) {
-        if let detail = error.damage { return self.giveUpRepair(of: replica, detail) }
-        self.logger.error("Cannot repair a shard's file", metadata: ["shard": "\(replica.shard)", "error": "\(error)"])
-        if replica.damage == nil { replica.damage = ReplicaDamage(note: DamageNote("its new file cannot be written")) }
-        replica.damage?.localRepair = .due(self.milliseconds + Self.repairRetryMilliseconds)
-    }
-
-    private func removeSalvaged(_ shard: ShardID) {
-        let store: any ShardStore = self.platform.shards
-        self.run(on: self.bulkPool, for: shard) { () throws(ProjectionError) in
-            try store.removeSalvaged(of: shard)
-        } _: { result in
-            guard case .failure(let error) = result else { return }
-            self.logger.warning("Cannot remove a salvaged file", metadata: ["shard": "\(shard)", "error": "\(error)"])
-        }
-    }
-
-    func giveUpRepair(of replica: ShardReplica, _ detail: String) {
-        let note = DamageNote(detail)
-        replica.damage = ReplicaDamage(note: note, localRepair: .failed, staleChannels: replica.damage?.staleChannels)
+    /// - Parameter reason: nil keeps the note.
+    private func exhaustRepair(of replica: ShardReplica, _ reason: String?, afterReadError isReadError: Bool) {
+        guard var damage = replica.damage else { return }
+        let note: DamageNote = reason.map { DamageNote($0) } ?? damage.note
+        let isNews: Bool = !damage.schedule.isExhausted || note != damage.note
+        // An attempt that finds gaps has copied the whole file.
+        let pauseMax: UInt64 = damage.gaps == nil ? 60_000 : 3_600_000
+        damage.schedule.exhaust(afterReadError: isReadError, at: self.milliseconds, pauseMax: pauseMax)
+        (damage.note, damage.givenUpAt) = (note, nil)
+        replica.damage = damage
+        guard isNews else { return }
         self.store(note, of: replica.shard)
-        let metadata: Logger.Metadata = ["shard": "\(replica.shard)", "reason": "\(detail)"]
+        let metadata: Logger.Metadata = ["shard": "\(replica.shard)", "reason": "\(note.detail)"]
         if replica.hasOtherVoters {
             // Another damaged replica may still repair itself, and then this one.
             self.logger.error("Cannot repair a shard's file alone; waiting for a whole replica", metadata: metadata)
+        } else if damage.gaps != nil {
+            self.logger.critical("No replica of a shard is whole; a part of its history is lost", metadata: metadata)
         } else {
             self.logger.critical("No replica of a shard is whole; restore from a backup", metadata: metadata)
         }
@@ -171,10 +161,22 @@ extension ReplicationHost {
     func stateReplaced(of replica: ShardReplica) {
         replica.stateAsked = 0
         guard replica.damage != nil else { return }
+        guard replica.gaps.isEmpty else {
+            replica.damage = ReplicaDamage(note: DamageNote(replica.gaps.summary))
+            replica.damage?.gaps = replica.gaps
+            return self.exhaustRepair(of: replica, nil, afterReadError: false)
+        }
         replica.damage = nil
-        guard replica.gaps.isEmpty else { return self.giveUpRepair(of: replica, replica.gaps.summary) }
         self.statistics.projectionsRebuilt += 1
         self.logger.notice("Damaged shard file replaced", metadata: ["shard": "\(replica.shard)"])
+        self.store(nil, of: replica.shard)
+    }
+
+    /// The replica keeps its file.
+    private func endDamage(of replica: ShardReplica) {
+        (replica.damage, replica.stateAsked) = (nil, 0)
+        replica.paging.screen.forgetDamage()
+        self.logger.notice("A shard's file reads whole again", metadata: ["shard": "\(replica.shard)"])
         self.store(nil, of: replica.shard)
     }
 }
@@ -182,19 +184,23 @@ extension ReplicationHost {
 extension ShardReplica {
     var isBeyondRepair: Bool {
         guard let damage = self.damage else { return false }
-        return (damage.localRepair == .failed || damage.note.isDiverged) && !self.host.mayHaveWholePeer(self)
+        return (damage.schedule.isExhausted || damage.note.isDiverged) && !self.host.mayHaveWholePeer(self)
     }
 
     /// What a read that meets damage is told. Unless this is the last copy and beyond repair, a retry may succeed.
     var outcomeOfDamage: ReadOutcome { self.isBeyondRepair && !self.hasOtherVoters ? .damaged : .unavailable }
 
-    /// The file refused these rows. They are in the log, from which its successor gets them.
-    func stopProjecting(after channels: Set<ChannelID>, _ detail: String) {
+    /// The same for a command. The router sends it again while the repair goes on.
+    var refusalOfDamage: ProposeOutcome { self.isBeyondRepair ? .damaged : .notLeader(nil) }
+
+    /// The file has refused these rows. They are in the log, from which its successor gets them.
+    func stopProjecting(after rows: QueuedRows, _ detail: String) {
         if self.damage == nil { self.host.markDamaged(self, DamageNote(detail)) }
         let known: Set<ChannelID> = self.damage?.staleChannels ?? []
-        self.damage?.staleChannels = known.union(channels)
+        self.damage?.staleChannels = known.union(rows.channels)
+        self.damage?.keep(dropped: rows)
         // A salvage that was not worth its gaps is now.
-        if self.damage?.localRepair == .failed { self.damage?.localRepair = .due(0) }
+        self.damage?.schedule.reopen()
         self.discardRows()
         let waiters: [ProjectionWaiter] = self.projectionWaiters
         self.projectionWaiters = []
@@ -204,24 +210,34 @@ extension ShardReplica {
     func discardRows() {
         let channels: Set<ChannelID> = self.pendingRows.channels
         self.damage?.staleChannels?.formUnion(channels)
+        // The transaction in flight may still fail.
+        let rows: QueuedRows? = self.isProjecting ? nil : self.pendingRows
+        self.damage?.keep(dropped: rows)
         self.dropRows()
     }
 
-    /// The machine cannot be trusted. The replica keeps its log and vote, and serves nothing until a snapshot arrives.
+    /// The machine cannot go on. The replica keeps its log and vote, and serves nothing until it has another state.
     func awaitState() {
         self.standing = .awaitingState(above: self.raft.baseIndex)
         self.deferredThrough = max(self.deferredThrough, self.appliedIndex)
         self.generation += 1
         self.resetPaging()
-        self.dropRows()
+        self.discardRows()
+        self.damage?.schedule.reopen()
         self.failEverything()
         self.host.observer?.replicaDetached(self.shard)
     }
 
-    /// A command about a gap could get another result than the one that was acknowledged, and all later events other
-    /// numbers. The replica stops instead.
+    /// A committed entry needs what the file lacks. Skipping or guessing could give it another result than a whole replica
+    /// or an earlier run gave, and all later events other numbers.
+    func stopAtGap() {
+        self.damage?.isBlocked = true
+        self.awaitState()
+    }
+
+    /// Stops the replica if the result of one of these entries may depend on what it does not know.
     func canDecide(_ entries: [Entry]) -> Bool {
-        guard self.gaps.contains(where: { !$0.isExact }) else { return true }
+        guard self.damage != nil, !self.gaps.inexactChannels.isEmpty else { return true }
         let isUndecidable: Bool = entries.contains { entry in
             guard case .command(let bytes) = entry.payload else { return false }
             var places = LoggedCommandPlaces(bytes)
@@ -231,9 +247,7 @@ extension ShardReplica {
             }
             return false
         }
-        guard isUndecidable else { return true }
-        self.awaitState()
-        self.host.giveUpRepair(of: self, self.gaps.summary + "; the shard is offline, because its log changes them")
-        return false
+        if isUndecidable { self.stopAtGap() }
+        return !isUndecidable
     }
 }

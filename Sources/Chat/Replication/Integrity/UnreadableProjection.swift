@@ -11,7 +11,7 @@ final class UnreadableProjection: ReplicaProjection {
     var wantsIndexing: Bool { false }
     var indexLag: IndexLag { IndexLag() }
     var hasChecksums: Bool { false }
-    var gaps: [HistoryGap] { [] }
+    var gaps: FileGaps { FileGaps() }
     var fileBytes: UInt64 { 0 }
 
     func close() {}

@@ -33,7 +33,7 @@ extension ShardReplica {
     func evictPages() -> Int {
         let now: UInt64 = self.host.milliseconds
         guard now >= self.paging.evictionNotBefore, self.isCurrent, !self.isLeaving, self.damage == nil,
-            !self.isProjecting, self.paging.entries.isEmpty
+            !self.isProjecting, self.paging.entries.isEmpty, self.paging.screen.missing.isEmpty
         else { return 0 }
         let settings: PagingSettings = self.host.settings.paging
         let isCrowded: Bool = self.paging.fetchedAt.count > settings.crowdedPages
@@ -50,7 +50,7 @@ extension ShardReplica {
             self.paging.evictionNotBefore = now + settings.intervalMilliseconds
         }
         guard !pages.isEmpty else { return 0 }
-        self.paging.trial.reset()
+        self.paging.dropCopies()
         for page in pages.prefix(Self.pagesEvictedAtOnce) { self.machine.evict(page) }
         return min(pages.count, Self.pagesEvictedAtOnce)
     }
@@ -90,6 +90,7 @@ extension ReplicationHost {
         let now: UInt64 = self.milliseconds
         var evicted: Int = 0
         for case let replica? in self.replicas {
+            replica.paging.screen.expire(at: now)
             replica.fetchPages()
             if evicted < Self.pagesEvictedATickMax { evicted += replica.evictPages() }
             guard now >= replica.paging.storingNotBefore else { continue }

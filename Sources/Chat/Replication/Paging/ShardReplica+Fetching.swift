@@ -25,6 +25,7 @@ struct ReplicaPaging {
     /// Committed, and next to be applied. The first one needs `missing`.
     var entries: [Entry] = []
     var missing: [PageRange] = []
+    var screen: ProposalScreen = ProposalScreen()
     var waiters: Deque<Waiter> = []
     /// The pages of the running fetches. They are not evicted, so one that is still on disk afterwards has not changed.
     var entryFetch: [PageRange]?
@@ -34,6 +35,12 @@ struct ReplicaPaging {
     var evictionNotBefore: UInt64 = 0
     var storingNotBefore: UInt64 = 0
     var isStoring: Bool = false
+
+    /// Call it before a page enters or leaves the machine.
+    mutating func dropCopies() {
+        self.trial.reset()
+        self.screen.copy = nil
+    }
 }
 
 extension ShardReplica {
@@ -45,7 +52,7 @@ extension ShardReplica {
     func applyOrFetch(_ entries: [Entry]) {
         let (ready, missing) = self.paging.trial.run(entries, on: self.machine, postsInPlace: self.appliesPostsInPlace)
         guard ready < entries.count else { return self.apply(entries) }
-        (self.paging.entries, self.paging.missing) = (Array(entries[ready...]), missing)
+        (self.paging.entries, self.paging.missing) = (Array(entries[ready...]), self.pagesToFetch(of: missing))
         if ready > 0 { self.apply(Array(entries[..<ready])) }
         self.fetchPages()
     }
@@ -57,29 +64,48 @@ extension ShardReplica {
     func readMachine<Value>(
         _ read: (ShardMachine) -> Value, since: UInt64, orFetch resume: @escaping (ReadOutcome?) -> Void
     ) -> Value? {
-        guard self.machine.pagesOnDisk > 0 else { return read(self.machine) }
+        guard self.machine.mayFault else { return read(self.machine) }
         let (value, missing): (Value, [PageRange]) = PageFaults.collect { read(self.machine) }
-        guard !missing.isEmpty else { return value }
+        guard let first = missing.first else { return value }
         if self.isSwitchingState || self.awaitsState || self.isLeaving || self.host.isStopped || !self.mayQueueRead {
             resume(.unavailable)
+        } else if self.gaps.hides(first) {
+            resume(self.outcomeOfDamage)
         } else {
-            self.paging.waiters.append(ReplicaPaging.Waiter(pages: missing, since: since, resume: resume))
+            let pages: [PageRange] = self.pagesToFetch(of: missing)
+            self.paging.waiters.append(ReplicaPaging.Waiter(pages: pages, since: since, resume: resume))
             self.fetchPages()
         }
         return nil
     }
 
-    /// Entries come first, and then the reads in their order. Also once a second, after a failure.
+    /// A run is sure to need only its first missing page, so no other one may make it fail.
+    func pagesToFetch(of missing: [PageRange]) -> [PageRange] {
+        self.damage == nil ? missing : Array(missing.prefix(1))
+    }
+
+    private enum Purpose { case entry, proposal, read }
+
+    /// Entries come first, then proposals, and then the reads in their order. Also once a second, after a failure.
     func fetchPages() {
-        let isForEntry: Bool = !self.paging.entries.isEmpty
-        let fetch: WritableKeyPath<ReplicaPaging, [PageRange]?> = isForEntry ? \.entryFetch : \.readFetch
-        guard self.paging[keyPath: fetch] == nil, !self.isLeaving, !self.host.isStopped else { return }
-        let needed: [PageRange] = isForEntry ? self.paging.missing : self.paging.waiters.first?.pages ?? []
+        guard !self.isLeaving, !self.host.isStopped else { return }
+        if !self.paging.entries.isEmpty {
+            if let first = self.paging.missing.first, self.gaps.hides(first) { return self.stopAtGap() }
+            self.fetch(self.paging.missing, for: .entry)
+        } else if !self.paging.screen.missing.isEmpty {
+            self.fetch(self.paging.screen.missing, for: .proposal)
+        } else if let waiter = self.paging.waiters.first {
+            self.fetch(waiter.pages, for: .read)
+        }
+    }
+
+    private func fetch(_ needed: [PageRange], for purpose: Purpose) {
+        let fetch: WritableKeyPath<ReplicaPaging, [PageRange]?> = purpose == .read ? \.readFetch : \.entryFetch
+        guard self.paging[keyPath: fetch] == nil, !needed.isEmpty else { return }
         let wanted: [PageRange] = Array(needed.filter(self.machine.isOnDisk).prefix(Self.pagesFetchedAtOnce))
-        guard !needed.isEmpty else { return }
         self.paging[keyPath: fetch] = wanted
         let (projection, generation, transactions) = (self.projection, self.generation, self.host.transactions)
-        let pool: any WorkPool = isForEntry ? self.host.entryPool : self.host.readerPool
+        let pool: any WorkPool = purpose == .read ? self.host.readerPool : self.host.entryPool
         self.host.run(on: pool, for: self.shard) { () throws(ProjectionError) in
             try transactions.time { Result { () throws(ProjectionError) in try projection.pages(wanted) } }.get()
         } _: { [weak self] result in
@@ -90,14 +116,14 @@ extension ShardReplica {
             do throws(ProjectionError) {
                 try self.install(result.get())
             } catch {
-                return self.failedToFetch(error, isForEntry: isForEntry)
+                return self.failedToFetch(needed, for: purpose, error)
             }
             self.resumeAfterFetch()
         }
     }
 
     private func install(_ pages: [HistoryPage]) throws(ProjectionError) {
-        self.paging.trial.reset()
+        self.paging.dropCopies()
         for page in pages {
             try self.machine.install(fetched: page)
             self.paging.fetchedAt[page.range.id] = self.host.milliseconds
@@ -113,6 +139,8 @@ extension ShardReplica {
             self.applyOrFetch(entries)
             self.readBack()
         }
+        let screened: [PageRange] = self.paging.screen.missing
+        if !screened.isEmpty, !screened.contains(where: self.machine.isOnDisk) { self.resumeScreening() }
         let patience: UInt64 = self.host.settings.paging.readMillisecondsMax
         while let waiter = self.paging.waiters.first {
             let isLate: Bool = self.host.milliseconds - waiter.since >= patience
@@ -124,24 +152,33 @@ extension ShardReplica {
         self.fetchPages()
     }
 
-    private func failedToFetch(_ error: ProjectionError, isForEntry: Bool) {
+    private func failedToFetch(_ needed: [PageRange], for purpose: Purpose, _ error: ProjectionError) {
         if error.isDamage {
             self.host.noteFailure(error, of: self, self.generation)
+            if self.damage?.hasFailedFetch == false { self.damage?.schedule.reopen() }
+            self.damage?.hasFailedFetch = true
         } else {
             self.host.logger.error(
                 "Cannot read a shard's SQLite database", metadata: ["shard": "\(self.shard)", "error": "\(error)"])
         }
-        guard isForEntry else {
+        guard purpose != .read else {
             self.paging.waiters.popFirst()?.resume(error.isDamage ? self.outcomeOfDamage : .unavailable)
             return self.fetchPages()
         }
-        self.failPageWaiters()
         // As for a write. A leader would otherwise keep its office and apply nothing, while it looks healthy.
         if case .storage = error { return self.host.stop(.projection("shard \(self.shard), old history: \(error)")) }
-        // The entry cannot be skipped, so only another file helps. A salvage that has begun may be that file.
-        guard error.isDamage, self.damage?.localRepair != .running else { return }
-        self.damage?.localRepair = .due(0)
-        self.awaitState()
+        guard error.isDamage, let first = needed.first else { return self.failPageWaiters() }
+        if needed.count > 1 {
+            self.paging.missing = Array(self.paging.missing.prefix(1))
+            self.paging.screen.missing = Array(self.paging.screen.missing.prefix(1))
+        } else if purpose == .proposal {
+            self.paging.screen.unreadable.insert(first.id)
+            self.resumeScreening()
+        } else if self.paging.missing == needed {
+            // The entry cannot be skipped, so only a repair helps.
+            return self.awaitState()
+        }
+        self.fetchPages()
     }
 
     func failPageWaiters() {
@@ -156,6 +193,8 @@ extension ShardReplica {
         let waiters: Deque<ReplicaPaging.Waiter> = self.paging.waiters
         self.paging = ReplicaPaging()
         for waiter in waiters { waiter.resume(.unavailable) }
+        // They may have waited for a page.
+        if !self.queuedProposals.isEmpty { self.host.markDirty(self) }
     }
 }
 
@@ -174,7 +213,11 @@ extension ShardMachine {
     mutating func fetchPages(for entry: Entry, from projection: any ReplicaProjection, _ trial: inout TrialRun) throws {
         // Each round installs a page, so this ends.
         while case let missing = trial.run([entry], on: self, postsInPlace: false).missing, !missing.isEmpty {
-            for page in try projection.pages(missing) { try self.install(fetched: page) }
+            let gaps: FileGaps = projection.gaps
+            guard !gaps.hides(missing[0]) else {
+                throw ProjectionError.corrupt(path: "shard \(self.shard)", detail: ReplicationHost.replayBlocked)
+            }
+            for page in try projection.pages(missing.filter { !gaps.hides($0) }) { try self.install(fetched: page) }
         }
     }
 }
@@ -185,7 +228,7 @@ extension ReplicationHost {
     package func hasOutlines(
         of messages: [MessageID], in shard: ShardID, orFetch resume: @escaping (Bool) -> Void
     ) -> Bool {
-        guard let replica = self.replicas[Int(shard.rawValue)], replica.machine.pagesOnDisk > 0 else { return true }
+        guard let replica = self.replicas[Int(shard.rawValue)], replica.machine.mayFault else { return true }
         let now: UInt64 = self.milliseconds
         return replica.readMachine({ messages.map($0.outline) }, since: now, orFetch: { resume($0 == nil) }) != nil
     }

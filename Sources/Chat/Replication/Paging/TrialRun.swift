@@ -20,7 +20,7 @@ struct TrialRun {
         _ entries: [Entry], on machine: ShardMachine, postsInPlace: Bool
     ) -> (ready: Int, missing: [PageRange]) {
         var copy: ShardMachine = self.copy.take() ?? machine
-        guard machine.pagesOnDisk > 0 else { return (entries.count, []) }
+        guard machine.mayFault else { return (entries.count, []) }
         var effects = ApplyEffects()
         for (place, entry) in entries.enumerated() {
             let (isDecoded, missing): (Bool, [PageRange]) = PageFaults.collect {

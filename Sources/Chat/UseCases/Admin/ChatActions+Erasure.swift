@@ -53,6 +53,10 @@ extension ChatActions {
             case .success(let part?):
                 status.progress.channelsLeft += part.channelsLeft
                 status.progress.heldChannels += part.heldChannels
+                if let count = part.incompleteChannels {
+                    status.progress.incompleteChannels = (status.progress.incompleteChannels ?? 0) + count
+                    status.isDone = false
+                }
                 if part.channelsLeft > 0 || part.messages != asked.messages { status.isDone = false }
             case .success(nil), .failure(.unavailable): status.isDone = false
             case .failure(let error): throw error

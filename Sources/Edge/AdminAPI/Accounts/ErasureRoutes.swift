@@ -47,6 +47,7 @@ struct ErasureRoutes: Sendable {
             writer.field("messages", status.progress.messages.name)
             writer.field("channels_left", status.progress.channelsLeft)
             writer.field("held_channels", status.progress.heldChannels)
+            writer.field("incomplete_channels", status.progress.incompleteChannels ?? 0)
             writer.endObject()
         }
     }
@@ -68,6 +69,7 @@ extension RouteDoc {
         .init("state", .described(.choice(["running", "done"]), "It is `running` while a shard is unavailable.")),
         .init("messages", erasedMessages), .init("channels_left", .count),
         .init("held_channels", .described(.count, "The person's conversations that a legal hold covers.")),
+        .init("incomplete_channels", .described(.count, "The conversations in which damage has left it incomplete.")),
     ])
 
     fileprivate static let eraseUser = RouteDoc(

@@ -24,7 +24,7 @@ extension ClusterReport {
     var integrityWarnings: [String] {
         self.shards.flatMap { shard -> [String] in
             let isLost: Bool = shard.replicas.allSatisfy { $0.role != "voter" || $0.damage != nil }
-            let remedy: String = isLost ? "No replica is whole; restore from a backup." : "Another replica repairs it."
+            let remedy: String = isLost ? Self.remedy(withoutWholeReplicaOf: shard) : "Another replica repairs it."
             let damage: [String] = shard.replicas.compactMap { replica in
                 replica.damage.map { reason in
                     let line: String = "shard \(shard.id) is damaged on \(self.name(of: replica.nodeID)): \(reason)."
@@ -37,6 +37,16 @@ extension ClusterReport {
                 "shard \(shard.id) has replicas that do not agree. See \"A scrub reports a conflict\" in the runbook."
             ]
         }
+    }
+
+    /// A node ends its reason with what can still help. A restore loses writes, so it comes last.
+    private static func remedy(withoutWholeReplicaOf shard: Shard) -> String {
+        let reasons: [String] = shard.replicas.compactMap(\.damage)
+        if reasons.contains(where: { $0.hasSuffix("a repair is in progress") }) { return "Wait for it to end." }
+        guard reasons.contains(where: { $0.hasSuffix("this history can be given up") }) else {
+            return "No replica is whole; restore from a backup."
+        }
+        return "No replica is whole. See \"Give up damaged history\" in the runbook."
     }
 
     /// Why the shard's scrub cannot end as things stand.

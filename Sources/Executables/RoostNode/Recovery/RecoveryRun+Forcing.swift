@@ -54,9 +54,15 @@ extension RecoveryRun {
         let accepted = try await host.loop.submit {
             shards.filter { host.acceptDataLoss(of: $0, at: .wallClock) }
         }.get()
-        try await self.conclude(
-            "group.accept_loss", Dictionary(uniqueKeysWithValues: accepted.map { ($0, .founding) }))
-        if accepted.isEmpty { throw NodeFailure("nothing was resumed: this node refuses none of these shards") }
+        var old: [ShardID: GroupIncarnation] = Dictionary(uniqueKeysWithValues: accepted.map { ($0, .founding) })
+        let lost: [LostHistory] = try await self.beginGivingUp(shards)
+        for history in lost { old[history.life.shard] = history.before }
+        // An interrupted run may have given up history without announcing it.
+        if old.isEmpty { try await self.announceEarlierRuns() }
+        try await self.conclude("group.accept_loss", old, lost: lost)
+        guard old.isEmpty else { return }
+        throw NodeFailure(
+            "nothing was resumed: this node refuses none of these shards, and has none whose history is beyond repair")
     }
 
     private func shards(in list: ShardList) throws -> [ShardID] {
@@ -68,13 +74,16 @@ extension RecoveryRun {
         return shards
     }
 
-    private mutating func conclude(_ action: String, _ old: [ShardID: GroupIncarnation])
-        async throws
-    {
+    private mutating func conclude(
+        _ action: String, _ old: [ShardID: GroupIncarnation], lost: [LostHistory] = []
+    ) async throws {
         let result = "\(old.count) groups resumed with this node as their only voter"
         if !old.isEmpty {
             let isAll = old.count == self.member.host.shardMap.shardsAndDirectory.count
-            self.record(action, [("shards", isAll ? "all" : old.keys.commaSeparated), ("result", result)])
+            var details: [(String, String)] = [("shards", isAll ? "all" : old.keys.commaSeparated), ("result", result)]
+            if !lost.isEmpty { details.append(("lost", lost.map { $0.summary }.joined(separator: "; "))) }
+            self.record(action, details)
+            if !lost.isEmpty { try await self.finishGivingUp(lost) }
             try await self.resume(from: old)
         }
         self.say(result)

@@ -15,7 +15,8 @@ struct ForceQuorumCommand: AsyncParsableCommand {
             that only the lost nodes had are lost. Afterwards, remove those nodes with 'roost ctl remove'.
 
             With --damaged, the command instead resumes groups whose only voter is this node and whose log has \
-            lost acknowledged entries. Each continues from what is left on disk, and is empty if nothing is.
+            lost acknowledged entries. Each continues from what is left on disk, and is empty if nothing is. It also \
+            gives up the history that no replica of a shard can read, and keeps the rest of that shard.
             """)
 
     @OptionGroup var directory: NodeDataOption
@@ -24,7 +25,7 @@ struct ForceQuorumCommand: AsyncParsableCommand {
     var shards: String
     @Flag(help: "Confirm that acknowledged messages may be lost.")
     var acceptDataLoss = false
-    @Flag(help: "Resume only damaged groups that have no other voter.")
+    @Flag(help: "Resume only damaged groups that no other replica can repair.")
     var damaged = false
     @Flag(help: "Also force a last replica that its group has probably left behind. It may lack days of messages.")
     var acceptOutdated = false
