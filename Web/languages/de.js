@@ -1184,6 +1184,8 @@ export default {
         other: "Noch # Unterhaltungen. Du kannst dieses Fenster schließen.",
       }),
     goesOn: "Du kannst dieses Fenster schließen.",
+    incomplete:
+      "Die Löschung ist unvollständig, weil ein Teil des Verlaufs beschädigt ist. Nach der Reparatur geht sie weiter.",
     done: {
       keep: "Die Daten der Person sind gelöscht. Ihre Nachrichten wurden behalten.",
       delete: "Die Daten und Nachrichten der Person sind gelöscht.",

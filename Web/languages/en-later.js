@@ -734,6 +734,7 @@ export default {
         other: "# conversations are left. You can close this window.",
       }),
     goesOn: "You can close this window.",
+    incomplete: "The erasure is incomplete, because some history is damaged. It goes on after the repair.",
     done: {
       keep: "The person is erased. Their messages were kept.",
       delete: "The person and their messages are erased.",

@@ -1128,6 +1128,7 @@ const phrases = {
         other: "Quedan # conversaciones. Puedes cerrar esta ventana.",
       }),
     goesOn: "Puedes cerrar esta ventana.",
+    incomplete: "El borrado está incompleto porque parte del historial está dañada. Continuará tras la reparación.",
     done: {
       keep: "Los datos de la persona se han borrado. Sus mensajes se conservaron.",
       delete: "Los datos de la persona y sus mensajes se han borrado.",

@@ -1145,6 +1145,8 @@ const phrases = {
         other: "Il reste # conversations. Vous pouvez fermer cette fenêtre.",
       }),
     goesOn: "Vous pouvez fermer cette fenêtre.",
+    incomplete:
+      "L’effacement est incomplet, car une partie de l’historique est endommagée. Il reprendra après la réparation.",
     done: {
       keep: "La personne est effacée. Ses messages ont été conservés.",
       delete: "La personne et ses messages sont effacés.",

@@ -1142,6 +1142,7 @@ export default {
     running: "アカウントを消去しました。会話を処理しています。",
     channelsLeft: (number) => count(number, { other: "残りの会話は#件です。この画面は閉じてもかまいません。" }),
     goesOn: "この画面は閉じてもかまいません。",
+    incomplete: "履歴の一部が破損しているため、消去は完了していません。修復後に再開されます。",
     done: { keep: "データを消去しました。メッセージは残しています。", delete: "データとメッセージを消去しました。" },
     held: (number) =>
       count(number, {

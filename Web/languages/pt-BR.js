@@ -1123,6 +1123,7 @@ const phrases = {
         other: "Faltam # conversas. Você pode fechar esta janela.",
       }),
     goesOn: "Você pode fechar esta janela.",
+    incomplete: "O apagamento está incompleto porque parte do histórico está danificada. Ele continua após o reparo.",
     done: {
       keep: "Os dados da pessoa foram apagados. As mensagens dela foram mantidas.",
       delete: "Os dados da pessoa e as mensagens dela foram apagados.",

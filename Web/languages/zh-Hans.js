@@ -1070,6 +1070,7 @@ const phrases = {
     running: "账号已抹除，正在处理其对话。",
     channelsLeft: (number) => count(number, { other: "还剩 # 个对话。你可以关闭此窗口。" }),
     goesOn: "你可以关闭此窗口。",
+    incomplete: "部分历史记录已损坏，抹除尚未完成。修复后将继续。",
     done: {
       keep: "此人已被抹除，其消息已保留。",
       delete: "此人及其消息已被抹除。",

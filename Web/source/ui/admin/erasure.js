@@ -10,7 +10,11 @@ import { element } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
 
 /** @import { User } from "../../../types/api.js" */
-/** @typedef {{ state: string, messages: string, channels_left: number, held_channels: number }} Erasure */
+/**
+ * @typedef {{
+ *   state: string, messages: string, channels_left: number, held_channels: number, incomplete_channels?: number
+ * }} Erasure
+ */
 
 const texts = phrases.erasure
 const pause = 1_000
@@ -113,6 +117,7 @@ export function showErasure(id, onchange, first) {
     const isDone = erasure.state === "done"
     most = Math.max(most, erasure.channels_left)
     state.textContent = isDone ? texts.done[erasure.messages] : texts.running
+    if (erasure.incomplete_channels) state.textContent = texts.incomplete
     bar.hidden = left.hidden = isDone
     // The account itself is the first step, and is done.
     Object.assign(bar, { max: most + 2, value: most - erasure.channels_left + 1 })
