@@ -57,7 +57,8 @@ def test_an_erased_person_leaves_only_an_id(admin, person):
 
     assert erasing.begin(admin, leaver.id, "keep").status_code == 202
     progress = erasing.finished(admin, leaver.id)
-    assert progress == {"state": "done", "messages": "keep", "channels_left": 0, "held_channels": 0}
+    assert progress == {
+        "state": "done", "messages": "keep", "channels_left": 0, "held_channels": 0, "incomplete_channels": 0}
     shown = ok(colleague.get(f"/v1/users/{leaver.id}"))
     assert shown["username"].startswith("deleted-")
     assert shown["display_name"] == ""

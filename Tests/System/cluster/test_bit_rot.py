@@ -115,7 +115,7 @@ def check_refuses_only_the_damage(aged, ada, shard):
     told = until(lambda: [text for text in rot.damage(ada, shard) if "cannot read events" in text], 30, "the status")
     first, last = map(int, re.search(rf"events (\d+) to (\d+) of channel {aged.channel}", told[0]).groups())
     assert first <= aged.secret <= last
-    assert "restore from a backup" in rot.ctl(ada, "status").stderr
+    until(lambda: "Give up damaged history" in rot.ctl(ada, "status").stderr, 30, "the advice")
     sent = ada.say(aged.channel, "The channel still works")
     assert sent["seq"] > max(aged.history)
     assert ada.get(f"/v1/messages/{sent['id']}").json()["text"] == "The channel still works"
@@ -130,14 +130,14 @@ def test_a_single_node_refuses_only_the_damaged_rows(aged):
         ada.say(aged.channel, "A write while the file is damaged")
         check_refuses_only_the_damage(aged, ada, shard)
         assert b"pay 9000" in file.read_bytes(), "the only copy stays in its place"
-        assert "backup" in check_problem(ada.get("/v1/search/messages", params={"q": "euros"}), 503)["detail"]
+        assert "damaged" in check_problem(ada.get("/v1/search/messages", params={"q": "euros"}), 503)["detail"]
 
         node.terminate()
         node.start().wait_ready()
         check_refuses_only_the_damage(aged, ada, shard)
         assert b"pay 9000" in file.with_suffix(".damaged").read_bytes()
         page = ada.get("/v1/messages", params={"channel_id": aged.channel, "after": aged.secret - 1, "limit": 1})
-        assert "backup" in check_problem(page, 503)["detail"]
+        assert "damaged" in check_problem(page, 503)["detail"]
         assert rot.scrub(ada, status=1)["conflict"] == 1
         assert cleartext.get(node.http + "/ready").json()["shards"]["damaged"] == 1
         doctor = roost("doctor", "--data", node.data, "--listen", f"{node.host}:{node.http_port}", status=1)
@@ -187,7 +187,7 @@ def test_a_single_node_serves_no_wrong_byte_of_any_table(aged, name, is_stopped)
             assert rot.scrub(ada)["ok"] == 17
             check_whole(aged, cluster, ada)
         elif rot.damage(ada, shard):
-            assert "restore from a backup" in rot.ctl(ada, "status").stderr
+            until(lambda: "No replica is whole" in rot.ctl(ada, "status").stderr, 30, "the advice")
             assert file.exists()
             if rot.shard_status(ada, shard)["leader"]:
                 rot.readable(ada, aged.channel, aged.history)
