@@ -126,7 +126,8 @@ def test_guests_keep_passwords_and_sessions_get_shorter(node, page):
     page.find("[name=password_login] option", "Administrators and guests").click()
     page.click("Save")
     page.click("Save", "dialog button")
-    page.until(lambda: settings()["password_login"] == "admins_and_guests")
+    # The page learns the new rule from its own response, which can come later than this one.
+    page.until(lambda: settings()["password_login"] == "admins_and_guests" and not page.all("form[aria-busy]"))
     assert (settings()["default_role"], settings()["session_max_age_seconds"]) == ("guest", 90 * 60)
 
     page.go("#/admin/invites")

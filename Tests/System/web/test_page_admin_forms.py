@@ -105,6 +105,8 @@ def test_archiving_asks_and_the_directory_finds_the_channel_again(boss, page):
     page.click("Archive…")
     page.click("Archive")
     page.sees("This channel is archived")
+    # The event can arrive before the response, which closes the dialogs.
+    page.until(lambda: not page.all("dialog"), "the panel is closed")
 
     page.find(".workspace").click()
     page.click("All channels")
@@ -138,7 +140,8 @@ def test_destructive_actions_wait_for_a_confirmation(boss, page):
                 page.click(text)
             page.click(answer, "dialog button")
             page.until(lambda: not page.all("dialog"), "the question is gone")
-        assert count() == before - 1
+        # A list on another shard may follow later.
+        page.until(lambda before=before: count() == before - 1, f"{listed} has one item less")
 
 
 def test_a_half_filled_dialog_survives_a_click_beside_it(boss, page):

@@ -45,10 +45,13 @@ def test_two_browsers_talk_and_share_a_screen_also_through_coturn_and_while_a_no
             his.press("Share screen")
             hers.receives("screen")
             assert hers.receives("microphone") | his.receives("microphone") == {"relay"}
-            assert hers.execute_script("return document.querySelector('.call-screen video').videoWidth") > 0
+            width = "return document.querySelector('.call-screen video')?.videoWidth ?? 0"
+            hers.until(lambda: hers.execute_script(width) > 0, "the screen is shown")
 
             # Ben has taken his seat back at another node, over the same connection.
             his.is_gone(f"{VIEW} .call-notes p")
+            # Ada's own shard may still be electing a leader.
+            assert_within(60, lambda: ada.get("/v1/users/me/channels").is_success, "Ada's channels can be read")
             assert running_call(ada, direct)["seats"] == call["seats"]
             assert his.execute_script("return recorded.connections.length") == 2
             his.press("Leave")

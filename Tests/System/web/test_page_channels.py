@@ -44,7 +44,10 @@ def enter(page, channel):
 
 
 def new_channel(page, workspace, name):
-    return enter(page, workspace.call("ada", "POST", "/v1/channels", {"name": name, "type": "public"}))
+    channel = workspace.call("ada", "POST", "/v1/channels", {"name": name, "type": "public"})
+    # Until the client hears of the membership, it would open the channel as a visitor.
+    page.find(f".sidebar a[href='#/c/{channel['id']}']")
+    return enter(page, channel)
 
 
 def talk_with(page, workspace, username):
@@ -90,6 +93,7 @@ def test_seen_appears_when_both_have_turned_it_on(page, workspace):
         workspace.call(name, "PATCH", SETTINGS, {"preferences": {"seen": True}})
     path, channel = talk_with(page, workspace, "ben")
     page.write("Did you get this?")
+    page.sees("Did you get this?", ".message[data-seq]")  # Only a stored message has a seq.
     seq = workspace.call("ben", "GET", path)["seq"]
     assert page.find(".seen").text == ""
     workspace.call("ben", "PUT", f"{path}/read", {"seq": seq})

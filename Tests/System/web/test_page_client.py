@@ -87,6 +87,9 @@ def test_two_people_talk_from_an_empty_cluster_on():
             ben.driver.refresh()    # He has seen the door of an empty cluster too.
             ben.click("Create an account")
             ben.sign_up("ben", "Ben")
+            # A sign-up waits only about a second for the default channels. A later one appears in the sidebar.
+            if ben.driver.current_url.endswith("#/browse"):
+                ben.until(lambda: ben.find(".sidebar a", "general").click() or True, "#general can be opened")
             ben.sees(HOSTILE.split("[")[0].strip(), ".channel .message")
             ben.write("Hello, @ada!")
             ada.sees("Hello, @Ada <b>!", ".channel .message")

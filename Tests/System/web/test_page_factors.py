@@ -56,7 +56,9 @@ def page(boss, browser):
 
 
 def sign_out(page):
-    page.execute_script(SIGN_OUT)
+    page.execute_script("window.isOld = true; " + SIGN_OUT)
+    # The old document may show the same form.
+    page.until(lambda: not page.execute_script("return window.isOld"), "the page has reloaded")
     page.find("[name=username]")
 
 

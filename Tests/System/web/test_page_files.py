@@ -71,7 +71,8 @@ def test_files_go_with_a_message_and_are_seen_by_others(cluster, talk):
     uploaded(page, 2)
     send(page)
 
-    (message,) = [each for each in ben.history(channel) if each["files"]]
+    # `send` can return before the pending message is drawn.
+    (message,) = page.until(lambda: [each for each in ben.history(channel) if each["files"]], "Ben has the message")
     text, picture = message["files"]
     assert message["text"] == "" and text["name"] == "<b>tide.txt" and text["size"] == 12
     assert picture["name"].startswith("Image 20") and (picture["width"], picture["height"]) == (640, 480)
