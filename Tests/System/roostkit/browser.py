@@ -27,6 +27,11 @@ const letters = (words) => words.replace(/\s/g, "").toLowerCase()
 const mayHave = (each) => text.split(/\s/).every((word) => letters(each.textContent).includes(letters(word)))
 return [...document.querySelectorAll(selector)].filter((each) => each.ariaLabel === text || mayHave(each))
 """
+# The client draws its changes in the next frame, or after 200 ms in a hidden tab.
+NEXT_FRAME = """
+const done = () => arguments[0]()
+document.hidden ? setTimeout(done, 200) : requestAnimationFrame(done)
+"""
 
 
 class Browser:
@@ -114,6 +119,9 @@ class Browser:
     def go(self, fragment):
         self.execute_script("location.hash = arguments[0]", fragment)
 
+    def wait_for_frame(self):
+        self.driver.execute_async_script(NEXT_FRAME)
+
     def wait_for_outage_modules(self):
         """A client without a service worker imports them when it is idle. The message menu is the last."""
         loaded = "return performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/message-menu.js'))"
@@ -142,6 +150,7 @@ class Browser:
         """Writes a message and waits until it stands in the log."""
         field = self.find(f"{within} .composer textarea")
         field.send_keys(text.replace("\n", Keys.SHIFT + Keys.ENTER + Keys.SHIFT), Keys.ENTER)
+        self.wait_for_frame()  # Until then the pending message is not drawn, and so looks stored.
         self.until(lambda: not self.all(f"{within} .letter"), f"{text!r} is stored")
 
     def complaints(self):

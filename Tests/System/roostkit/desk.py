@@ -74,3 +74,8 @@ class Desk(Browser):
 def reload(page):
     page.driver.refresh()
     page.find(".perch[data-state=live]")
+
+
+def wait_for_index(page, person):
+    """A busy node may refuse the first search after new messages, and the page does not ask again."""
+    page.until(lambda: person.get("/v1/search/messages", params={"q": "any"}).is_success, "the index is current")

@@ -7,6 +7,22 @@ from roostkit.inbox import SETTINGS, joined
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 
+# A timer that resolves a promise ends a wait for the node. `release` in type-ahead.js ends a wait for a view.
+PATIENT = """
+const usual = window.setTimeout
+const givesUp = (work, delay) => delay >= 1000 && (work.name === "release" || String(work).includes("[native code]"))
+window.setTimeout = (work, delay, ...values) => usual(work, givesUp(work, delay) ? 20_000 : delay, ...values)
+window.setTimeout.usual = usual
+"""
+
+
+@pytest.fixture
+def patient(page):
+    """The client goes on without a response or a module after one to three seconds. Here it outwaits a busy machine."""
+    page.execute_script(PATIENT)
+    yield
+    page.execute_script("window.setTimeout = window.setTimeout.usual ?? window.setTimeout")
+
 
 @pytest.fixture(scope="module")
 def world():

@@ -11,6 +11,7 @@ from roostkit import cleartext
 from roostkit.bringing import png
 from roostkit.browser import Browser
 from roostkit.channel_panel import open_panel
+from roostkit.desk import wait_for_index
 from roostkit.gestures import long_press
 from roostkit.nodes import ROOT, Cluster
 from roostkit.rest import register
@@ -156,6 +157,7 @@ def test_tasks_have_boxes(team, page, room):
 def test_lists_of_messages_show_no_markup(team, page, room):
     team.kim.say(room, "@ben marmalade \\*tomorrow\\* **is** :yum:\n| a | b |\n|---|---|\n| 1 | 2 |")
     expected = "@ben marmalade *tomorrow* is 😋 a · b 1 · 2"
+    wait_for_index(page, team.ben)
     page.go("#/search?q=marmalade")
     page.sees(expected, ".results p")
     assert page.find(".results mark").text == "marmalade" and page.find(".results .mention").text == "@ben"
@@ -299,6 +301,7 @@ def deletions(admin):
     return [entry["target"] for entry in entries if entry["action"] == "message.deleted"]
 
 
+@pytest.mark.usefixtures("patient")
 def test_deleting_asks_first_and_is_offered_to_owners(team, page, room):
     assert "Delete message" not in open_menu(page, team.kim.say(room, "Not yours"))
     press(page, Keys.ESCAPE)
@@ -342,7 +345,8 @@ def test_reporting_asks_for_a_reason(team, page, room):
     page.fill("reason", "It insults a colleague")
     page.click("Report", "dialog button")
     page.sees("Reported to the moderators", ".notice")
-    assert [flag["reason"] for flag in team.ada.get("/v1/admin/flags").json()["items"]] == ["It insults a colleague"]
+    flags = page.until(lambda: team.ada.get("/v1/admin/flags").json()["items"], "the report has reached the directory")
+    assert [flag["reason"] for flag in flags] == ["It insults a colleague"]
 
 
 def test_the_menus_actions_have_keys(team, page, room):
@@ -389,6 +393,7 @@ def test_search_and_pins_go_beyond_their_first_page(team, page, room):
     page.click("Show more", "dialog button")
     page.until(lambda: len(page.all("dialog .results li")) == 55, "all pins are listed")
     press(page, Keys.ESCAPE)
+    wait_for_index(page, team.ben)
     page.go("#/search?q=barnacle")
     page.sees("Showing the first 50 results", ".result-count")
     page.click("Show more")

@@ -8,6 +8,12 @@ from selenium.webdriver.common.keys import Keys
 
 pytestmark = pytest.mark.usefixtures("chromium")
 
+HAS_GAP = """
+const { top, bottom } = document.querySelector(".channel .scroller").getBoundingClientRect()
+return [...document.querySelectorAll(".channel .page.blank")].map((each) => each.getBoundingClientRect())
+  .some((box) => box.bottom > top && box.top < bottom)
+"""
+
 
 def test_a_window_without_focus_notifies_and_reads_nothing(quiet_scene):
     page, ada, ben, room = quiet_scene
@@ -124,6 +130,8 @@ def test_a_long_unread_channel_is_read_as_far_as_it_was_seen(quiet_scene):
     # Back returns to the same message.
     page.execute_script("document.querySelector('.channel .scroller').scrollTop -= 900")
     time.sleep(0.3)
+    page.wait_for_frame()
+    page.until(lambda: not page.execute_script(HAS_GAP), "the messages in the window are drawn")
     before = page.in_window()
     page.enter(joined(ben, ada))
     page.driver.back()
@@ -139,6 +147,7 @@ def test_mark_as_unread_holds_until_the_channel_is_opened_again(quiet_scene):
     page.sees("2 new messages", ".unread-bar")
     ben.say(room, "four")
     page.sees("3 new messages", ".unread-bar")
+    page.until(lambda: page.inbox_badge() == 1, "the inbox is counted again")
     time.sleep(SETTLE)
     assert counts(ada, room) == (3, 1) and page.inbox_badge() == 1
     page.go("#/browse")

@@ -105,6 +105,7 @@ def lists(page, section, condition):
     page.until(lambda: condition(page.execute_script(ROWS, section)), f"the rows of {section} are right")
 
 
+@pytest.mark.usefixtures("patient")
 def test_new_message_finds_people_and_starts_a_group_conversation(page, node, ada):
     page.click("New message")
     type_keys(page, "kenji")
@@ -125,6 +126,7 @@ def test_new_message_finds_people_and_starts_a_group_conversation(page, node, ad
     assert page.find("dialog input").get_attribute("value") == "nobody"
 
 
+@pytest.mark.usefixtures("patient")
 def test_the_switcher_opens_what_was_typed_even_if_only_the_server_knows_it(page, node, ada, kenji):
     ada.channel("cafe-orders")
     page.sees("cafe-orders", ".sidebar")
@@ -151,7 +153,7 @@ def test_a_closed_conversation_returns_with_the_next_message(page, ada, samira):
     page.find(".perch[data-state=live]")
     lists(page, "Direct messages", lambda rows: "Samira Haddad" not in rows)
     samira.say(talk, "Or coffee?")
-    lists(page, "New direct messages", lambda rows: "Samira Haddad" in rows)
+    lists(page, "New direct messages", lambda rows: rows and "Samira Haddad" in rows)
 
 
 def test_the_directory_and_the_member_list_show_who_is_there(page, ada, kenji):
@@ -232,7 +234,7 @@ def test_unread_conversations_out_of_view_are_marked(page, ada, kenji):
     ada.post(f"/v1/channels/{last}/leave")
     page.find("[data-section=channels] .collapse").send_keys(Keys.ENTER)
     lists(page, "Channels", lambda rows: rows == ["lobby"])
-    lists(page, "New direct messages", lambda rows: "Kenji Sato" in rows)
+    lists(page, "New direct messages", lambda rows: rows and "Kenji Sato" in rows)
     page.click("Channels", ".section button")
 
     page.resize(390, 844)
@@ -251,10 +253,16 @@ def test_every_kind_of_row_is_legible_under_the_pointer(page, ada, kenji, theme)
     page.theme(theme)
     page.execute_script(AXE.read_text())
 
-    def check(selector, text):
+    def measure(selector, text):
         page.execute_script("arguments[0].scrollIntoView({block: 'center'})", page.find(selector, text))
         page.point_at(selector, text)
-        assert page.driver.execute_async_script(LOW_CONTRAST, page.find(selector, text)) == [], text
+        row = page.find(selector, text)
+        failures = page.driver.execute_async_script(LOW_CONTRAST, row)
+        return row.is_displayed() and {"failures": failures}
+
+    def check(selector, text):
+        # The switcher replaces its rows when the node responds. A row that has gone is measured again.
+        assert page.until(lambda: measure(selector, text), f"{text!r} is measured")["failures"] == [], text
 
     for text in (quiet["name"], unread["name"], urgent["name"]):
         check(".places a", text)

@@ -3,7 +3,7 @@
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from roostkit.desk import reload
+from roostkit.desk import reload, wait_for_index
 from roostkit.gestures import control
 from roostkit.inbox import counts, reply
 from roostkit.rest import register, unique
@@ -32,6 +32,7 @@ def test_a_search_from_its_shortcut_to_the_message(scene):
     page, ada, ben, room = scene
     root = ben.say(room, "deploy failed with ECONNRESET")
     reply(ada, root, "deploy again")
+    wait_for_index(page, ada)
     page.enter(room)
     control(page, "f", "KeyF")
     page.find("[name=q]:focus")

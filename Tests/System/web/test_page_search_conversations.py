@@ -1,7 +1,9 @@
 """Searching within a conversation, and the recent searches."""
 
+import time
+
 import pytest
-from roostkit.desk import PHONE
+from roostkit.desk import PHONE, wait_for_index
 from selenium.webdriver.common.keys import Keys
 
 pytestmark = pytest.mark.usefixtures("chromium")
@@ -20,6 +22,9 @@ def hits(page):
 def test_search_here_finds_the_messages_of_any_conversation(scene, world):
     page, ada, ben, room = scene
     kim = world[3]
+    now = time.localtime()
+    if (now.tm_hour, now.tm_min) >= (23, 58):  # The messages must still be from today at the end.
+        time.sleep(60 * (60 - now.tm_min) - now.tm_sec + 1)
     ben.say(room, "budget in a channel")
     places = {name: ben.post("/v1/dms", {"user_ids": ids}).json()["id"]
               for name, ids in [("direct", [ada.id]), ("group", [ada.id, kim.id])]}
@@ -29,6 +34,7 @@ def test_search_here_finds_the_messages_of_any_conversation(scene, world):
         ben.say(place, f"budget {name}")
     places["own"] = ada.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"]
     ada.say(places["own"], "budget own")
+    wait_for_index(page, ada)
     page.resize(*PHONE)
     for name, place in places.items():
         page.go(f"#/c/{place}")

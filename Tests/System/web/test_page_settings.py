@@ -79,7 +79,7 @@ def test_a_status_takes_two_clicks_and_settings_save_themselves(usual):
     chord(page, Keys.ENTER)
     page.until(lambda: texts(ada, room) == ["one\ntwo"])
     command(page, "/shrug")
-    assert typed(page) == "/shrug\n"
+    page.until(lambda: typed(page) == "/shrug\n", "Enter, which waits for the suggestions, has made a new line")
     chord(page, Keys.ENTER)
     page.sees("¯\\_(ツ)_/¯", ".message .text")
 

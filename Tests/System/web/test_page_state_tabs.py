@@ -123,7 +123,7 @@ def test_a_tab_that_sleeps_keeps_nobody_waiting(cluster):
         page.use(1 - leader).write("wave 0")
         page.use(leader).driver.execute_script("asleep = true")
         page.use(1 - leader).driver.execute_script("dispatchEvent(new Event('online'))")    # It looks whether the socket works.
-        page.write("wave 1")    # It may return before the pending message is drawn.
+        page.write("wave 1")
         page.until(lambda: page.sockets() == 1, "the visible tab has the socket")
         page.use(leader).driver.execute_script("asleep = false")
         ada.say(channel, "wave 2")

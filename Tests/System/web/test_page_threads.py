@@ -37,6 +37,7 @@ def test_a_mention_in_the_first_message_brings_the_replies_as_one_row(scene):
     for number in range(3):
         reply(ben, root, f"detail {number}")
     page.sees("3 replies", ".threads .unread")
+    page.until(lambda: len(unread(ada)) >= 4, "the notifications have reached Ada's shard")
     assert [entry["type"] for entry in unread(ada)] == ["thread"] * 3 + ["mention"]
     page.go("#/inbox")
     page.until(lambda: len(page.all(".inbox .unread")) == page.inbox_badge() == 2)

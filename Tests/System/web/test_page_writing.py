@@ -230,6 +230,7 @@ SPREADSHEETS = {
 }
 
 
+@pytest.mark.usefixtures("patient")
 def test_a_spreadsheet_range_becomes_a_table_and_its_picture_is_left_out(page, ada, room):
     for html in SPREADSHEETS.values():
         erase(page)
@@ -240,6 +241,7 @@ def test_a_spreadsheet_range_becomes_a_table_and_its_picture_is_left_out(page, a
     page.sees("Tea | milk", ".channel .message td")
 
 
+@pytest.mark.usefixtures("patient")
 def test_pasted_links_keep_their_address(page, room):
     paste(page, "see the spec", '<span style="color: red">see <a href="https://example.org/a_(b)">the spec</a></span>')
     press(page, "!")
@@ -285,6 +287,7 @@ def test_undo_and_code_blocks_keep_pasted_text_plain(page, room):
 
 # Suggestions
 
+@pytest.mark.usefixtures("patient")
 def test_suggestions_put_the_right_person_first_also_for_a_fast_typist(page, node, ada, sam, room):
     # The page has not met these two.
     named(node, "allison", "Samira Allison")
@@ -750,6 +753,7 @@ def test_a_forward_to_a_person_links_to_a_public_original(page, ada, sam, room):
 
 def test_saved_messages_follow_other_devices(page, node, ada, sam, room):
     first, second = (sam.say(room["id"], text) for text in ("keep this", "and this"))
+    page.sees("and this", ".channel .message")  # Its arrival moves the first one from under the pointer.
     from_menu(page, "keep this", "Save")
     page.click("Saved", ".sidebar a")
     page.sees("keep this", ".saved")
