@@ -12,6 +12,7 @@ pytest.register_assert_rewrite("roostkit")
 
 from roostkit.browser import DRIVER
 from roostkit.firefox import FIREFOX
+from roostkit.load import until
 from roostkit.mail import Server
 from roostkit.nodes import Cluster
 from roostkit.outgoing_hooks import Receiver
@@ -143,13 +144,35 @@ ben = somebody("ben", 1)
 @pytest.fixture
 def person(cluster):
     """Makes people: `person()`, `person("moderator")`, `person("guest", node)`."""
+    def roles(made, node):
+        page = cluster.admin.on(node).get("/v1/users", params={"query": made.name, "consistency": "local"}).json()
+        return [user["role"] for user in page.get("items", [])]
+
     def make(role="member", node=None):
         made = register(node or cluster.nodes[0], unique(role))
         if role != "member":
             answer = cluster.admin.put(f"/v1/admin/users/{made.id}/role", {"role": role})
             assert answer.status_code == 200, answer.text
+            # A node takes the role from its own copy of the directory, which follows a moment later.
+            for each in cluster.nodes:
+                until(lambda each=each: roles(made, each) == [role], what=f"the role at {each.name}")
         return made
     return make
+
+
+@pytest.fixture
+def soon():
+    """`soon(send)` returns the response of `send(seconds)`, a request for a time that many seconds ahead.
+
+    A stall can make that time pass before the node checks it. The refused request is then sent with a later time.
+    """
+    def first_accepted(send):
+        for seconds in (1, 4, 12):
+            response = send(seconds)
+            if response.status_code != 422:
+                break
+        return response
+    return first_accepted
 
 
 @pytest.fixture

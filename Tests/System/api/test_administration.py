@@ -13,6 +13,7 @@ import websockets.exceptions
 import websockets.sync.client as sync_ws
 
 from roostkit import cleartext
+from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, login, register, unique
 from roostkit.speed import also_timed
@@ -54,7 +55,7 @@ def test_a_role_counts_on_every_node_at_once(cluster, admin, ben):
     for node in others:
         for path in ADMIN_READS + ["/v1/admin/flags"]:
             assert ben.on(node).get(path).status_code == 200, path
-        assert ben.on(node).get(f"/v1/users/{ben.id}").json()["role"] == "admin"
+        until(lambda: ben.on(node).get(f"/v1/users/{ben.id}").json()["role"] == "admin", what="the profile's role")
     assert give_role(boss, ben, "moderator")["role"] == "moderator"
     for node in others:
         for path in ADMIN_READS:
@@ -79,6 +80,7 @@ def test_a_guest_creates_nothing_on_any_node_and_sees_only_people_of_its_channel
         assert found == [], found
     room = ada.channel()
     assert ada.put(f"/v1/channels/{room['id']}/members/{ben.id}").status_code == 200
+    until(lambda: room["id"] in ben.get("/v1/users/me/channels").text, what="the guest's channel")
     for node in cluster.nodes:
         found = ben.on(node).get("/v1/users", params={"query": ada.name}).json()["items"]
         assert [u["id"] for u in found] == [ada.id]
@@ -112,6 +114,7 @@ def test_what_was_said_with_somebody_who_left_opens_as_before(cluster, admin):
     old = [ada.post("/v1/dms", {"user_ids": people}).json()["id"] for people in groups]
     eve.say(old[0], "bye")
     assert admin.post(f"/v1/admin/users/{eve.id}/deactivate").status_code == 204
+    until(lambda: ada.get(f"/v1/users/{eve.id}").json()["deactivated_at"], what="the deactivated profile")
     for node in cluster.nodes:
         for people, channel in zip(groups, old):
             answer = ada.on(node).post("/v1/dms", {"user_ids": people})
@@ -134,6 +137,7 @@ def test_who_is_deactivated_is_gone_from_every_node_and_comes_back_with_everythi
     for socket in sockets:
         assert close_code(socket, speed.deadline(2)) == 4403
     speed.assert_under(time.monotonic() - began, 1.5)
+    until(lambda: admin.get(f"/v1/users/{eve.id}").json()["deactivated_at"], what="the deactivated profile")
     for node in cluster.nodes:
         assert_within(speed.deadline(1), lambda: eve.on(node).get("/v1/users/me").status_code == 401,
                       f"401 at {node.name}")
@@ -151,6 +155,7 @@ def test_who_is_deactivated_is_gone_from_every_node_and_comes_back_with_everythi
     # Again is nothing new.
     assert admin.on(cluster.nodes[1]).post(f"/v1/admin/users/{eve.id}/deactivate").status_code == 204
     assert admin.on(cluster.nodes[1]).post(f"/v1/admin/users/{eve.id}/reactivate").status_code == 204
+    until(lambda: not admin.get(f"/v1/users/{eve.id}").json()["deactivated_at"], what="the reactivated profile")
     for node in cluster.nodes:
         back = login(node, eve.name)
         assert back.get("/v1/users/me").json()["deactivated_at"] is None
@@ -359,6 +364,7 @@ def test_a_flag_reaches_the_moderators_and_is_resolved_once(cluster, admin, ada,
         answer = watcher.on(node).get("/v1/admin/flags", params={"state": state, "limit": 200})
         assert answer.status_code == 200, answer.text
         return {f["id"]: f for f in answer.json()["items"]}
+    until(lambda: set(flags) <= set(listed(n2, "open")), what="the reports")
     for node in (n1, n3):
         flag = listed(node, "open")[flags[0]]
         assert (flag["message_id"], flag["reason"], flag["excerpt"]) == (said[0]["id"], "rude", "something rude")

@@ -48,7 +48,8 @@ def test_a_change_reaches_members_their_permissions_and_the_audit_log(boss, memb
     for each in (changed, heard):
         assert [each[name] for name in RIGHTS] == ["owners", "everyone", "owners", [member.id]]
     assert abilities(member, channel) == {"can_post", "can_reply", "can_pin", "can_set_topic"}
-    entries = ok(boss.get("/v1/admin/audit", params={"action": "channel.rights", "target": channel}))["items"]
+    query = {"action": "channel.rights", "target": channel}
+    entries = until(lambda: len(found := ok(boss.get("/v1/admin/audit", params=query))["items"]) > 1 and found)
     assert [entry["details"] for entry in entries] == [
         {"add_right": "owners", "posters_added": member.id},
         {"post_right": "owners"},

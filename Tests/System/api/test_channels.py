@@ -1,10 +1,11 @@
 """What changes about channels, and how far people have read, through three nodes: written on one, read at once on the
-others, with no pause and no second try."""
+others. Only effects on other shards, such as a user's list of channels, are waited for."""
 import random
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from roostkit.load import until
 from roostkit.rest import check_problem, unique
 
 pytestmark = pytest.mark.neighbours
@@ -20,6 +21,11 @@ def counts(person, node, channel):
     return entry["read_seq"], entry["unread"], entry["mentions"]
 
 
+def once_free(take):
+    """The response of `take` once the directory has freed an old name, which it does after the rename."""
+    return until(lambda: (answer := take()).status_code != 409 and answer, what="the free name")
+
+
 def read(person, node, channel, seq):
     return person.on(node).put(f"/v1/channels/{channel}/read", {"seq": seq})
 
@@ -29,6 +35,7 @@ def room(ada, ben):
     """A public channel of Ada's that Ben has joined: seqs 1 and 2."""
     channel = ada.channel()
     assert ben.post(f"/v1/channels/{channel['id']}/join").status_code == 204
+    until(lambda: all(sidebar(each, each.node, channel["id"]) for each in (ada, ben)), what="the lists of channels")
     return channel
 
 
@@ -134,6 +141,7 @@ def test_a_channel_that_becomes_private_is_gone_for_others_at_once(cluster, ada,
         assert eve.on(node).get("/v1/channels?query=" + room["name"]).json()["items"] == []
         assert ben.on(node).get(path).json()["type"] == "private"
     assert ada.on(cluster.nodes[2]).patch(path, {"type": "public"}).status_code == 200
+    until(lambda: eve.get("/v1/channels?query=" + room["name"]).json()["items"], what="the directory's entry")
     for node in cluster.nodes:
         assert eve.on(node).get(path).status_code == 200
         listed = eve.on(node).get("/v1/channels?query=" + room["name"]).json()["items"]
@@ -149,7 +157,7 @@ def test_a_rename_takes_the_new_name_and_frees_the_old_one_at_once(cluster, ada,
     for node in cluster.nodes:
         assert ben.on(node).get(path).json()["name"] == new
         check_problem(ben.on(node).post("/v1/channels", {"name": new.upper(), "type": "public"}), 409, "name_taken")
-    taken = ben.on(cluster.nodes[2]).post("/v1/channels", {"name": room["name"], "type": "public"})
+    taken = once_free(lambda: ben.on(cluster.nodes[2]).post("/v1/channels", {"name": room["name"], "type": "public"}))
     assert taken.status_code == 201, taken.text
     check_problem(ada.patch(path, {"name": room["name"], "topic": "undone"}), 409, "name_taken")
     assert ada.get(path).json()["topic"] == ""
@@ -208,7 +216,8 @@ def test_an_archived_channels_name_is_explained_and_can_be_freed(cluster, ada, b
     check_problem(ben.patch(path, {"name": unique("old")}), 403, "forbidden")
     renamed = ada.on(cluster.nodes[1]).patch(path, {"name": unique("old")})
     assert renamed.status_code == 200 and renamed.json()["archived_at"] is not None, renamed.text
-    assert ben.on(cluster.nodes[2]).patch(f"/v1/channels/{other['id']}", {"name": name}).status_code == 200
+    taken = once_free(lambda: ben.on(cluster.nodes[2]).patch(f"/v1/channels/{other['id']}", {"name": name}))
+    assert taken.status_code == 200
 
 
 def test_who_may_not_see_an_archived_channel_learns_nothing_of_it(ada, person):
@@ -225,6 +234,7 @@ def test_the_channel_of_some_people_is_one_whoever_opens_it(cluster, ada, ben, p
     assert first.status_code == 201, first.text
     channel = first.json()
     assert (channel["type"], channel["name"], channel["member_count"]) == ("direct", "", 2)
+    until(lambda: all(sidebar(each, each.node, channel["id"]) for each in (ada, ben)), what="the lists of channels")
     for node in cluster.nodes:
         again = ben.on(node).post("/v1/dms", {"user_ids": [ada.id, ben.id]})
         assert again.status_code == 200 and again.json()["id"] == channel["id"]

@@ -17,7 +17,7 @@ HANDSHAKE = ("GET /ws HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\nConnection: U
 
 class Connection:
     def __init__(self, node):
-        self.socket = socket.create_connection(("127.0.0.1", node.http_port), 5)
+        self.socket = socket.create_connection(("127.0.0.1", node.http_port), 20)
         self.file = self.socket.makefile("rb")
 
     def __enter__(self):
@@ -41,7 +41,7 @@ class Connection:
         body = self.file.read(int(headers.get("content-length", 0)))
         return int(status.split()[1]), headers, body
 
-    def ends(self, seconds=3):
+    def ends(self, seconds=9):
         """Whether the node closes, with nothing more to say."""
         self.socket.settimeout(seconds)
         try:

@@ -3,6 +3,7 @@ import time
 
 import pytest
 from roostkit import cleartext
+from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, Person, login, register, unique
 
@@ -38,7 +39,9 @@ def test_members_join_the_defaults_that_are_still_open(boss):
     boss.post(f"/v1/channels/{archived}/archive").raise_for_status()
     boss.patch(f"/v1/channels/{hidden}", {"type": "private"}).raise_for_status()
 
-    assert own(invited(boss)[0]) == {renamed}
+    member = invited(boss)[0]
+    # A sign-up waits only a second for its joins.
+    assert until(lambda: own(member)) == {renamed}
     assert own(invited(boss, role="guest")[0]) == set()
     boss.post("/v1/bots", {"username": unique("bot"), "scopes": ["read"]}).raise_for_status()
     assert boss.get(f"/v1/channels/{renamed}").json()["member_count"] == 2

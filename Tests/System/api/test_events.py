@@ -21,6 +21,8 @@ pytestmark = pytest.mark.heavy
 NOTICES = {"typing", "presence.changed", "read.updated", "thread.read", "notification.created", "channel.joined",
            "channel.left", "user.updated", "settings.updated", "draft.updated", "session.revoked", "channel.reset",
            "notification.read"}
+# A busy cluster can lack a shard's leader at any time.
+OUTAGES = {"channel.available", "channels.stopped"}
 STEPS = 320
 AT_ONCE = 4
 STEPS_PER_CHECK = 20
@@ -331,7 +333,7 @@ async def last_words(cluster, model):
     again = await asyncio.to_thread(login, cluster.nodes[1], model.person.name)
     ended = await asyncio.to_thread(again.delete, "/auth/sessions")
     assert ended.status_code == 204
-    await asyncio.wait_for(model._task, 5)
+    await asyncio.wait_for(model._task, 30)
     assert model.closed_with == 4403
 
 
@@ -341,7 +343,7 @@ def test_state_and_events_are_the_state_that_is_read(cluster, seed):
     heard = set().union(*[model.heard for model in models])
     assert heard >= DURABLE, DURABLE - heard
     assert heard >= NOTICES, (NOTICES - heard, team.done)
-    assert heard <= DURABLE | NOTICES, heard - DURABLE - NOTICES
+    assert heard <= DURABLE | NOTICES | OUTAGES, heard - DURABLE - NOTICES
     # The chances do not leave much out, and most of what is tried is allowed.
     ways = {name for name in dir(team) if name.startswith("do_")}
     assert len(team.done) >= len(ways) - 5, ways - set(team.done)

@@ -35,7 +35,11 @@ def room(cluster):
 def everywhere(cluster, path, **params):
     bodies = []
     for node in cluster.nodes:
-        answer = cluster.admin.on(node).get(path, params=params)
+        reader = cluster.admin.on(node)
+        answer = reader.get(path, params=params)
+        # A search gives up after a second on one shard, and a client then asks again.
+        if answer.status_code == 503 and path.startswith("/v1/search/"):
+            answer = until(lambda: (again := reader.get(path, params=params)).status_code != 503 and again)
         assert answer.status_code == 200, (node.name, answer.text[:300])
         bodies.append(answer.json())
     assert all(body == bodies[0] for body in bodies)

@@ -12,6 +12,7 @@ from openapi_spec_validator import validate
 
 from roostkit import cleartext, erasing, oauth
 from roostkit.factors import App
+from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.push import Phone, PushService
 from roostkit.rest import login, register
@@ -133,6 +134,12 @@ def strict(contract):
     return copy
 
 
+def signed_out(person):
+    """The person, once the end of their session has reached the node's copy of the directory."""
+    until(lambda: person.get("/v1/users/me").status_code == 401, what="the end of the session")
+    return person
+
+
 def test_what_the_comparison_leaves_out_answers_as_the_contract_says(node, contract, things):
     """Once each, with accounts and sessions that nothing else needs."""
     ada, known = things
@@ -162,12 +169,12 @@ def test_what_the_comparison_leaves_out_answers_as_the_contract_says(node, contr
         ("endSession", 204): eve.delete(f"/auth/sessions/{ended}"),
         ("endSession", 404): eve.delete(f"/auth/sessions/{ended}"),
         ("endOtherSessions", 204): eve.delete("/auth/sessions"),
-        ("endOtherSessions", 401): again[0].delete("/auth/sessions"),
+        ("endOtherSessions", 401): signed_out(again[0]).delete("/auth/sessions"),
         ("changePassword", 422): eve.put("/v1/users/me/password", {"current_password": "?", "new_password": "a longer one"}),
         ("resetPassword", 204): ada.put(f"/v1/admin/users/{other.id}/password", {"new_password": "a longer one"}),
         ("resetPassword", 404): ada.put("/v1/admin/users/usr_00000000000000000000000000/password", {"new_password": "a longer one"}),
         ("logout", 204): eve.post("/auth/logout", {"refresh_token": eve.grant["refresh_token"]}),
-        ("logout", 401): eve.post("/auth/logout"),
+        ("logout", 401): signed_out(eve).post("/auth/logout"),
     }
     assert {operation for operation, _ in asked} == set(LEFT_OUT)
     for (operation, status), answer in asked.items():

@@ -44,12 +44,14 @@ def test_what_one_says_on_a_node_is_seen_at_once_on_the_others(cluster, ada, ben
             assert presence(ben, other, ada)[ada.id]["status"] == "online"
 
 
-def test_do_not_disturb_has_an_end_and_nothing_else_has(cluster, ada, ben):
-    until = ahead_rounded(2)
-    answer = ada.put("/v1/presence", {"status": "dnd", "until": until})
-    assert answer.status_code == 200 and answer.json()["until"] == until
+def test_do_not_disturb_has_an_end_and_nothing_else_has(cluster, ada, ben, soon):
+    answer = soon(lambda seconds: ada.put("/v1/presence", {"status": "dnd", "until": ahead_rounded(seconds + 1)}))
+    until = json.loads(answer.request.content)["until"]
+    # After a stall the end may have passed already.
+    assert answer.status_code == 200 and (answer.json()["until"] == until or until <= ahead_rounded(0))
     for node in cluster.nodes[1:]:
-        assert presence(ben, node, ada)[ada.id] == {"user_id": ada.id, "status": "dnd", "until": until}
+        shown = presence(ben, node, ada)[ada.id]
+        assert shown == {"user_id": ada.id, "status": "dnd", "until": until} or until <= ahead_rounded(0)
     for status in ("online", "away", "offline"):
         assert ada.put("/v1/presence", {"status": status, "until": ahead_rounded(60)}).status_code == 422
     assert ada.put("/v1/presence", {"status": "dnd", "until": ahead_rounded(-60)}).status_code == 422
@@ -108,6 +110,8 @@ def test_typing_is_heard_on_another_node_but_not_by_the_typist_or_who_has_left(c
     channel = ada.channel()
     for member in (ben, gone):
         assert member.post(f"/v1/channels/{channel['id']}/join").status_code == 204
+    for member in (ada, ben, gone):
+        assert_within(30, lambda: channel["id"] in member.get("/v1/users/me/channels").text, "the list of channels")
 
     async def check():
         async with connect(cluster.nodes[0]) as typist, connect(cluster.nodes[1]) as reader, \

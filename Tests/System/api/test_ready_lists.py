@@ -74,7 +74,12 @@ def test_a_guest_gets_no_groups(cluster, admin):
     guest = register(cluster.nodes[0])
     assert admin.post("/v1/groups", {"handle": unique("team")}).is_success
     assert admin.put(f"/v1/admin/users/{guest.id}/role", {"role": "guest"}).is_success
-    until(lambda: ready_of(guest, include=["groups"])["lists"]["groups"]["items"] == [], what="no groups")
+
+    def groups():
+        # The list is left out while the node's copy of the directory lacks the account.
+        return ready_of(guest, include=["groups"]).get("lists", {}).get("groups", {}).get("items")
+
+    until(lambda: groups() == [], what="no groups")
 
 
 @pytest.mark.parametrize("include", ["drafts", [1]])

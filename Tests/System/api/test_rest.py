@@ -8,6 +8,7 @@ import httpx
 import pytest
 
 from roostkit import cleartext
+from roostkit.load import until
 from roostkit.rest import check_problem, raw, unique
 
 pytestmark = pytest.mark.neighbours
@@ -18,6 +19,7 @@ def test_a_channel_made_on_one_node_is_the_same_on_all(cluster, ada):
     assert {"id", "name", "type", "topic", "created_by", "created_at", "archived_at", "member_count", "seq"} <= set(channel)
     assert channel["id"].startswith("chn_") and channel["created_by"] == ada.id
     assert channel["member_count"] == 1 and channel["archived_at"] is None
+    until(lambda: channel["id"] in ada.get("/v1/users/me/channels").text, what="the list of channels")
     for node in cluster.nodes:
         assert ada.on(node).get(f"/v1/channels/{channel['id']}").json() == ada.get(f"/v1/channels/{channel['id']}").json()
         mine = ada.on(node).get("/v1/users/me/channels").json()["items"]
@@ -54,6 +56,7 @@ def test_members_come_and_go_and_a_removed_one_sees_nothing_on_any_node(cluster,
     sent = ada.say(channel["id"], "for members")
     path = f"/v1/channels/{channel['id']}"
     assert ada.put(f"{path}/members/{ben.id}", {"role": "member"}).status_code in (200, 201)
+    until(lambda: channel["id"] in ben.get("/v1/users/me/channels").text, what="the list of channels")
     for node in cluster.nodes:
         there = ben.on(node)
         assert [m["id"] for m in there.history(channel["id"])] == [sent["id"]]
@@ -86,6 +89,7 @@ def test_a_public_channel_is_joined_and_left(cluster, ada, ben):
 def test_the_public_directory_is_paged_by_cursor(cluster, ada):
     stem = unique("page")
     made = sorted(ada.channel(f"{stem}-{i}")["id"] for i in range(5))
+    until(lambda: len(ada.get("/v1/channels", params={"query": stem}).json()["items"]) == 5, what="the directory")
     for node in cluster.nodes:
         seen, cursor = [], None
         for _ in range(10):
@@ -109,7 +113,8 @@ def test_another_person_is_seen_without_email(cluster, ada, ben):
 
 def test_the_cluster_report_is_for_admins(cluster, admin, ada):
     check_problem(ada.get("/v1/cluster"), 403)
-    reports = [cluster.report(admin.token, node) for node in cluster.nodes]
+    # A shard has no leader for a moment while its leadership moves.
+    reports = [cluster.wait_replicated(admin.token, node=node) for node in cluster.nodes]
     for report in reports:
         assert report["cluster_id"] == reports[0]["cluster_id"]
         assert {n["id"] for n in report["nodes"]} == {n["id"] for n in reports[0]["nodes"]}

@@ -5,13 +5,16 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from roostkit.load import until
 from roostkit.rest import check_problem, unique
 
 pytestmark = pytest.mark.neighbours
 
 
 def find(person, q="", **parameters):
-    answer = person.get("/v1/search/messages", params={"q": q, **parameters})
+    # A search gives up after a second on one shard, and a client then asks again.
+    query = {"q": q, **parameters}
+    answer = until(lambda: (given := person.get("/v1/search/messages", params=query)).status_code != 503 and given)
     assert answer.status_code == 200, answer.text
     return answer.json()
 
@@ -93,6 +96,7 @@ def test_a_channel_with_a_space_and_one_s_own_messages(ada, ben, word):
 
 def test_people_by_any_part_of_their_names(ada, ben, word):
     assert ben.patch("/v1/users/me", {"display_name": f"Zoë Müller-{word}"}).status_code == 200
+    until(lambda: ada.get("/v1/users", params={"query": word}).json()["items"], what="the directory's entry")
     for query in (word, f"muller {word}", f"{word} zoe", f"Zoë Müller-{word[:-1]}"):
         people = ada.get("/v1/users", params={"query": query}).json()["items"]
         assert [person["id"] for person in people] == [ben.id], query

@@ -16,7 +16,14 @@ pytestmark = pytest.mark.neighbours
 
 
 def search(person, q, kind="messages", **more):
-    return person.get(f"/v1/search/{kind}", params={"q": q, **more})
+    # A search gives up after a second on one shard, and a client then asks again.
+    query = {"q": q, **more}
+    return until(lambda: (response := person.get(f"/v1/search/{kind}", params=query)).status_code != 503 and response)
+
+
+def await_name(person, name):
+    """A search looks names up in its node's copy of the directory, which follows a moment after a change."""
+    until(lambda: person.id in person.get("/v1/users", params={"query": name, "consistency": "local"}).text)
 
 
 def refusal(person, q, kind="messages"):
@@ -101,6 +108,7 @@ def test_a_full_name_after_an_at_sign_may_begin_with_a_username(team, person):
     first, second = person(), person()
     for each, surname in ((first, "Raman"), (second, "Nair")):
         ok(each.patch("/v1/users/me", {"display_name": f"{first.name} {surname}"}))
+        await_name(each, f"{first.name} {surname}")
     own, other = (each.say(each.channel()["id"], "northwind")["id"] for each in (first, second))
     for rest, expected in (("Raman northwind", own), ("Nair northwind", other), ("northwind", own)):
         hits = ok(search(team.ada, f"from:@{first.name} {rest}"))["items"]
@@ -110,6 +118,7 @@ def test_a_full_name_after_an_at_sign_may_begin_with_a_username(team, person):
 def test_a_part_of_a_longer_name_names_its_bearer(team, person):
     noor = person()
     ok(noor.patch("/v1/users/me", {"display_name": f"Noor{team.word} Haddad (Design)"}))
+    await_name(noor, f"Noor{team.word}")
     message = noor.say(noor.channel()["id"], "sketches for port 8080")
     month = f"{datetime.fromisoformat(message['created_at']):%B}"
     for rest in ("sketches", f"during:{month} 8080"):

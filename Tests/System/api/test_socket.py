@@ -6,6 +6,7 @@ import pytest
 import websockets
 
 from roostkit.listener import Listener
+from roostkit.load import until
 from roostkit.rest import unique
 from roostkit.sockets import closed_code, connect, frame, run, signed_in
 from roostkit.speed import also_timed
@@ -13,8 +14,15 @@ from roostkit.speed import also_timed
 pytestmark = pytest.mark.neighbours
 
 
+def listed(channel, *people):
+    """The channel, once these members' own shards know of it. Until then their `ready` lacks it."""
+    for person in people:
+        until(lambda: channel["id"] in person.get("/v1/users/me/channels?limit=200").text, what="the list of channels")
+    return channel
+
+
 def test_ready_names_session_node_user_and_channels(cluster, ada):
-    channel = ada.channel()
+    channel = listed(ada.channel(), ada)
 
     async def check():
         nodes = set()
@@ -30,7 +38,7 @@ def test_ready_names_session_node_user_and_channels(cluster, ada):
 
 
 def test_the_id_of_another_cluster_resets_every_channel(cluster, ada):
-    channel = ada.channel()["id"]
+    channel = listed(ada.channel(), ada)["id"]
     head = ada.say(channel, "missed")["seq"]
     own, resume = cluster.report(cluster.admin.token)["cluster_id"], {channel: head - 1}
 
@@ -90,6 +98,7 @@ def test_a_ping_is_answered_with_its_ref_and_an_unknown_type_is_an_error(cluster
 def test_two_members_on_two_nodes_see_the_same_gapless_sequence(cluster, ada, ben):
     channel = ada.channel(kind="private")
     assert ada.put(f"/v1/channels/{channel['id']}/members/{ben.id}", {"role": "member"}).status_code in (200, 201)
+    listed(channel, ada, ben)
 
     async def check():
         listeners = [await Listener([cluster.nodes[i]], (ada, ben, ada)[i].token, f"l{i}").start() for i in range(3)]
@@ -121,7 +130,7 @@ def test_two_members_on_two_nodes_see_the_same_gapless_sequence(cluster, ada, be
 
 
 def test_a_thousand_missed_events_are_resumed_on_any_node_and_more_are_a_reset(cluster, ada):
-    channel = ada.channel()
+    channel = listed(ada.channel(), ada)
 
     async def check():
         sender = await Listener([cluster.nodes[0]], ada.token, "sender").start()
@@ -233,7 +242,7 @@ def test_the_seventeenth_socket_of_a_session_closes_the_oldest_with_1008(cluster
             socket = await connect(cluster.nodes[0])
             await signed_in(socket, ada.token)
             sockets.append(socket)
-        assert await closed_code(sockets[0], 5) == 1008
+        assert await closed_code(sockets[0]) == 1008
         await sockets[16].send(json.dumps({"type": "ping", "ref": 1}))
         assert (await frame(sockets[16], "pong"))["ref"] == 1
         for socket in sockets:
@@ -282,6 +291,7 @@ def test_a_channel_joined_on_one_node_is_in_the_next_ready_and_page_of_every_oth
             await asyncio.to_thread(ada.say, channel["id"], "before you came")
             there = ben.on(cluster.nodes[i % 3])
             assert (await asyncio.to_thread(there.post, f"/v1/channels/{channel['id']}/join")).status_code == 204
+            await asyncio.to_thread(listed, channel, there)
             other = cluster.nodes[(i + i // 3) % 3]
             async with connect(other) as socket:
                 ready = await signed_in(socket, ben.token)

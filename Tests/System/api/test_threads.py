@@ -6,6 +6,7 @@ from websockets.sync import client as sync_ws
 
 from roostkit.browser import Browser
 from roostkit.inbox import notifications
+from roostkit.load import until
 from roostkit.rest import check_problem
 
 pytestmark = pytest.mark.neighbours
@@ -125,6 +126,7 @@ def test_a_log_without_replies_and_by_date(cluster, ada, ben, rooms):
 
 def test_a_notification_has_its_message_for_who_may_see_it(cluster, ada, ben, rooms):
     seen, gone = (ada.say(room, f"@{ben.name} look") for room in rooms[:2])
+    until(lambda: {seen["id"], gone["id"]} <= {item["message_id"] for item in notifications(ben, ben.node)["items"]})
     assert ada.delete(f"/v1/channels/{rooms[1]}/members/{ben.id}").status_code == 204
     assert ada.patch(f"/v1/channels/{rooms[1]}", {"type": "private"}).status_code == 200
     for node in cluster.nodes:

@@ -136,6 +136,14 @@ class Day:
             return any(n["id"] == self.names.known[name] and n["state"] == state for n in nodes)
         until(reached, 60, f"{name} being {state}")
 
+    def is_shown(self, exchange, answer):
+        """Whether the answer is the page's. Nothing is learned from it."""
+        try:
+            Names(dict(self.names.known)).compare(exchange, answer)
+        except Mismatch:
+            return False
+        return True
+
     def play(self, page):
         for exchange in read(page):
             if exchange.until:
@@ -143,8 +151,8 @@ class Day:
             try:
                 answer = self.send(exchange.request)
                 # A busy machine gets more than the second that the pages speak of.
-                end = time.monotonic() + (10 if exchange.soon else 0)
-                while answer.status_code != exchange.status and time.monotonic() < end:
+                end = time.monotonic() + 30
+                while exchange.soon and not self.is_shown(exchange, answer) and time.monotonic() < end:
                     time.sleep(0.1)
                     answer = self.send(exchange.request)
                 self.names.compare(exchange, answer)

@@ -26,13 +26,13 @@ def mentioned_in(person):
     return {each["message_id"] for each in person.get("/v1/notifications?type=mention").json()["items"]}
 
 
-def test_a_group_mention_notifies_its_members_in_the_channel(admin, team):
+def test_a_group_mention_notifies_its_members_in_the_channel(admin, team, soon):
     ada, ben, eve = team
     channel = ada.channel(kind="private")["id"]
     ada.put(f"/v1/channels/{channel}/members/{ben.id}")
     with socket_of(ben, ben.node) as socket:
         group = new_group(admin, ben, eve)
-        assert frame(socket, "group.updated")["group"] == {**group, "is_member": True}
+        assert frame(socket, "group.updated", 20)["group"] == {**group, "is_member": True}
     text = f"@{group['handle']}, please look"
     posted = ada.say(channel, text)
     assert posted["parsed"]["entities"] == [
@@ -41,7 +41,8 @@ def test_a_group_mention_notifies_its_members_in_the_channel(admin, team):
     reply = ada.post(f"/v1/threads/{posted['id']}/replies", {"text": text}).json()
     edited = ada.say(channel, "no mention yet")
     ada.patch(f"/v1/messages/{edited['id']}", {"text": text})
-    assert ada.post("/v1/scheduled", {"channel_id": channel, "text": text, "send_at": ahead(1)}).status_code == 201
+    body = {"channel_id": channel, "text": text}
+    assert soon(lambda seconds: ada.post("/v1/scheduled", body | {"send_at": ahead(seconds)})).status_code == 201
     until(lambda: len(mentioned_in(ben)) == 4, what="four notifications")
     assert mentioned_in(ben) > {posted["id"], reply["id"], edited["id"]}
     assert mentioned_in(eve) == set()
@@ -87,6 +88,7 @@ def test_a_profile_has_a_job_title_and_a_time_zone(team):
     ada, ben, _ = team
     profile = {"display_name": "Zoë Åkesson", "title": "Designer", "time_zone": "Asia/Tokyo"}
     assert ada.patch("/v1/users/me", profile).is_success
+    until(lambda: ada.id in ben.get("/v1/users?query=akes zoe").text, what="the directory's entry")
     [found] = [each for each in ben.get("/v1/users?query=akes zoe").json()["items"] if each["id"] == ada.id]
     assert (found["title"], found["time_zone"]) == ("Designer", "Asia/Tokyo")
     refused = ada.patch("/v1/users/me", {"title": "x" * 101, "time_zone": "Mars/Olympus"}).json()
@@ -106,7 +108,7 @@ def test_devices_that_change_the_sidebar_at_once_lose_nothing(cluster, team):
 
     with socket_of(ada, cluster.nodes[2]) as socket, ThreadPoolExecutor(6) as pool:
         assert list(pool.map(arrange, range(6))) == [200] * 6
-        assert [frame(socket, "sidebar.updated")["version"] for _ in range(6)] == [1, 2, 3, 4, 5, 6]
+        assert [frame(socket, "sidebar.updated", 20)["version"] for _ in range(6)] == [1, 2, 3, 4, 5, 6]
     layout = ada.get(SIDEBAR).json()
     assert [layout["channels"][each]["section"] for each in channels] == [f"s{number}" for number in range(6)]
     refused = ada.patch(SIDEBAR, {"sort": "name", "sections": {"s0": {"name": ""}, "favorites": None}}).json()

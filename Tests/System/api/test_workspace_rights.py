@@ -93,7 +93,7 @@ def test_a_member_invites_members_and_guests_until_the_right_ends(team):
     assert audited(ada, "invite.revoke", own)[0]["actor_id"] is None
 
 
-def test_a_guest_arrives_in_the_invites_channels_and_leaves_at_the_end(team):
+def test_a_guest_arrives_in_the_invites_channels_and_leaves_at_the_end(team, soon):
     ada, ben, _ = team
     ok(ada.put(SETTINGS, {"invite_right": "members"}))
     project, hidden = (person.channel(kind="private")["id"] for person in (ben, ada))
@@ -106,7 +106,7 @@ def test_a_guest_arrives_in_the_invites_channels_and_leaves_at_the_end(team):
     assert wrong_field(ben.post(INVITES, {"role": "member", "account_days": 3})) == "account_days"
 
     guest = sign_up(ben, role="guest", channel_ids=[project], account_days=3)
-    assert [each["id"] for each in ok(guest.get("/v1/users/me/channels"))["items"]] == [project]
+    assert [each["id"] for each in until(lambda: ok(guest.get("/v1/users/me/channels"))["items"])] == [project]
     guest.say(project, "Hello from outside")
     assert in_seconds(3 * 86_400 - 60) < row_of(ada, guest)["expires_at"] <= in_seconds(3 * 86_400)
     ends = [ok(person.get(PERMISSIONS))["account_expires_at"] for person in (guest, ben)]
@@ -116,7 +116,7 @@ def test_a_guest_arrives_in_the_invites_channels_and_leaves_at_the_end(team):
     check_problem(ben.put(path, {"at": None}), 403, "forbidden")
     check_problem(ada.put(f"/v1/admin/users/{ben.id}/expiry", {"at": in_seconds(60)}), 409, "conflict")
     assert [wrong_field(ada.put(path, body)) for body in ({}, {"at": in_seconds(-60)})] == ["at", "at"]
-    ok(ada.put(path, {"at": in_seconds(2)}))
+    ok(soon(lambda seconds: ada.put(path, {"at": in_seconds(seconds)})))
     until(lambda: guest.get("/v1/users/me").status_code == 401, 30, "the guest's end")
     assert row_of(ada, guest)["expires_at"] is None and audited(ada, "user.expire", guest.id)
     assert "Hello from outside" in [message["text"] for message in ben.history(project)]
@@ -132,7 +132,7 @@ def test_retention_stays_within_its_bounds_and_is_audited(team):
     assert wrong_field(ada.put(SETTINGS, {"retention_days_min": 2556})) == ("retention_days_min", 1, 2555)
     assert wrong_field(ada.put(SETTINGS, {"retention_days_max": 399})) == ("retention_days_max", 400, 36_500)
     ok(ben.patch(path, {"retention_days": 400}))
-    [entry] = audited(ada, "channel.retention", channel)
+    [entry] = until(lambda: audited(ada, "channel.retention", channel))
     assert (entry["actor_id"], entry["details"]) == (ben.id, {"from": "none", "to": "400"})
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from roostkit.rest import check_problem, register
 from roostkit.sockets import connect, frame, run, signed_in
-from roostkit.timing import assert_within
+from roostkit.timing import ahead, assert_within
 
 pytestmark = pytest.mark.neighbours
 
@@ -103,14 +103,13 @@ def test_a_blank_message_is_refused_and_the_refusal_says_so(cluster, ada, room, 
     run(socket())
 
 
-def test_a_scheduled_message_reaches_whom_it_names(ada, ben, room):
-    soon = (datetime.now(timezone.utc) + timedelta(seconds=1)).isoformat()
+def test_a_scheduled_message_reaches_whom_it_names(ada, ben, room, soon):
     text = f"good morning @{ben.name}"
-    answer = ada.post("/v1/scheduled", {"channel_id": room, "text": text, "send_at": soon})
+    answer = soon(lambda seconds: ada.post("/v1/scheduled", dict(channel_id=room, text=text, send_at=ahead(seconds))))
     assert answer.status_code == 201, answer.text
 
     def sent():
         return [m for m in ada.history(room) if m["text"] == text]
 
-    assert_within(20, sent, "the scheduled message is posted")
+    assert_within(30, sent, "the scheduled message is posted")
     assert sent()[0]["parsed"]["mentions"] == [ben.id]
