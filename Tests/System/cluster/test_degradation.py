@@ -23,6 +23,7 @@ from roostkit.nodes import Cluster
 from roostkit.push import Phone, PushService
 from roostkit.rest import PASSWORD, register, unique
 from roostkit.scanner import Scanner
+from roostkit.shards import shard_of
 from roostkit.speed import SPEEDS, also_timed
 
 pytestmark = pytest.mark.heavy
@@ -147,12 +148,19 @@ class Five:
     def settle(self):
         """Whole and quiet."""
         self.cluster.wait_replicated(self.ada.token)
+        # If the nodes joined in two batches, shards have three voters before they move to their places.
+        until(lambda: all({r["node_id"] for r in s["replicas"] if r["role"] == "voter"} == set(s["ideal"])
+                          for s in self.report()["shards"]), 120, "placement")
         until(lambda: all(r["lag"] == 0 for s in self.report()["shards"] for r in s["replicas"]
                           if r["role"] == "voter"), 60, "replication")
         self.ids = {node.name: node.ready_line().group(1) for node in self.cluster.nodes}
 
     def report(self, node=None):
         return self.cluster.report(self.ada.token, node)
+
+    def has_channel_in(self, shards):
+        """Ids are random, so some shards have none."""
+        return any(shard_of(channel) in shards for channel in self.channels)
 
     def pair(self, fits):
         """Two nodes, and the numbers of the shards that have no majority without them, for which `fits` holds."""
@@ -236,7 +244,7 @@ def test_one_node_that_is_gone_costs_a_pause(five):
 
 @row("A shard has lost its majority")
 def test_a_shard_without_a_majority_says_so_and_the_others_are_unhurt(five):
-    pair, broken = five.pair(lambda broken: broken and 0 not in broken and len(broken) < 8)
+    pair, broken = five.pair(lambda broken: five.has_channel_in(broken) and 0 not in broken and len(broken) < 8)
     stays = next(node for node in five.cluster.nodes if node not in pair)
     with socket_of(five.ada, stays) as socket, five.without(pair, broken) as live:
         sorted_by = [five.sort_channels(node) for node in live]
@@ -282,7 +290,10 @@ def test_people_go_on_without_their_stopped_channels_and_get_them_back(five):
             assert person.put(f"/v1/saved/{message['id']}").status_code == 204
     heads = {channel: five.ada.get(f"/v1/channels/{channel}").json()["seq"] for channel in five.channels}
     export = five.ada.post("/v1/admin/export").json()["token"]
-    pair, broken = five.pair(lambda broken: 0 not in broken and 3 <= len(broken) < 8)
+    # The replicas that survive must have the joins.
+    five.settle()
+    pair, broken = five.pair(lambda broken: 0 not in broken and 3 <= len(broken) < 8 and five.has_channel_in(broken)
+                             and any(shard_of(one.id) not in broken for one in five.people[1:]))
     with contextlib.ExitStack() as sockets:
         with five.without(pair, broken) as live:
             served, refused = five.sort_channels(live[0])
