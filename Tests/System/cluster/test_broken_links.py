@@ -155,6 +155,8 @@ def test_a_node_that_is_cut_off_sends_its_clients_away():
                 assert time.monotonic() - began >= 15, "a short outage must not cost the sockets"
                 assert ready(first).json()["shards"]["unavailable"] == 0 and relayed(first) == 0
                 assert [ada.say(channels[0], "still here")["id"]] == heard(well, 1)
-        until(lambda: ready(last).status_code == 200, 60, "the node to return")
+        # A node is ready before it reaches every shard, and a socket would then open without some channels.
+        until(lambda: (answer := ready(last)).status_code == 200 and answer.json()["shards"]["unavailable"] == 0,
+              60, "the node to return")
         with socket_of(ada, last) as socket:
             assert [ada.say(channels[0], "back")["id"]] == heard(socket, 1)

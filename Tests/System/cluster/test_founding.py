@@ -10,6 +10,7 @@ import httpx
 import pytest
 
 from roostkit import cleartext
+from roostkit.load import until
 from roostkit.manual import runs
 from roostkit.nodes import Cluster, binary
 from roostkit.rest import login, register, unique
@@ -180,4 +181,5 @@ def test_a_wiped_first_seed_that_founds_anew_stops_when_its_old_cluster_claims_i
         assert first.process.returncode == 1
         assert "wiped member" in first.tail()
         others = cluster.nodes[1:]
-        assert ada.on(others[0]).get("/v1/users/me").status_code == 200
+        # The wiped node led every shard, and the elections may still be going on.
+        until(lambda: ada.on(others[0]).get("/v1/users/me").status_code == 200, 30, "a read on the old cluster")

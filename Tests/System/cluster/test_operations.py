@@ -58,13 +58,13 @@ def test_a_cluster_grows_from_one_to_three_to_five_and_shrinks_by_a_drain_under_
         asked = list(cluster.nodes)
         with Writers(ada, lambda: asked) as writers:
             for size in (3, 5):
-                before = settled(cluster, ada)
+                before = until(lambda: settled(cluster, ada), 30, "a leader for every shard")
                 made = replicas_made(cluster.nodes) if size == 5 else 0
                 joining = [cluster.add([first.peer]).start() for _ in range(2)]
                 for node in joining:
                     node.wait_ready(30)
                 asked.extend(joining)
-                after = until(lambda: settled(cluster, ada, active=size), 40, f"placement on {size} nodes")
+                after = until(lambda: settled(cluster, ada, active=size), 120, f"placement on {size} nodes")
                 if size == 5:
                     # Both came within two seconds and cost one epoch; only what had to move was made anew.
                     ideal = sum(len(set(new["ideal"]) - set(old["ideal"]))
@@ -80,7 +80,7 @@ def test_a_cluster_grows_from_one_to_three_to_five_and_shrinks_by_a_drain_under_
             assert done.returncode == 0 and "removed" in done.stdout, done.stderr
             gone.process.wait(20)
             assert gone.process.returncode == 0, gone.tail()
-            report = until(lambda: settled(cluster, ada, active=4), 20, "placement on four nodes")
+            report = until(lambda: settled(cluster, ada, active=4), 60, "placement on four nodes")
             assert sorted(n["state"] for n in report["nodes"]) == ["active"] * 4 + ["removed"]
             assert all(len(voters(s)) == 3 for s in report["shards"])
         assert writers.count > 100

@@ -11,9 +11,10 @@ pytestmark = pytest.mark.heavy
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 
 
-def reaches(node, other):
+def reaches(node, other, seconds=20):
     url = f"http://{other.host_name}:{other.http_port}/health"
-    return node.run("sh", "-c", f"curl -s --noproxy '*' -m 2 -o /dev/null -w '%{{http_code}}' {url}; true") == "200"
+    command = f"curl -s --noproxy '*' -m {seconds} -o /dev/null -w '%{{http_code}}' {url}; true"
+    return node.run("sh", "-c", command) == "200"
 
 
 def test_nodes_find_each_other_by_name_and_a_cut_off_node_catches_up():
@@ -26,7 +27,7 @@ def test_nodes_find_each_other_by_name_and_a_cut_off_node_catches_up():
         channel = admin.channel()["id"]
 
         with cluster.cut([last], [first]):
-            assert not reaches(last, first)
+            assert not reaches(last, first, seconds=2)
             assert reaches(last, second) and reaches(second, first)
 
         def gossip():

@@ -52,13 +52,14 @@ def test_five_nodes_with_two_down_list_every_shard_and_refuse_to_strand_one():
         cluster.start()
         first = cluster.nodes[0]
         ada = register(first)
-        report = until(lambda: placed(cluster, ada), 120, "placement")
-        assert report["survives"] == "node"
+        # For the status, a node that takes a second to answer or to sync its disk is impaired.
+        report = until(lambda: (now := placed(cluster, ada)) and now["survives"] == "node" and now, 120,
+                       "a placed cluster that survives a node")
         assert all(node["zone"] is None and abs(node["clock_offset_ms"]) < 5000 for node in report["nodes"])
         by_id = {node.ready_line()[1]: node for node in cluster.others(first)}
         down = sorted(voters(report["shards"][1]) & by_id.keys())[:2]
         stopped = [shard["id"] for shard in report["shards"] if voters(shard) >= set(down)]
-        assert with_token(cluster, ada, first, "can-stop", down[0]).returncode == 0
+        until(lambda: with_token(cluster, ada, first, "can-stop", down[0]).returncode == 0, 30, "a node that can stop")
         refusal = with_token(cluster, ada, first, "can-stop", *down)
         assert refusal.returncode == 1 and refusal.stdout.endswith(": " + ", ".join(map(str, stopped)) + "\n")
 

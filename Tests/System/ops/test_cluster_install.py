@@ -107,8 +107,10 @@ def test_one_node_grows_to_three_and_to_six():
             assert [message["text"] for message in ada.history(channel)] == ["from the first node"]
         zones = {node["name"]: node["zone"] for node in ada.get("/v1/cluster").json()["nodes"]}
         assert zones == {f"{machine.name}:7400": machine.zone for machine in cluster.nodes}
-        status = last.type(STATUS.strip() + " 2>&1")
-        assert "survives zone" in status and "17 shards spread unevenly over 6 nodes" in status, status
+        # Shards may still be moving, and one that changes its voters has two in a zone for a moment.
+        status = until(lambda: "survives zone" in (text := last.type(STATUS.strip() + " 2>&1")) and text, 60,
+                       "'survives zone' in the status")
+        assert "17 shards spread unevenly over 6 nodes" in status, status
         assert a.complaints() == last.complaints() == []
         assert not any(machine.has_warned() for machine in cluster.nodes)
 

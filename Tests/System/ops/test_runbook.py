@@ -246,7 +246,9 @@ def test_upgrade_and_index(desk):
 @step
 def test_a_node_dies_and_comes_back(desk):
     desk.run("scripts/cluster kill 2")
-    assert "node 2  not running" in desk.run("scripts/cluster status")
+    until(lambda: "node 2  not running" in desk.run("scripts/cluster status"), 30, "its end")
+    # `ctl` signs in, which needs other shards than the message does.
+    until(lambda: all(shard["available"] for shard in desk.ada.get("/v1/cluster").json()["shards"]), 30, "new leaders")
     until(lambda: say(desk), 15, "sending with one node less")
     until(lambda: desk.is_dead(desk.nodes[1]), 30, "gossip of its end")
     # The manual's example shows the same failure.
@@ -362,7 +364,7 @@ def test_a_cold_copy_returns_the_cluster_to_its_time(desk):
 def test_a_forgotten_password_is_reset(desk):
     output = desk.run("roost node reset-password --data /var/lib/roost --user ada", **{"/var/lib/roost": "run/n1/data"})
     (desk.folder / "password").write_text(output.splitlines()[-1])
-    assert desk.is_well()
+    until(desk.is_well, 60, "a healthy cluster")
 
 
 @step

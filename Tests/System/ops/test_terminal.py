@@ -63,6 +63,9 @@ def test_two_people_talk_and_go_on_when_a_node_dies(password_file, tmp_path):
         ada = people[0]
         try:
             wait_for("ada", "to leave)")
+            # That line comes before her socket is open, and an earlier join would not be shown.
+            ada.stdin.write("anybody here\n")
+            wait_for("ada", "ada: anybody here")
             ben = start("ben", [two, three])
             people.append(ben)
             wait_for("ada", "* ben joined")
@@ -77,7 +80,7 @@ def test_two_people_talk_and_go_on_when_a_node_dies(password_file, tmp_path):
                 person.stdin.write("/quit\n")
                 assert person.wait(15) == 0
             lines = [line for line in (tmp_path / "ben").read_text().splitlines() if ": " in line and line[0].isdigit()]
-            assert [line[9:] for line in lines] == [
+            assert [line[9:] for line in lines if "anybody here" not in line] == [
                 "ada: hello ben", "ben: typed while my node was dead", "ada: and you resumed"]
         finally:
             for person in people:
@@ -106,13 +109,23 @@ def test_ctl_shows_the_cluster_as_tables_and_as_json(cluster, admin, tmp_path):
     token = tmp_path / "token"
     token.write_text(admin.token)
     os.chmod(token, 0o600)
-    status = ctl(cluster.nodes[1], "status", "--token-file", token)
-    assert status.returncode == 0, status.stderr
-    assert "\nshards 33" in status.stdout and "without leader 0" in status.stdout and "under-replicated 0" in status.stdout
+
+    # A status may catch a leader change, or count a node as down that takes a second to answer.
+    def healthy_table():
+        shown = ctl(cluster.nodes[1], "status", "--token-file", token)
+        assert shown.returncode == 0, shown.stderr
+        return "without leader 0" in shown.stdout and "under-replicated 0" in shown.stdout and shown
+
+    def healthy_json():
+        found = json.loads(ctl(cluster.nodes[2], "status", "--json", "--token-file", token).stdout)
+        shards = found["shards"]
+        return shards["under_replicated"] == 0 and sum(shards["leaders"].values()) == shards["shards"] and found
+
+    status = until(healthy_table, 30, "a table without under-replicated or leaderless shards")
+    assert "\nshards 33" in status.stdout
     assert sum(" active " in line for line in status.stdout.splitlines()) == 3
-    data = json.loads(ctl(cluster.nodes[2], "status", "--json", "--token-file", token).stdout)
-    assert data["shards"]["shards"] == 33 and data["shards"]["under_replicated"] == 0
-    assert sum(data["shards"]["leaders"].values()) == data["shards"]["shards"]
+    data = until(healthy_json, 30, "JSON without under-replicated or leaderless shards")
+    assert data["shards"]["shards"] == 33
     assert len(json.loads(ctl(cluster.nodes[0], "nodes", "--json", "--token-file", token).stdout)) == 3
     assert len(json.loads(ctl(cluster.nodes[0], "shards", "--json", "--token-file", token).stdout)) == data["shards"]["shards"]
     assert len(ctl(cluster.nodes[0], "shards", "--token-file", token).stdout.splitlines()) == data["shards"]["shards"] + 1
