@@ -117,6 +117,8 @@ def test_a_node_backs_up_what_is_written_and_resumes_after_a_kill(archive):
         assert sum(archive.files().values()) > 700_000
         upload(ada, room, "after.bin", os.urandom(700_000))
         until(lambda: status(ada)["point"] > first and sum(archive.files().values()) > 1_400_000, 60, "a point")
+        # A kill between a point and its record in the directory makes the next writer copy the bases again.
+        caught_up(ada)
 
         node.kill()
         before = sum(archive.files().values())

@@ -94,7 +94,7 @@ def test_files_move_to_a_bucket_and_back_while_they_are_read():
         names = set(chunks(cluster.nodes[0]))
         with Readers(ada, cluster.nodes, files) as readers:
             restart(cluster, bucket.options("--files-store"))
-            until(lambda: not any(chunks(node) for node in cluster.nodes), 20, "the way to the bucket")
+            until(lambda: not any(chunks(node) for node in cluster.nodes), 60, "the way to the bucket")
             kept = bucket.objects()
             assert {key.rpartition("/")[2] for key in kept} >= names
             assert all(key.startswith("team/") and hashlib.sha256(data).hexdigest() == key.rpartition("/")[2]
@@ -110,10 +110,11 @@ def test_files_move_to_a_bucket_and_back_while_they_are_read():
             assert cleartext.get(cluster.nodes[0].http + "/ready").json()["bucket"] == "ok"
 
             # The third node comes back with the others' new options.
-            cluster.nodes[2].start()
+            cluster.nodes[2].start().wait_ready()
             restart(cluster, bucket.options("--files-move-from"))
-            until(lambda: not bucket.keys(), 30, "the way back")
-            until(lambda: all(has_moved_all(node) for node in cluster.nodes), 15, "the end of the move")
+            # A comparison that fails during the restarts is repeated only after 30 s.
+            until(lambda: not bucket.keys(), 90, "the way back")
+            until(lambda: all(has_moved_all(node) for node in cluster.nodes), 60, "the end of the move")
         assert all(len(chunks(node)) == 6 * 3 for node in cluster.nodes)
         assert readers.count > 20 and not readers.failures, (readers.count, readers.failures)
 

@@ -41,8 +41,9 @@ def test_changed_and_lost_bytes_come_back_from_the_other_nodes():
         cluster.wait_replicated(ada.token)
         file = sent(ada, ada.channel()["id"], 5 << 20)
         first, second, third = cluster.nodes
+        # A node that was too slow for a chunk gets it only after a rest of 30 s.
         until(lambda: len(chunks(first)) == 10 and chunks(first).keys() == chunks(second).keys()
-              == chunks(third).keys(), 10, "three copies")
+              == chunks(third).keys(), 60, "three copies")
 
         for path in chunks(second).values():
             data = bytearray(path.read_bytes())
@@ -59,8 +60,8 @@ def test_changed_and_lost_bytes_come_back_from_the_other_nodes():
         third.start().wait_ready(30)
         until(lambda: chunks(third).keys() == chunks(first).keys(), 60, "the wiped node's copies")
         assert are_sound(chunks(third))
-        until(lambda: metric(third, "roost_files_chunks") == 10, 5, "the count")
-        assert metric(third, "roost_files_chunks_missing") == 0
+        until(lambda: metric(third, "roost_files_chunks") == 10, 30, "the count")
+        until(lambda: metric(third, "roost_files_chunks_missing") == 0, 30, "the end of the comparison")
 
 
 def test_a_drain_ends_when_three_other_nodes_have_the_files():
@@ -72,7 +73,7 @@ def test_a_drain_ends_when_three_other_nodes_have_the_files():
             sent(ada, ada.channel()["id"], 2 << 20)
         names = set().union(*(chunks(node) for node in cluster.nodes))
         assert len(names) == 16
-        until(lambda: sum(len(chunks(node)) for node in cluster.nodes) == 3 * 16, 30, "three copies")
+        until(lambda: sum(len(chunks(node)) for node in cluster.nodes) == 3 * 16, 90, "three copies")
         leaving = max(cluster.nodes[1:], key=lambda node: len(chunks(node)))
         assert chunks(leaving)
         done = ctl(cluster, ada, "drain", leaving.peer, "--wait")

@@ -130,7 +130,7 @@ def test_a_file_that_the_scanner_does_not_take_is_let_through(admin, channel):
     before = metric(admin, "roost_files_too_large_to_scan_total")
     data = os.urandom(6 << 20)
     assert load(admin, settled(admin, send(admin, channel, "film.bin", data))) == data
-    assert metric(admin, "roost_files_too_large_to_scan_total") == before + 1
+    until(lambda: metric(admin, "roost_files_too_large_to_scan_total") == before + 1, 30, "the count")
 
 
 @also_timed
@@ -160,6 +160,7 @@ def test_without_the_scanner_files_wait_and_people_talk(admin, channel, scanner)
     finally:
         scanner.start()
     settled(admin, file)
-    assert metric(admin, "roost_files_scanner_down") == 0
+    # The metric and the log line follow the file's state.
+    until(lambda: metric(admin, "roost_files_scanner_down") == 0, 30, "the metric")
     log = (admin.node.folder / "log").read_text()
     assert log.count("Virus scanner unavailable") == 1 and "Virus scanner is available again" in log

@@ -186,7 +186,8 @@ def test_files_are_posted_listed_and_found(ada, ben, channel):
     page = ben.get(f"/v1/channels/{channel}/files", params={"limit": 2}).json()
     rest = ben.get(f"/v1/channels/{channel}/files", params={"limit": 2, "cursor": page["next_cursor"]}).json()
     assert [file["id"] for file in page["items"] + rest["items"]] == [file["id"] for file in files[::-1]]
-    found = ben.get("/v1/search/files", params={"q": word.upper()}).json()["items"]
+    # The search covers Ben's channel list, which follows his joining.
+    found = until(lambda: ben.get("/v1/search/files", params={"q": word.upper()}).json()["items"])
     assert [hit["file"]["id"] for hit in found] == [file["id"] for file in files[::-1]]
     assert found[0]["highlight"] == f"<mark>{word}</mark> 2.txt"
     for filters, count in (({"from": ada.name}, 3), ({"from": "me"}, 0), ({"from": "nobody"}, 0), ({"limit": 2}, 2),
@@ -203,11 +204,15 @@ def test_a_scheduled_message_brings_its_file(cluster, ada, channel):
     begun = announce(ada, channel, "plan.txt", 4)
     assert cleartext.request("PUT", begun["upload"]["url"], content=b"plan").status_code == 200
     complete(ada, begun["file"])
-    at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 3))
-    answer = ada.post("/v1/scheduled", {
-        "channel_id": channel, "text": "", "file_ids": [begun["file"]["id"]], "send_at": at})
+    # A time that has passed when the request arrives is refused.
+    for lead in (3, 15):
+        at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + lead))
+        answer = ada.post("/v1/scheduled", {
+            "channel_id": channel, "text": "", "file_ids": [begun["file"]["id"]], "send_at": at})
+        if answer.status_code != 422:
+            break
     assert answer.status_code == 201 and answer.json()["files"][0]["name"] == "plan.txt", answer.text
-    message = until(lambda: (ada.on(cluster.nodes[1]).history(channel) or [None])[-1], 20)
+    message = until(lambda: (ada.on(cluster.nodes[1]).history(channel) or [None])[-1], lead + 20)
     assert [file["id"] for file in message["files"]] == [begun["file"]["id"]]
 
 

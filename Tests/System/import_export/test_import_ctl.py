@@ -7,6 +7,7 @@ from roostkit import cleartext
 from roostkit.archives import OPTIONS, roost
 from roostkit.exports import DAY, MINUTE, MattermostExport, SlackExport, milliseconds, run_import
 from roostkit.file_origin import TOKEN, FileServer
+from roostkit.files import settled
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 
@@ -185,6 +186,7 @@ def test_files_are_fetched_from_one_origin_only(admin, tmp_path):
     (message,) = result.history(room)
     assert [file["name"] for file in message["files"]] == ["busy.txt", "moved.txt"]
     for file in message["files"]:
+        settled(admin, file)  # The import does not wait for the scan.
         url = admin.get(f"/v1/files/{file['id']}/download", params={"redirect": "false"}).json()["url"]
         assert cleartext.get(url).content == b"content"
     assert {line.split()[0] for line in message["text"].splitlines()} == {

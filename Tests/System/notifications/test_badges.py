@@ -4,7 +4,13 @@ from urllib.parse import quote
 import pytest
 
 from roostkit.inbox import counts, notifications, read, reply
+from roostkit.load import until
 from roostkit.rest import check_problem
+
+
+def wait_for_entries(person, count):
+    """Entries come from the channel's shard, and a post's response waits only briefly for them."""
+    until(lambda: len(notifications(person, person.node)["items"]) >= count, what=f"{count} entries of the inbox")
 
 
 @pytest.mark.parametrize("how", ["message", "reply", "reply to a call"])
@@ -15,6 +21,7 @@ def test_writing_is_not_reading(ada, ben, room, how):
     ada.say(room, "@channel lunch")
     ada.say(room, "one")
     reply(ada, root, f"@{ben.name} in the thread")
+    wait_for_entries(ben, 3)
     if how == "message":
         ben.say(room, "yes")
     else:
@@ -29,6 +36,7 @@ def test_an_entry_of_the_inbox_ends_with_its_message(cluster, ada, ben, room, te
     if kind == "direct":
         room = ada.post("/v1/dms", {"user_ids": [ben.id]}).json()["id"]
     first, second = (ada.say(room, text.format(ben.name)) for _ in range(2))
+    wait_for_entries(ben, 2)
     assert notifications(ben, cluster.nodes[1])["unread"] == 2
     read(ben, first) if end == "read" else ada.delete(f"/v1/messages/{first['id']}")
     for node in cluster.nodes:
@@ -41,6 +49,7 @@ def test_an_entry_of_the_inbox_ends_with_its_message(cluster, ada, ben, room, te
 def test_a_reply_is_read_with_its_thread(cluster, ada, ben, room):
     root = ada.say(room, "root")
     answer = reply(ada, root, f"@{ben.name} here")
+    wait_for_entries(ben, 1)
     read(ben, answer)
     assert notifications(ben, cluster.nodes[1])["unread"] == 1
     assert ben.put(f"/v1/threads/{root['id']}/read", {"seq": answer["seq"]}).json()["unread"] == 0

@@ -70,7 +70,7 @@ def test_a_verified_address_resets_the_password(boss, smtp):
     for used in (token, other):
         is_void(call(node, CHECK, kind="reset", token=used))
         is_void(call(node, RESET, token=used, new_password=PASSWORD))
-    until(lambda: ada.get("/v1/users/me").status_code == 401, 5, "the end of the session")
+    until(lambda: ada.get("/v1/users/me").status_code == 401, 30, "the end of the session")
     assert login(node, ada.name, NEW).grant["user"]["email_verified"] is True
     assert ada.id in boss.get("/v1/admin/audit", params={"action": "user.reset_password"}).text
     assert token not in (node.folder / "log").read_text()

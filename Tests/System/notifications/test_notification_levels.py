@@ -7,6 +7,11 @@ from roostkit.sockets import connect, frame, run, signed_in
 from roostkit.timing import ahead, within
 
 
+def arrived(person, message):
+    """The kinds for a message that notifies. A post's response waits only briefly for the person's shard."""
+    return within(30, lambda: kinds(person, message))
+
+
 def test_keywords_and_the_level_all_follow_settings_and_membership(ada, ben):
     alerts, other = joined(ada, ben), joined(ada, ben)
     assert kinds(ben, ada.say(alerts, "Störung")) == []
@@ -15,10 +20,10 @@ def test_keywords_and_the_level_all_follow_settings_and_membership(ada, ben):
     assert stored["keywords"] == ["Störung", "障害"]
     assert watched(ada, ben, alerts, "lunch?") == ["message"]
     assert watched(ada, ben, other, "a STORUNG's cause") == ["keyword"]
-    assert kinds(ben, ada.say(other, "本番で障害が発生")) == ["keyword"]
+    assert arrived(ben, ada.say(other, "本番で障害が発生")) == ["keyword"]
     assert kinds(ben, ada.say(other, "Störungen, lunch?")) == []
-    assert kinds(ben, ada.say(alerts, "Störung")) == ["keyword"]
-    assert kinds(ben, ada.say(alerts, f"@{ben.name} Störung")) == ["mention"]
+    assert arrived(ben, ada.say(alerts, "Störung")) == ["keyword"]
+    assert arrived(ben, ada.say(alerts, f"@{ben.name} Störung")) == ["mention"]
     assert kinds(ben, ben.say(alerts, "Störung")) == []
 
     hook = ada.post("/v1/webhooks/incoming", {"channel_id": alerts, "name": "monitor"}).json()
@@ -41,6 +46,7 @@ def test_mark_as_unread_brings_back_counts_mentions_and_the_inbox(cluster, ada, 
     room = joined(ada, ben)
     first, named, last = (ada.say(room, text) for text in ("one", f"two, @{ben.name}", "three"))
     answer = reply(ada, first, "a reply")
+    assert arrived(ben, named) == ["mention"]
     read(ben, answer)
     assert counts(ben, room) == (0, 0) and notifications(ben, ben.node)["unread"] == 0
 
@@ -49,7 +55,10 @@ def test_mark_as_unread_brings_back_counts_mentions_and_the_inbox(cluster, ada, 
             await signed_in(other_device, ben.token)
             state = {"channel_id": room, "read_seq": first["seq"], "unread": 2, "mentions": 1}
             assert ben.put(f"/v1/channels/{room}/unread", {"seq": named["seq"]}).json() == state
-            assert await frame(other_device, "read.updated") == {"type": "read.updated", **state}
+            update = await frame(other_device, "read.updated")
+            if update["read_seq"] >= last["seq"]:  # The notice of the earlier reading came late.
+                update = await frame(other_device, "read.updated")
+            assert update == {"type": "read.updated", **state}
             assert ben.put(f"/v1/channels/{room}/unread", {"seq": last["seq"]}).json() == state
             assert notifications(ben, ben.node)["unread"] == 1
 
@@ -66,8 +75,13 @@ def test_mark_as_unread_brings_back_counts_mentions_and_the_inbox(cluster, ada, 
 def test_a_reminder_of_a_read_message_is_unread(ada, ben):
     message = ada.say(joined(ada, ben), "later")
     read(ben, message)
-    assert ben.post("/v1/reminders", {"message_id": message["id"], "at": ahead(1)}).status_code == 201
-    assert within(15, lambda: kinds(ben, message)) == ["reminder"]
+    # A time that has passed when the request arrives is refused.
+    for lead in (1, 15):
+        answer = ben.post("/v1/reminders", {"message_id": message["id"], "at": ahead(lead)})
+        if answer.status_code != 422:
+            break
+    assert answer.status_code == 201, answer.text
+    assert within(lead + 15, lambda: kinds(ben, message)) == ["reminder"]
     assert notifications(ben, ben.node)["unread"] == 1
 
 

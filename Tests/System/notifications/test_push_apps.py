@@ -6,7 +6,7 @@ import pytest
 from roostkit import cleartext
 from roostkit.load import until
 from roostkit.nodes import Cluster, binary
-from roostkit.push import DEVICES, Phone, Providers, PushService, devices, register_device
+from roostkit.push import DEVICES, Phone, Providers, PushService, devices, register_device, waiting
 from roostkit.rest import register, unique
 from roostkit.rights import ok
 from roostkit.tls import Certificate
@@ -82,6 +82,8 @@ def test_only_an_uninstalled_app_is_removed(people, providers, app):
     retried = [app("apns", (429, "TooManyRequests")), app("fcm", (503, "UNAVAILABLE")), app("fcm", (404, None))]
     ada.say(talk, "still there?")
     until(lambda: all(providers.accepted[token] for token, _ in retried))
+    # Removals and errors are logged after the attempts.
+    until(lambda: waiting(ada.node) == 0)
     listed = devices(ben)
     assert set(listed) == {device for _, device in refused + retried}
     assert [providers.attempts[token] for token, _ in gone + refused + retried] == [1, 1, 1, 1, 2, 2, 2]

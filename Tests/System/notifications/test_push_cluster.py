@@ -32,7 +32,6 @@ def test_a_thousand_waiting_notifications_survive_the_leader():
                 phone.respond = lambda: 503
             sent = {ada.say(room, f"@channel {number}")["id"] for number in range(200)}
             until(lambda: sum(map(waiting, cluster.nodes)) == 1_000, 60, "1,000 waiting pushes")
-            leader = max(cluster.nodes, key=waiting)
 
             # Each service accepts some, and then holds its response, so that the leader dies with requests in flight.
             killed, holding = threading.Event(), set()
@@ -46,6 +45,8 @@ def test_a_thousand_waiting_notifications_survive_the_leader():
             for phone in phones:
                 phone.respond = lambda phone=phone: respond(phone)
             until(lambda: len(holding) == len(phones), 60, "requests in flight")
+            # Chosen only now, because a new cluster moves its leaders after 30 s.
+            leader = max(cluster.nodes, key=waiting)
             leader.kill()
             killed.set()
 

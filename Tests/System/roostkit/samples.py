@@ -109,6 +109,9 @@ def lost(then, now, place):
     """What an answer had and has no more, a line each."""
     if isinstance(then, list):
         then = [item for item in then if not has_expired(item)]
+    if isinstance(now, list):
+        # An invite may have expired since the node answered.
+        now = [item for item in now if not has_expired(item)]
     if isinstance(then, dict) and isinstance(now, dict):
         for key, value in then.items():
             if key not in now:
