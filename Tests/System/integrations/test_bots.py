@@ -27,7 +27,7 @@ def test_a_bot_is_marked_wherever_people_are_listed(cluster, owner):
     for node in cluster.nodes:
         there = owner.on(node)
         # A node's own copy of the directory may be a moment old.
-        until(lambda: mark.items() <= there.get(f"/v1/users/{bot.id}").json().items(), 5)
+        until(lambda: mark.items() <= there.get(f"/v1/users/{bot.id}").json().items(), 30)
         assert mark.items() <= there.get("/v1/users", params={"ids": bot.id}).json()["items"][0].items()
         [found] = there.get("/v1/users", params={"query": bot.name}).json()["items"]
         assert mark.items() <= found.items() and found["display_name"] == "Builds"

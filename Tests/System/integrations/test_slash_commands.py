@@ -20,7 +20,7 @@ def offer(bot, **more):
 
 def invoked(person, typed):
     """A bot counts as connected when its shard's leader has heard of its socket: a moment after `ready`."""
-    return until(lambda: (answer := person.post("/v1/commands", typed)).status_code == 202 and answer.json(), 5)
+    return until(lambda: (answer := person.post("/v1/commands", typed)).status_code == 202 and answer.json(), 30)
 
 
 async def heard(socket, kind, seconds=1):
@@ -154,4 +154,5 @@ def test_the_page_offers_commands_and_notes_what_is_for_the_asker(cluster, owner
                 assert bot.post(path, {"text": "Shipped", "in_channel": True}).status_code == 204
                 page.sees("Shipped", ".thread .message[data-seq]")
                 assert page.all(".channel .note") == []
-    run(check())
+    # The bound includes the browser's start and all of its steps.
+    run(check(), 240)

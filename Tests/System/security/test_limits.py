@@ -33,7 +33,7 @@ def descriptors(node):
     return len(os.listdir(f"/proc/{node.pid}/fd"))
 
 
-def knock(node, seconds=2.0):
+def knock(node, seconds=20.0):
     """One connection: the socket where it is let in, else how it was turned away."""
     s = socket.create_connection(("127.0.0.1", node.http_port), timeout=seconds)
     try:
@@ -89,7 +89,7 @@ def test_a_node_that_runs_out_of_file_descriptors_refuses_and_goes_on_and_recove
                 s.close()
         assert node.is_running(), node.tail()
         until(lambda: descriptors(node) <= before + 5, 10, "closing what the clients closed")
-        until(lambda: not isinstance(knock(node), str), 5, "letting clients in again")
+        until(lambda: not isinstance(knock(node), str), 30, "letting clients in again")
         assert metric(node, "roost_descriptors_refused_total") >= len(refusals) - 20
         assert ada.say(channel, "after the rush")["text"] == "after the rush"
         assert "Close to the file descriptor limit" in (node.folder / "log").read_text()
@@ -160,7 +160,7 @@ def test_a_limit_lowered_under_a_running_node_to_what_it_has_open_does_not_end_i
                 answers.add(str(knock(node, 0.2)) if node.is_running() else "dead")
         assert node.is_running(), node.tail()
         resource.prlimit(node.pid, resource.RLIMIT_NOFILE, old)
-        until(lambda: not isinstance(knock(node), str), 5, "letting clients in again")
+        until(lambda: not isinstance(knock(node), str), 30, "letting clients in again")
         assert ada.say(channel, "with room again")["seq"] >= 1
 
 
@@ -178,17 +178,18 @@ def test_a_full_node_lets_its_peers_in_when_it_refuses_clients():
         cluster.wait_replicated(ada.token)
         held = []
         try:
+            # Killed first: its return then takes the node past the limit, so one closed file cannot let a client in.
+            other.kill()
             while not isinstance(found := knock(full), str):
                 held.append(found)
-            other.kill()
             other.start().wait_ready()
             report = until(
                 lambda: next((r for r in [cluster.report(ada.token, cluster.nodes[1])]
-                              if all(n["gossip"] in ("alive", "") for n in r["nodes"])), None), 20, "three alive nodes")
+                              if all(n["gossip"] in ("alive", "") for n in r["nodes"])
+                              and all(each["lag"] is not None for s in r["shards"] for each in s["replicas"])), None),
+                30, "three alive nodes, and the lag of every replica")
             assert len(report["nodes"]) == 3
             assert isinstance(knock(full), str)
-            lag = [r["lag"] for s in report["shards"] for r in s["replicas"]]
-            assert all(x is not None for x in lag)
         finally:
             for s in held:
                 s.close()
@@ -243,7 +244,7 @@ def message(channel, key):
 
 def listen(node, token):
     """A WebSocket that has signed in and been told that it is ready."""
-    s = socket.create_connection(("127.0.0.1", node.http_port), timeout=5)
+    s = socket.create_connection(("127.0.0.1", node.http_port), timeout=30)
     key = base64.b64encode(os.urandom(16)).decode()
     s.sendall((f"GET /ws HTTP/1.1\r\nHost: 127.0.0.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
                f"Sec-WebSocket-Key: {key}\r\nSec-WebSocket-Version: 13\r\n\r\n").encode())

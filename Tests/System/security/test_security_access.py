@@ -18,7 +18,7 @@ from roostkit.rest import register, unique
 from roostkit.routes import ROUTES, fill
 from roostkit.sockets import ask, connect, run, signed_in
 from roostkit.speed import also_timed
-from roostkit.timing import ahead_rounded
+from roostkit.timing import ahead, ahead_rounded
 
 SECRET = "zanzibarprivate"
 NOBODY = "usr_" + "0" * 26
@@ -534,7 +534,8 @@ def test_after_a_removal_nothing_more_is_told(cluster, ada, person):
     assert ada.put(f"/v1/channels/{room}/members/{fay.id}").status_code == 200
     said = ada.say(room, f"{SECRET} root of @{fay.name}")
     assert fay.post("/v1/messages", {"channel_id": room, "text": "I follow", "thread_id": said["id"]}).status_code == 202
-    soon = ahead_rounded(2)
+    # The removal must come before this time.
+    soon, due = ahead(4), time.monotonic() + 4
     assert fay.post("/v1/reminders", {"message_id": said["id"], "at": soon}).status_code == 201
     assert fay.post("/v1/scheduled", {"channel_id": room, "text": "from outside", "send_at": soon}).status_code == 201
 
@@ -547,13 +548,13 @@ def test_after_a_removal_nothing_more_is_told(cluster, ada, person):
                 await asyncio.to_thread(ada.say, room, text)
             await asyncio.to_thread(ada.post, f"/v1/threads/{said['id']}/replies", {"text": f"{SECRET} reply"})
             heard = []
-            end = time.monotonic() + 4
+            end = max(due + 2, time.monotonic() + 4)
             while (left := end - time.monotonic()) > 0:
                 try:
                     heard.append(json.loads(await asyncio.wait_for(socket.recv(), left)))
                 except (TimeoutError, asyncio.TimeoutError):
                     break
-            of_room = [frame for frame in heard if frame.get("channel_id") == room]
+            of_room = [frame for frame in heard if frame.get("channel_id") == room and frame["type"] != "channel.available"]
             assert [frame["type"] for frame in of_room] == ["member.left", "channel.left"]
             assert SECRET not in json.dumps(heard)
     run(check())
@@ -642,6 +643,10 @@ def test_who_may_not_address_all_addresses_nobody(cluster, ada, ben, person):
     room = ada.channel()["id"]
     for someone in (ben, guest):
         assert ada.put(f"/v1/channels/{room}/members/{someone.id}").status_code == 200
+    # The guest's node and Ben's list learn of these changes a moment later.
+    until(lambda: guest.get("/v1/channels").status_code == 403, 30, "the guest's role")
+    until(lambda: room in ben.get("/v1/users/me/channels?limit=200").text, 30, "the channel in Ben's list")
+
     def told_ben():
         mine = ben.get("/v1/users/me/channels?limit=200").json()["items"]
         inbox = [n for n in ben.get("/v1/notifications").json()["items"] if n["channel_id"] == room]
@@ -656,6 +661,7 @@ def test_who_may_not_address_all_addresses_nobody(cluster, ada, ben, person):
     assert told_ben() == (0, 0)
     assert ada.patch(f"/v1/channels/{room}", {"mention_right": "owners"}).status_code == 200
     ada.say(room, "@channel listen")
+    until(lambda: all(told_ben()), 30, "the notification")
     assert told_ben() == (1, 1)
 
 
@@ -665,6 +671,8 @@ def test_guests_see_the_people_of_their_channels_and_nobody_else(cluster, world,
     guest = person("guest", cluster.nodes[2])
     room = ada.channel(kind="private")["id"]
     assert ada.put(f"/v1/channels/{room}/members/{guest.id}").status_code == 200
+    # Whom a guest knows follows from its list of channels, which is in another shard.
+    until(lambda: room in guest.get("/v1/users/me/channels").text, 30, "the channel in the guest's list")
     for node in cluster.nodes:
         there = guest.on(node)
         # What a role takes away counts on a node as soon as its copy of the directory has it.

@@ -257,7 +257,9 @@ def test_what_went_wrong_says_nothing_of_the_inside(cluster, ada):
                               headers={"Authorization": "Bearer " + "a." * 3000})]
     for answer in answers:
         assert 400 <= answer.status_code < 500, (answer.request.url, answer.status_code)
-        assert not inside.search(answer.text), (str(answer.request.url)[:80], answer.text[:300])
+        # A random request id can look like an address or a word of the pattern.
+        assert not inside.search(re.sub(r'"req_[0-9a-z]+"', '""', answer.text)), (
+            str(answer.request.url)[:80], answer.text[:300])
 
 
 def test_nothing_of_the_workshop_is_served(cluster, ada, admin):

@@ -12,6 +12,7 @@ import pytest
 import websockets.exceptions
 import websockets.sync.client as sync_ws
 
+from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register, unique
 from roostkit.speed import also_timed
@@ -84,8 +85,10 @@ def test_searches_are_few_and_small(limited, speed):
     for query in ("*", "-a", '"', "a* b* c* d*"):
         assert eve.get("/v1/search/messages", params={"q": query}).status_code in (200, 422)
     speed.assert_under(time.monotonic() - began, 20)
+    began = time.monotonic()
     codes = [eve.get("/v1/search/messages", params={"q": "needle"}).status_code for _ in range(35)]
-    assert codes[-1] == 429 and set(codes) == {200, 429}
+    # The budget regains a search every two seconds, so any one of them may pass, even the last.
+    assert set(codes) == {200, 429} and codes.count(200) <= 30 + (time.monotonic() - began) / 2
 
 
 def test_coming_and_going_costs_little(cluster, ada, ben):
@@ -109,7 +112,8 @@ def test_coming_and_going_costs_little(cluster, ada, ben):
     for node in cluster.nodes:
         channel = ada.on(node).get(f"/v1/channels/{room}").json()
         assert (channel["member_count"], channel["seq"]) == (1, 301)
-        assert room not in ben.on(node).get("/v1/users/me/channels?limit=200").text
+        there = ben.on(node)
+        until(lambda: room not in there.get("/v1/users/me/channels?limit=200").text, 30, "the shorter list")
     # 300 events in three replicas: a few hundred kilobytes; what an allocator keeps is more than that.
     assert all(node.rss_kb() - was < 64 * 1024 for node, was in zip(cluster.nodes, before))
 

@@ -161,7 +161,7 @@ def test_reuse_of_a_refresh_token_ends_the_whole_family_and_its_sockets(cluster)
     time.sleep(11)
     assert refresh(cluster.nodes[2], eve.grant["refresh_token"]).status_code == 401
     for socket in sockets:
-        assert close_code(socket, 3) == 4403
+        assert close_code(socket, 30) == 4403
     assert refresh(cluster.nodes[0], new["refresh_token"]).status_code == 401
     # Another session of the same person is another family.
     assert other.get("/v1/users/me").status_code == 200

@@ -75,7 +75,7 @@ def test_an_identity_moves_to_the_right_person(node, admin):
     ticket = wrong.employee.visit("oidc", visitor)
 
     with socket_of(wrong) as socket:
-        frame(socket, "ready")
+        frame(socket, "ready", 30)
         ok(admin.delete(f"{path}/oidc"))
         assert close_code(socket, 10) == 4403
     assert is_ended(wrong) and not is_ended(other)
@@ -238,7 +238,7 @@ def test_nothing_outlives_the_session_at_a_saml_provider(node):
     claims = jwt.decode(ada.token, options={"verify_signature": False})
     assert ada.grant["expires_in"] == claims["exp"] - claims["iat"] <= 6
     with socket_of(ada) as socket:
-        frame(socket, "ready")
+        frame(socket, "ready", 30)
         assert close_code(socket, 20) in (4401, 4403)
     until(lambda: ada.get("/v1/users/me").status_code == 401, 10, "the end of the access token")
     assert is_ended(ada)

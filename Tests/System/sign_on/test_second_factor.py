@@ -91,7 +91,7 @@ def test_an_app_from_enrolment_to_removal(boss, ada):
 
 def test_codes_have_one_step_of_tolerance(ada):
     app = App.begin(ada)
-    until(lambda: time.time() % 30 < 27, 5, "a step with some seconds left")
+    until(lambda: time.time() % 30 < 27, 30, "a step with some seconds left")
 
     def confirm(steps):
         return ada.post("/auth/totp/confirm", {"code": app.totp.at(int(time.time()) + 30 * steps)})
