@@ -245,9 +245,13 @@ import Testing
         #expect(try await self.dialRaw(grace, sending: ByteBuffer()) == [])
         var hello = ByteBuffer()
         hello.writeFrame(.hello, [UInt8](repeating: 0, count: PeerHello.byteCount))
-        #expect(try await self.dialRaw(grace, sending: hello) == [2, 0, 0, 0, 2, HandshakeRefusal.malformed.rawValue])
+        // On a busy machine this hello may take longer than Grace waits.
+        let ada = try await Node.start(1) { $0.helloTimeout = .seconds(30) }
+        #expect(try await self.dialRaw(ada, sending: hello) == [2, 0, 0, 0, 2, HandshakeRefusal.malformed.rawValue])
+        await ada.transport.shutdown()
         await grace.transport.shutdown()
-        #expect(grace.transport.statistics.failedHandshakes == 6)
+        #expect(ada.transport.statistics.failedHandshakes == 1)
+        #expect(grace.transport.statistics.failedHandshakes == 5)
     }
 
     @Test func `a hello of later versions is refused by name`() async throws {

@@ -21,7 +21,10 @@ struct VirusScannerTests {
     private func scan(_ text: String, by behaviour: MockScanner.Behaviour) async throws -> VirusScanner.Outcome {
         try await MockScanner.with(behaviour) { server in
             let address = ScannerAddress.host(server)
-            return try await self.scan(text, at: address, silence: .milliseconds(500))
+            if case .isSilent = behaviour {
+                return try await self.scan(text, at: address, silence: .milliseconds(500))
+            }
+            return try await self.scan(text, at: address)
         }
     }
 

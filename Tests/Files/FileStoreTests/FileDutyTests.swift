@@ -117,7 +117,9 @@ import Testing
 
     @Test func `without the scanner files wait, and with it they go on`() async throws {
         try await self.withNode([.failure(.scanner("It is gone."))]) { node, router, inspector in
+            node.stopClock()
             let first = try await self.upload(1, at: router)
+            #expect(await node.eventually { await self.isScannerDown(router) == true })
             #expect(await node.eventually { inspector.files == [first] })
             let second = try await self.upload(2, at: router)
             try await Task.sleep(for: .milliseconds(300))
@@ -128,7 +130,7 @@ import Testing
             for id in [first, second] {
                 #expect(await node.eventually { await self.file(id, at: router)?.file.state == .clean })
             }
-            #expect(await self.isScannerDown(router) == false)
+            #expect(await node.eventually { await self.isScannerDown(router) == false })
         }
     }
 
@@ -174,6 +176,7 @@ import Testing
     @Test func `nothing is kept of a file that was removed`() async throws {
         let failure = InspectionFailure.bytes(.unavailable(retryAfterSeconds: 1))
         try await self.withNode([]) { node, router, _ in
+            node.stopClock()
             let duty = FileDuty(inspector: Inspector([.failure(failure)]))
             let shard = router.shard(of: self.channel)
             // The node's own duty settles it at once, so this one is told of a file that it alone knows.

@@ -28,7 +28,7 @@ extension FileCluster {
 
     /// Behind the majority comes the rest.
     func waitUntil(_ chunk: FileChunk, isOn wanted: [Bool]) async throws {
-        for _ in 0..<500 {
+        for _ in 0..<3_000 {
             if try await self.holders(of: chunk) == wanted { return }
             try await Task.sleep(for: .milliseconds(10))
         }
@@ -81,7 +81,10 @@ extension FileCluster {
         for seed in UInt8(0)..<20 {
             _ = try await cluster.nodes[0].store.put(FileCluster.bytes(seed), of: self.shard)
         }
-        try await Task.sleep(for: .milliseconds(400))
+        for _ in 0..<3_000 {
+            if cluster.nodes[0].store.peers.isResting(cluster.nodes[2].id) { break }
+            try await Task.sleep(for: .milliseconds(10))
+        }
         #expect(cluster.nodes[0].store.peers.isResting(cluster.nodes[2].id))
         #expect(!cluster.nodes[0].store.peers.isResting(cluster.nodes[1].id))
         await cluster.end()

@@ -18,6 +18,14 @@ final class SingleNode: Sendable {
 
     private final class Clock: Sendable {
         let offset = Atomic<Int64>(0)
+        /// Zero while the clock runs.
+        let stoppedAt = Atomic<Int64>(0)
+
+        var now: Timestamp {
+            let stoppedAt: Int64 = self.stoppedAt.load(ordering: .relaxed)
+            let time: Timestamp = stoppedAt == 0 ? Timestamp.wallClock : Timestamp(milliseconds: stoppedAt)
+            return time.advanced(byMilliseconds: self.offset.load(ordering: .relaxed))
+        }
     }
 
     /// Returns once the node leads every shard.
@@ -30,8 +38,7 @@ final class SingleNode: Sendable {
             dataDirectory: self.directory, settings: ReplicationSettings(), links: NoPeers(), logger: logger,
             fatal: { preconditionFailure("\($0)") })
         var settings = RouterSettings()
-        settings.now = { [clock] in Timestamp.wallClock.advanced(byMilliseconds: clock.offset.load(ordering: .relaxed))
-        }
+        settings.now = { [clock] in clock.now }
         // The directory is never initialised here, so its feature version stays the first.
         settings.introducedIn = { _ in .first }
         let router = ShardRouter(host: host, links: NoPeers(), settings: settings, logger: logger) { _ in [duty] }
@@ -46,6 +53,9 @@ final class SingleNode: Sendable {
 
     /// Moves the wall clock forward.
     func leap(milliseconds: Int64) { self.clock.offset.wrappingAdd(milliseconds, ordering: .relaxed) }
+
+    /// From now on only leaps move the wall clock, so a slow machine ends no pause.
+    func stopClock() { self.clock.stoppedAt.store(Timestamp.wallClock.milliseconds, ordering: .relaxed) }
 
     /// Polls for up to 15 seconds.
     func eventually(_ condition: () async -> Bool) async -> Bool {

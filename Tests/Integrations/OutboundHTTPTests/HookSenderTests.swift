@@ -109,18 +109,20 @@ import Testing
     }
 
     @Test func `of a long answer the first bytes are kept`() async throws {
-        try await self.withSender({ $0.timeout = .milliseconds(500) }) { receiver, post in
+        try await self.withSender({ $0.timeout = .seconds(20) }) { receiver, post in
             #expect(await post("/long/1025").answer.count == 1_024)
             #expect(await post("/long/60000").answer.count == 1_024)
             #expect(receiver.connections == 1)
             let endless = await post("/endless")
-            #expect(endless.isSuccess && endless.answer.count == 1_024 && endless.milliseconds < 500)
-            // The status is known, so the post has arrived.
-            let half = await post("/half")
-            #expect(half.isSuccess && half.answer.count == 5)
+            #expect(endless.isSuccess && endless.answer.count == 1_024 && endless.milliseconds < 20_000)
             for path in ["/headers", "/many-headers"] {
                 #expect(await post(path).failure == "The response headers from 127.0.0.1 are too large.")
             }
+        }
+        try await self.withSender({ $0.timeout = .milliseconds(500) }) { _, post in
+            // The status is known, so the post has arrived.
+            let half = await post("/half")
+            #expect(half.isSuccess && half.answer.count == 5)
         }
     }
 

@@ -11,11 +11,12 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct LinkReaderTests {
     /// A reader that may reach one receiver on loopback. No name is looked up outside of the test.
     private func withReader(
+        timeout: TimeAmount = .seconds(20),
         _ body: (Receiver, @escaping @Sendable (String) async -> LinkPreview?) async throws -> Void
     ) async throws {
         let receiver = try await Receiver.start()
         var settings = HookSenderSettings(allowed: [receiver.allowed])
-        settings.timeout = .milliseconds(500)
+        settings.timeout = timeout
         settings.lookup = { _ in [.v4(0x7F00_0001)] }
         let reader = LinkReader(
             settings: settings, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: Logger(label: "test"),
@@ -62,7 +63,7 @@ import Testing
 
     @Test(arguments: ["/status/200", "/status/404", "/close", "/silent", "/headers"])
     func `what is no page has no preview`(path: String) async throws {
-        try await self.withReader { _, preview in #expect(await preview(path) == nil) }
+        try await self.withReader(timeout: .milliseconds(500)) { _, preview in #expect(await preview(path) == nil) }
     }
 
     @Test func `only so many pages are read at a time`() async throws {
@@ -94,6 +95,8 @@ import Testing
     }
 
     @Test func `of an endless page the beginning is read`() async throws {
-        try await self.withReader { _, preview in #expect(await preview("/endless-page")?.title == "A page") }
+        try await self.withReader(timeout: .milliseconds(500)) { _, preview in
+            #expect(await preview("/endless-page")?.title == "A page")
+        }
     }
 }

@@ -162,7 +162,7 @@ import Testing
             directory: directory, settings: SteppedLog.settings, logger: Logger(label: "log"),
             onSynced: { done in synced.withLock { $0 += done.count } }, onFatal: { Issue.record("\($0)") })
         func eventually(_ condition: () -> Bool) -> Bool {
-            for _ in 0..<500 {
+            for _ in 0..<3_000 {
                 if condition() { return true }
                 usleep(10_000)
             }

@@ -42,9 +42,10 @@ import Testing
             let anna = scene.service.addUser("anna")
             let ben = scene.service.addUser("ben")
             let (watcher, _) = try await scene.enter(anna)
-            let (device, _) = try await scene.enter(ben)
             try await watcher.say(#"{"type":"presence.watch","ref":1,"user_ids":["\#(ben)"]}"#)
             _ = try await watcher.read("ok")
+            // Only now, or Ben could be away before anybody watches.
+            let (device, _) = try await scene.enter(ben)
             var status: String?
             for _ in 0..<30 where status != "away" {
                 try await watcher.say(#"{"type":"ping"}"#)
