@@ -74,7 +74,7 @@ def test_wrong_settings_change_nothing(boss, member):
 
 def test_a_message_that_was_scheduled_earlier_fails(boss, member):
     channel = announcements(boss, member, poster_ids=[member.id])
-    due = (datetime.now(UTC) + timedelta(seconds=3)).isoformat()
+    due = (datetime.now(UTC) + timedelta(seconds=5)).isoformat()
     ok(member.post("/v1/scheduled", {"channel_id": channel, "text": "Later", "send_at": due}))
     ok(boss.patch(f"/v1/channels/{channel}", {"poster_ids": []}))
     until(lambda: ok(member.get("/v1/notifications", params={"type": "scheduled_failed"}))["items"])

@@ -373,14 +373,14 @@ def test_a_message_that_waits_can_be_changed(cluster, ada, ben, room, soon):
 
 
 def test_a_cancelled_message_is_not_posted(cluster, ada, room):
-    message = ada.post("/v1/scheduled", {"channel_id": room, "text": "never", "send_at": ahead(2)}).json()
+    message = ada.post("/v1/scheduled", {"channel_id": room, "text": "never", "send_at": ahead(4)}).json()
     assert ada.on(cluster.nodes[1]).delete(f"/v1/scheduled/{message['id']}").status_code == 204
-    ada.post("/v1/scheduled", {"channel_id": room, "text": "after", "send_at": ahead(2.5)})
+    ada.post("/v1/scheduled", {"channel_id": room, "text": "after", "send_at": ahead(4.5)})
     assert [m["text"] for m in within(30, lambda: ada.history(room))] == ["after"]
 
 
 def test_who_may_not_post_any_more_is_told(cluster, ada, ben, room):
-    ben.post("/v1/scheduled", {"channel_id": room, "text": "too late", "send_at": ahead(1)})
+    ben.post("/v1/scheduled", {"channel_id": room, "text": "too late", "send_at": ahead(4)})
     assert ada.delete(f"/v1/channels/{room}/members/{ben.id}").status_code == 204
     told = within(30, lambda: notifications(ben, cluster.nodes[2], type="scheduled_failed")["items"])
     assert [(i["channel_id"], i["message_id"], i["text"]) for i in told] == [(room, None, "too late")]

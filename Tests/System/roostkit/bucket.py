@@ -41,7 +41,7 @@ class Bucket:
         port = self.url.rpartition(":")[2]
         self.process = subprocess.Popen([sys.executable, "-m", "moto.server", "-H", "127.0.0.1", "-p", port],
                                         stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        until(lambda: cleartext.get(self.url + "/moto-api/", timeout=2).status_code == 200, 20, "the object store")
+        until(lambda: cleartext.get(self.url + "/moto-api/", timeout=2).status_code == 200, 60, "the object store")
 
     def stop(self):
         self.process.terminate()

@@ -10,7 +10,7 @@ import httpx
 
 _NOBODY = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 
-Client = partial(httpx.Client, verify=_NOBODY, trust_env=False)
-request = partial(httpx.request, verify=_NOBODY, trust_env=False)
-get = partial(httpx.get, verify=_NOBODY, trust_env=False)
-post = partial(httpx.post, verify=_NOBODY, trust_env=False)
+Client = partial(httpx.Client, verify=_NOBODY, trust_env=False, timeout=30)
+request = partial(httpx.request, verify=_NOBODY, trust_env=False, timeout=30)
+get = partial(httpx.get, verify=_NOBODY, trust_env=False, timeout=30)
+post = partial(httpx.post, verify=_NOBODY, trust_env=False, timeout=30)

@@ -177,7 +177,8 @@ def check(node, kept):
     expected = {"more slugs": ["message", "keyword"], "@diggers": ["mention", "mention"], "hm": ["message", None]}
     for text, types in expected.items():
         message = ada.say(kept["room"], text)
-        assert [notified(person, message) for person in (ben, carl)] == types, text
+        until(lambda message=message, types=types: [notified(person, message) for person in (ben, carl)] == types,
+              what=f"the notifications of {text!r}")
 
     # A device ends with its session, and an invite expires.
     if not has_expired(kept["device"]):

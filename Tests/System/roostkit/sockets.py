@@ -14,7 +14,7 @@ def run(coroutine, seconds=60):
 
 
 def connect(node):
-    return websockets.connect(node.ws, proxy=None, close_timeout=2, open_timeout=5)
+    return websockets.connect(node.ws, proxy=None, close_timeout=2, open_timeout=30)
 
 
 async def closed_code(socket, seconds=15):

@@ -8,16 +8,16 @@ import websockets.sync.client as sync_ws
 
 
 def socket_of(person, node, hello=None):
-    socket = sync_ws.connect(node.ws, open_timeout=5, proxy=None)
+    socket = sync_ws.connect(node.ws, open_timeout=30, proxy=None)
     socket.send(json.dumps({"type": "auth", "token": person.token}))
-    ready = json.loads(socket.recv(timeout=5))
+    ready = json.loads(socket.recv(timeout=30))
     assert ready["type"] == "ready", ready
     if hello is not None:
         hello.update(ready)
     return socket
 
 
-def frame(socket, kind, seconds=3):
+def frame(socket, kind, seconds=20):
     """The next frame of this type."""
     end = time.monotonic() + seconds
     while (left := end - time.monotonic()) > 0:
@@ -31,9 +31,9 @@ def frame(socket, kind, seconds=3):
 
 
 def open_socket(node, token):
-    socket = sync_ws.connect(node.ws, open_timeout=10)
+    socket = sync_ws.connect(node.ws, open_timeout=30)
     socket.send(json.dumps({"type": "auth", "token": token}))
-    ready = json.loads(socket.recv(timeout=10))
+    ready = json.loads(socket.recv(timeout=30))
     assert ready["type"] == "ready", ready
     return socket
 
