@@ -15,7 +15,7 @@ from roostkit.mail import PUBLIC_URL, Server, invited, metric, settle, workspace
 from roostkit.rest import check_problem, register
 from roostkit.rights import add, ok
 
-DELAY = 2
+DELAY = 4
 SETTINGS = "/v1/users/me/settings"
 ONE_CLICK = {"List-Unsubscribe": "One-Click"}
 

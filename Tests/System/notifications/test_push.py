@@ -32,7 +32,7 @@ from websockets.sync.client import connect
 
 NTFY = ROOT / ".build/tools/ntfy/bin/ntfy"
 SETTINGS = "/v1/users/me/settings"
-DELAY = 2
+DELAY = 4
 CONTACT = "mailto:ops@roost.example"
 
 
