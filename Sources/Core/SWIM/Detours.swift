@@ -74,7 +74,8 @@ package struct Detours: Sendable {
     /// too it follows at once, or its responses would be lost.
     package mutating func heard(_ node: NodeID, via relay: NodeID) -> [Effect] {
         guard let peer = self.peers[node] else { return [] }
-        if peer.relay != nil { self.heard(node) }
+        // The two ends may use different relays. A message through the peer's says nothing about this node's.
+        if peer.relay == relay { self.heard(node) }
         guard peer.relay == nil, peer.candidate != nil, self.mayRelay(relay) else { return [] }
         return [self.route(node, via: relay)]
     }

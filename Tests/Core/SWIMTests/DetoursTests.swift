@@ -86,6 +86,23 @@ import Testing
         #expect(self.detours.relayedCount == 0)
     }
 
+    @Test mutating func `a hung relay is replaced while the peer still sends through another`() {
+        self.detourFar()
+        let other = NodeID(high: 3, low: 0)
+        self.detours.add(other)
+        _ = self.detours.connected(other)
+        var effects: [Detours.Effect] = []
+        for _ in 0..<3 {
+            _ = self.detours.sending(to: self.far)
+            _ = self.detours.heard(self.far, via: other)
+            effects += self.tick(1)
+        }
+        #expect(effects.last == .ping(self.far, via: other))
+        self.detours.ponged(by: self.far, via: other)
+        _ = self.tick(2)
+        #expect(self.detours.relay(to: self.far) == other)
+    }
+
     @Test mutating func `a relayed peer relays for nobody`() {
         self.detourFar()
         _ = self.detours.sending(to: self.middle)
