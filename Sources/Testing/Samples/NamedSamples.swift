@@ -12,6 +12,7 @@ extension ValueGenerator {
         let values: [Sample] = [
             Sample("setSuspension", ShardEffect.setSuspension([person], .redacted)),
             Sample("relayErasure", ShardEffect.relayErasure(erasure, username: "a", shard: ShardID(7))),
+            Sample("relayErasures", ShardEffect.relayErasures([ErasedAccount(erasure, username: "a")])),
             Sample("demoteBots", ShardEffect.demoteBots([person], owner: person, from: .admin, to: .member)),
             Sample("removeHooks", ShardEffect.removeHooks(ofBot: person)),
             self.sample("key") { values -> RotateSession in

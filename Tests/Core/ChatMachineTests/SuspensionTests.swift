@@ -366,6 +366,19 @@ extension HoldRig {
         #expect(refused == .refused(.userDeactivated) && posted.event != nil)
     }
 
+    @Test func `a forced recovery sends no further effect for a further erased person`() {
+        var rig = HoldRig()
+        var counts: [Int] = []
+        for number in [grace, linus] {
+            let erased: CommandResult = rig.apply(ErasePerson(user(number), messages: .delete, by: HoldRig.admin))
+            #expect(erased == .done)
+            rig[.directory].apply(ResendAccountStatus())
+            counts.append(rig[.directory].machine.outbox.count)
+            rig.deliver()
+        }
+        #expect(counts[0] > 0 && counts[1] == counts[0])
+    }
+
     @Test func `a recreated shard learns who is suspended`() {
         var rig = HoldRig()
         rig.apply(deactivation(.keep))

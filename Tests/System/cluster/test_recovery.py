@@ -295,6 +295,43 @@ def test_the_old_copy_of_a_node_that_was_marked_dead_is_forced_only_on_request()
         assert shard in forced(away)
 
 
+@pytest.mark.long
+def test_a_repeated_run_restores_a_redaction_that_the_first_one_lost():
+    with Cluster(5, OPTIONS) as cluster:
+        work = Workspace(cluster.start())
+        directory, own = set(work.voters[0]), set(work.voters[shard_of(work.ada.id)])
+        # The directory and the administrator's shard keep their majorities without `lost`.
+        shard, holder, lost = next(
+            (shard, holder, lost) for shard in work.said for holder in work.voters[shard]
+            if len((lost := set(work.voters[shard]) - {holder}) & directory) < 2 and len(lost & own) < 2)
+        channel, grace = work.channels[shard]["id"], register(holder)
+        ada = work.ada.on(next(node for node in cluster.nodes if node not in work.voters[shard]))
+        assert grace.post(f"/v1/channels/{channel}/join").is_success
+        message = f"/v1/messages/{grace.say(channel, 'secret')['id']}"
+        work.settle()
+
+        def is_deleted():
+            response = ada.get(message)
+            return response.status_code == 404 or (response.is_success and response.json()["deleted_at"])
+
+        holder.kill()
+        until(lambda: ada.post(f"/v1/admin/users/{grace.id}/deactivate", {"policy": "redact"}).is_success, 30, "204")
+        until(is_deleted, 30, "the redaction")
+        work.kill(lost)
+        holder.start()
+        # Without the directory, the node that forces the shard cannot send the status before it dies.
+        absent = [node for node in directory - lost if node is not holder]
+        work.kill(absent)
+        words = ("force-quorum", "--shards", str(shard), "--accept-data-loss")
+        until(lambda: node_command(holder, *words).returncode == 0, 60, "the first run")
+        for node in (holder, *absent):
+            node.kill()
+        for node in (holder, *absent):
+            node.start()
+        until(lambda: recover(holder, lost).returncode == 0, 120, "the second run")
+        until(is_deleted, 30, "the redaction's return")
+
+
 def lose_a_whole_shard(work):
     """Kills the three voters of some person's shard, but not those of the administrator's."""
     people = (register(work.cluster.nodes[0]) for _ in range(30))

@@ -7,6 +7,8 @@ import Placement
 // of every shard. The first two are here. The id stays everywhere.
 
 extension ShardMachine {
+    private static let erasuresPerEffect: Int = 500
+
     // MARK: In the directory
 
     func isErased(account user: UserID) -> Bool { self.directory.erasedAccounts[user] != nil }
@@ -71,7 +73,7 @@ extension ShardMachine {
         self.offerAccountEvent(.accountChanged, of: user, &effects)
     }
 
-    mutating func sendErasure(of user: UserID, _ effects: inout ApplyEffects) {
+    private mutating func sendErasure(of user: UserID, _ effects: inout ApplyEffects) {
         guard let messages = self.directory.erasedAccounts[user], let account = self.account(user) else { return }
         let wasImported = self.directory.importedPeople.values.contains { $0.account == user }
         let order = ErasureOrder(user, messages: messages, wasImported: wasImported)
@@ -94,6 +96,22 @@ extension ShardMachine {
                 let order = ErasureOrder(user, messages: messages, wasImported: false)
                 self.send(.eraseFromChannels(order, former: []), to: .shard(lost), &effects)
             }
+        }
+    }
+
+    /// In batches, because an effect for each person and shard would congest the directory.
+    mutating func resendErasuresToAllShards(_ effects: inout ApplyEffects) {
+        guard self.announcesSuspensions else { return }
+        let imported: Set<UserID> = Set(self.directory.importedPeople.values.map(\.account))
+        var erased: [ErasedAccount] = []
+        for (user, messages) in self.directory.erasedAccounts.sorted(by: { $0.key < $1.key }) {
+            guard let account = self.account(user) else { continue }
+            let order = ErasureOrder(user, messages: messages, wasImported: imported.contains(user))
+            erased.append(ErasedAccount(order, username: account.username))
+        }
+        for start in stride(from: 0, to: erased.count, by: Self.erasuresPerEffect) {
+            let part: [ErasedAccount] = Array(erased[start...].prefix(Self.erasuresPerEffect))
+            for shard in self.map.shards { self.send(.relayErasures(part), to: .shard(shard), &effects) }
         }
     }
 

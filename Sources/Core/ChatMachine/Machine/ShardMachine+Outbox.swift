@@ -130,6 +130,10 @@ extension ShardMachine {
         case .setSuspension(let users, let suspension): try self.setSuspension(suspension, of: users, &effects)
         case .relayErasure(let order, let username, let shard):
             self.relayErasure(order, username: username, for: shard, &effects)
+        case .relayErasures(let accounts):
+            for account in accounts {
+                self.relayErasure(account.order, username: account.username, for: self.shard, &effects)
+            }
         case .demoteBots(let bots, let owner, let old, let new):
             self.demoteBots(bots, of: owner, from: old, to: new, &effects)
         case .removeHooks(let bot): self.removeHooks(ofBot: bot, &effects)

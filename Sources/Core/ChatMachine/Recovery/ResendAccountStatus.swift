@@ -22,6 +22,6 @@ package struct ResendAccountStatus: DirectoryCommand {
         guard !machine.isCongested else { throw .congested }
         let shards: [ShardID] = machine.map.shardsAndDirectory
         machine.resendSuspensions(to: shards, &effects)
-        for user in machine.directory.erasedAccounts.keys.sorted() { machine.sendErasure(of: user, &effects) }
+        machine.resendErasuresToAllShards(&effects)
     }
 }

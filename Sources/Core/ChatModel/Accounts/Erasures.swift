@@ -43,6 +43,27 @@ extension ErasureOrder: Wire {
     }
 }
 
+/// An erased account, for a shard that may have lost its erasure.
+package struct ErasedAccount: Hashable, Sendable {
+    package let order: ErasureOrder
+    package let username: String
+
+    package init(_ order: ErasureOrder, username: String) {
+        self.order = order
+        self.username = username
+    }
+}
+
+extension ErasedAccount: Wire {
+    package func encode(into writer: inout ByteWriter) {
+        writer.write(self.order)
+        writer.write(self.username)
+    }
+    package init(from reader: inout ByteReader) throws(WireError) {
+        self.init(try reader.read(), username: try reader.read(String.self, max: WireLimits.name))
+    }
+}
+
 package struct ErasureProgress: Hashable, Sendable {
     package let messages: ErasedMessages
     package var channelsLeft: UInt64

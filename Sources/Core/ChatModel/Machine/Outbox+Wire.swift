@@ -57,6 +57,7 @@ extension ShardEffect: Wire {
         case channelDeleted = 39
         case setSuspension = 5
         case relayErasure = 23
+        case relayErasures = 36
         case demoteBots = 32
         case removeHooks = 35
         case beginPushClaims = 172
@@ -238,6 +239,9 @@ extension ShardEffect: Wire {
             writer.write(order)
             writer.write(username)
             writer.write(shard)
+        case .relayErasures(let accounts):
+            writer.write(Kind.relayErasures)
+            writer.write(accounts)
         case .demoteBots(let bots, let owner, let old, let new):
             writer.write(Kind.demoteBots)
             writer.write(bots)
@@ -369,6 +373,7 @@ extension ShardEffect: Wire {
             self = .relayErasure(
                 try reader.read(), username: try reader.read(String.self, max: WireLimits.name),
                 shard: try reader.read())
+        case .relayErasures: self = .relayErasures(try reader.readArray(bytesEach: 19))
         case .demoteBots:
             self = .demoteBots(
                 try reader.readArray(bytesEach: 16), owner: try reader.read(), from: try reader.read(),

@@ -94,6 +94,8 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case setSuspension([UserID], Suspension?)
     /// From the directory to the shard that it names, and from there to the user's shard.
     indirect case relayErasure(ErasureOrder, username: String, shard: ShardID)
+    /// From the directory to every shard, after a forced recovery: a `relayErasure` for each. Since data version 6.
+    indirect case relayErasures([ErasedAccount])
     /// From the directory to every shard: the bots' owner has a lower role. Since data version 6, as is the next.
     indirect case demoteBots([UserID], owner: UserID, from: Role, to: Role)
     /// From the directory to every shard: the bot has a new owner, and the old one knows its incoming webhooks.

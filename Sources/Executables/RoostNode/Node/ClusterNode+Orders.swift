@@ -13,9 +13,9 @@ extension ClusterNode {
         await withDiscardingTaskGroup { notes in
             notes.addTask { await agent.learnOfRecentRecovery() }
             while !Task.isCancelled {
-                if let note = await self.recover(ifAskedBy: recovery, agent) {
+                if let run = await self.recover(ifAskedBy: recovery, agent), let note = run.note {
                     notes.addTask { await self.writeDown(note) }
-                    notes.addTask { await self.resendAccountStatus() }
+                    if !run.hasResentAccountStatus { notes.addTask { await self.resendAccountStatus() } }
                 }
                 if reset.isPending {
                     notes.addTask { await self.resetPassword(ifAskedBy: reset, keeping: ldapProviders) }
@@ -46,13 +46,13 @@ extension ClusterNode {
         self.logger.error("Deactivations and erasures were not sent to the shards again after a forced recovery")
     }
 
-    /// - Returns: The audit entry of the order, if there was one and it changed something.
-    private func recover(ifAskedBy request: RecoveryRequest, _ agent: RecoveryAgent) async -> AuditNote? {
+    /// - Returns: The finished run, if there was an order.
+    private func recover(ifAskedBy request: RecoveryRequest, _ agent: RecoveryAgent) async -> RecoveryRun? {
         do {
             guard let order = try request.take() else { return nil }
             var run = RecoveryRun(order, of: request, agent: agent)
             await run.perform()
-            return run.note
+            return run
         } catch {
             self.logger.error("Cannot process a recovery request", metadata: ["error": "\(error)"])
             return nil

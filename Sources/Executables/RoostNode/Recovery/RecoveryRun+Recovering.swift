@@ -172,6 +172,11 @@ extension RecoveryRun {
         for node in removed { try await self.log(RemoveNode(node)) }
         try await self.awaitWrites(except: steps.stranded, without: removed)
         try await self.announceEarlierRuns()
+        // Also if this run has changed nothing: an earlier one may have ended before this step.
+        if !steps.stranded.contains(.directory), self.registry.activeVersion >= ResendAccountStatus.introducedIn {
+            try await self.log(ResendAccountStatus())
+            self.hasResentAccountStatus = true
+        }
         self.say(
             "\(steps.forced.count) groups resumed, \(steps.recreatedShards.count) recreated empty, "
                 + "\(removed.count) nodes removed")

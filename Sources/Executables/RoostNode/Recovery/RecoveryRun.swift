@@ -32,6 +32,7 @@ struct RecoveryRun {
     private(set) var surveys: [NodeID: Survey] = [:]
     /// For the audit log, which may take entries only after the run.
     private(set) var note: AuditNote?
+    var hasResentAccountStatus = false
 
     var member: ClusterNode { self.agent.member }
     var node: NodeID { self.member.identity.node }
