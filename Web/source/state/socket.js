@@ -77,7 +77,7 @@ async function open() {
   const address = here()
   shownToken = token
   const opened = (socket = openSocket(socketAddress()))
-  const deadline = setTimeout(() => drop(opened, address), patience)
+  let deadline = setTimeout(() => drop(opened, address), patience)
   let position
   opened.onopen = async () => {
     position = await listener.resume()
@@ -87,6 +87,11 @@ async function open() {
     if (opened !== socket) return opened.close() // A later one was faster.
     const frame = JSON.parse(data)
     if (frame.code === "second_factor_required") return drop(opened, address, lacksFactor)
+    if (frame.type === "reconnect") {
+      // After a forced recovery the node does not close the socket.
+      clearTimeout(deadline)
+      deadline = setTimeout(() => drop(opened, address), frame.delay_ms + doubt)
+    }
     if (frame.type !== "ready") return take(frame, data)
     clearTimeout(deadline)
     welcome(frame, position)

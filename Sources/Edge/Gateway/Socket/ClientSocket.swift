@@ -75,6 +75,8 @@ final class ClientSocket: ChannelInboundHandler {
     var membershipChecks: [ChannelID: MembershipCheck] = [:]
     /// It may have missed a notice, and waits in `StaleSockets`.
     var isStale = false
+    /// nil unless it must read its state again after a forced recovery.
+    var reread: Reread?
     /// A room may have skipped events for it. See `MemberSummary`.
     var mayOweSummaries = false
     /// Nothing but `ping` was heard for a while.

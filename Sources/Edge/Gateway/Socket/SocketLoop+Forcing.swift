@@ -11,6 +11,7 @@ extension GatewayServer {
     package static let distrustMilliseconds: Int64 = 10 * 60 * 1_000
 
     /// Sends `channel.reset` for every channel of these shards to every socket that has it. Returns when that is done.
+    /// All sockets then read the rest of their state again.
     package func resetChannels(of shards: Set<ShardID>) async {
         // All loops leave first: the hub forgets a channel's position only when its last reader has gone.
         var readers: [(loop: SocketLoop, reader: SocketLoop.DetachedReader)] = []
@@ -21,6 +22,7 @@ extension GatewayServer {
                 tasks.addTask { await entry.loop.reattach(entry.reader) }
             }
         }
+        for loop in self.edge.loops.values { loop.call { $0.queueRereads() } }
     }
 }
 

@@ -291,6 +291,7 @@ extension SocketLoop {
     func take(_ notice: UserNotice, for socket: ClientSocket) {
         guard socket.isOpen else { return }
         guard socket.hasEntered else { return socket.noticesWaiting.append(notice) }
+        socket.outdateReread()
         switch notice.handling {
         case .join(let channel, let seq): self.joined(channel, at: seq, socket)
         case .leave(let channel): self.left(channel, socket)

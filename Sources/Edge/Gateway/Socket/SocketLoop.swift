@@ -55,6 +55,8 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     var calls = LaneCalls()
     var awaited = AwaitedMessages()
     var stale = StaleSockets()
+    /// Those that read their state again after a forced recovery.
+    var rereads = StaleSockets()
     var waiters: [ShardID: ShardWaiters] = [:]
     var stoppedShards: Set<ShardID> = []
     /// In milliseconds of uptime.
@@ -337,6 +339,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         self.followStoppedShards()
         self.dismissIfNotReady()
         self.dismissStaleSockets()
+        self.startRereads()
         self.flushDirty()
     }
 
