@@ -38,6 +38,11 @@ extension ChatActions {
         try await self.perform(try self.posting.command(for: content, by: hook, key: key))
     }
 
+    /// The `seq` of the last event in the webhook's channel.
+    package func head(of hook: IncomingHook) async throws -> UInt64 {
+        try await self.answer(GetFeed(hook.channel, after: UInt64(Int64.max), limit: 1)).head
+    }
+
     /// A channel's webhooks, each with what keeps it from posting.
     package func incomingHooks(
         of channel: ChannelID, viewer: Principal, _ consistency: Consistency

@@ -107,11 +107,18 @@ struct HookEntranceRoutes: Sendable {
         if let named, named.channel == channel {
             thread = try await self.actions.threadRoot(of: named, for: creator)
         }
+        // A retry with a key gets the earlier parts again. Only a refusal after a new part leaves the outcome unknown.
+        let head: UInt64 = post.continuations.isEmpty ? 0 : try await self.actions.head(of: hook)
+        var hasPosted = false
         for (part, piece) in ([post] + post.continuations).enumerated() {
             let content = await self.actions.content(
                 of: piece, in: channel, thread: thread, attachments: piece.attachments(record.id, name: record.name),
                 by: creator)
-            let event = try await self.actions.post(content, by: hook, key: call.deliveryKey(token.digest, part: part))
+            let key = call.deliveryKey(token.digest, part: part)
+            let event: DurableEvent = try await self.actions.finishing(if: hasPosted) {
+                try await self.actions.post(content, by: hook, key: key)
+            }
+            hasPosted = hasPosted || event.seq > head
             thread = thread ?? event.messageID
         }
     }

@@ -82,8 +82,10 @@ extension SlackActions {
             throw SlackRefusal.noThread
         }
         guard let message = MessageView(created: event) else { throw ServiceError.foreignAnswer }
-        for piece in draft.post.continuations {
-            try await self.post(draft.continued(with: piece), to: channel, thread: thread ?? message.id)
+        try await self.actions.finishing {
+            for piece in draft.post.continuations {
+                try await self.post(draft.continued(with: piece), to: channel, thread: thread ?? message.id)
+            }
         }
         return message
     }

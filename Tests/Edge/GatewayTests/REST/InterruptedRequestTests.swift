@@ -253,6 +253,32 @@ import UseCases
         }
     }
 
+    private static let longText = String(repeating: "word ", count: MessageContent.textBytesMax / 4)
+
+    @Test func `a long Slack post that is refused after its first part is unknown once`() async throws {
+        let world = try await Self.world()
+        world.service.interleave(try Self.archiving(in: world), before: .postMessage, skips: 1)
+        let body = #"{"channel":"\#(world.channel)","text":"\#(Self.longText)"}"#
+        for word in ["internal_error", "is_archived"] {
+            let reply = try await world.here.send(.post, "/api/chat.postMessage", body, token: world.bob.access)
+            #expect(reply.json["error"] == .string(word), "\(reply.text)")
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `a webhook's long post that is refused after its first part is unknown once`(hasKey: Bool) async throws {
+        let world = try await Self.world()
+        let settings = #"{"channel_id":"\#(world.channel)","name":"ci"}"#
+        let hook = try await world.here.send(.post, "/v1/webhooks/incoming", settings, token: world.bob.access)
+        let token = try #require(hook.json["token"]?.asString, "\(hook.text)")
+        world.service.interleave(try Self.archiving(in: world), before: .postByHook, skips: 1)
+        let call = Call(
+            method: .post, path: "/api/v1/hooks.incoming/\(token)", body: #"{"text":"\#(Self.longText)"}"#, token: nil,
+            key: hasKey ? "once" : nil)
+        #expect(try await call.send(to: world.here).code == "outcome_unknown")
+        #expect(try await call.send(to: world.here).status == 410)
+    }
+
     @Test func `the retry of a scheduled message succeeds if that message has just gone`() async throws {
         let world = try await Self.world()
         let (channel, bob) = (try #require(ChannelID(world.channel)), try #require(UserID(world.bob.id)))

@@ -18,7 +18,7 @@ final class MachineService: ChatService, FeedSource {
         /// How many commands are answered until the node that asks is cut off; nil: all of them.
         var untilCutOff: Int?
         var stepFault: StepFault?
-        var rival: (kind: CommandKind, command: any Command)?
+        var rival: (kind: CommandKind, command: any Command, skips: Int)?
         var rivalOfRead: (any Command)?
         var rebuilds = 0
         var staleDirectory: DirectorySnapshot?
@@ -66,9 +66,9 @@ final class MachineService: ChatService, FeedSource {
 
     var hasStruck: Bool { self.state.withLock { $0.stepFault?.hasStruck ?? false } }
 
-    /// Another request's command is applied just before the next command of this kind.
-    func interleave(_ command: any Command, before kind: CommandKind) {
-        self.state.withLock { $0.rival = (kind, command) }
+    /// Another request's command is applied just before a command of this kind, once `skips` of them have passed.
+    func interleave(_ command: any Command, before kind: CommandKind, skips: Int = 0) {
+        self.state.withLock { $0.rival = (kind, command, skips) }
     }
 
     /// Another request's command is applied just before the next read with its shard key.
@@ -180,6 +180,8 @@ final class MachineService: ChatService, FeedSource {
         if let failure { return completion(.failure(failure)) }
         let rival: (any Command)? = self.state.withLock { state in
             guard let rival = state.rival, rival.kind == command.kind else { return nil }
+            state.rival?.skips -= 1
+            guard rival.skips == 0 else { return nil }
             state.rival = nil
             return rival.command
         }
