@@ -2,9 +2,9 @@ import ChatModel
 import ChatService
 import ClusterModel
 
-/// An app's token: a prefix, and in hexadecimal the bot, the time of issue and 24 random bytes.
+/// An app's token: a prefix, and in hexadecimal the bot, the time of issue and 24 secret bytes.
 ///
-/// It depends on none of the cluster's keys. The directory stores its hash, so it also works after a restore.
+/// Checking it needs none of the cluster's keys. The directory stores its hash, so it also works after a restore.
 struct AppToken: Sendable {
     /// Client libraries tell the two kinds apart by these prefixes.
     enum Kind: String {
@@ -20,9 +20,11 @@ struct AppToken: Sendable {
     let issuedAt: Timestamp
     let text: String
 
-    init(new kind: Kind, for bot: UserID, at now: Timestamp) {
+    init(new kind: Kind, for bot: UserID, at now: Timestamp, secret: [UInt8]) {
         (self.kind, self.bot, self.issuedAt) = (kind, bot, now)
-        self.text = kind.rawValue + Hexadecimal.text(bot.encoded + now.encoded) + Self.random(Self.randomBytes)
+        self.text =
+            kind.rawValue + Hexadecimal.text(bot.encoded + now.encoded)
+            + Hexadecimal.text(secret.prefix(Self.randomBytes))
     }
 
     /// Checks only the form.
@@ -64,11 +66,34 @@ package struct IssuedAppSecrets: Sendable {
     package let stored: AppSecrets
 
     package init(for bot: UserID, at now: Timestamp) {
-        let (botToken, appToken) = (AppToken(new: .bot, for: bot, at: now), AppToken(new: .socket, for: bot, at: now))
+        func random(_ purpose: String) -> [UInt8] { (0..<32).map { _ in UInt8.random(in: .min ... .max) } }
+        self.init(for: bot, at: now, id: .random(in: .min ... .max), secret: random)
+    }
+
+    /// For a request with an idempotency key. The id is the time of issue, so that a retry can derive them again.
+    package init(for bot: UserID, at time: Timestamp, by user: UserID, key: String, _ secrets: ClusterSecrets) {
+        func derived(_ purpose: String) -> [UInt8] {
+            secrets.derivedSecret(user: user, idempotencyKey: "app \(purpose) \(bot) \(time.milliseconds) \(key)")
+        }
+        self.init(for: bot, at: time, id: UInt64(clamping: time.milliseconds), secret: derived)
+    }
+
+    /// - Returns: nil unless a request of this user with this key has issued `stored`.
+    package static func reissuing(
+        _ stored: AppSecrets, for bot: UserID, by user: UserID, key: String, _ secrets: ClusterSecrets
+    ) -> IssuedAppSecrets? {
+        let time = Timestamp(milliseconds: Int64(clamping: stored.id))
+        let issued = IssuedAppSecrets(for: bot, at: time, by: user, key: key, secrets)
+        return ConstantTime.equal(issued.stored.encoded, stored.encoded) ? issued : nil
+    }
+
+    private init(for bot: UserID, at now: Timestamp, id: UInt64, secret: (_ purpose: String) -> [UInt8]) {
+        let botToken = AppToken(new: .bot, for: bot, at: now, secret: secret("bot"))
+        let appToken = AppToken(new: .socket, for: bot, at: now, secret: secret("socket"))
         self.botToken = botToken.text
         self.appToken = appToken.text
         self.stored = AppSecrets(
-            id: .random(in: .min ... .max), botToken: botToken.digest, appToken: appToken.digest,
-            signingSecret: AppToken.random(16))
+            id: id, botToken: botToken.digest, appToken: appToken.digest,
+            signingSecret: Hexadecimal.text(secret("signing").prefix(16)))
     }
 }

@@ -16,4 +16,13 @@ extension ClusterSecrets {
         for (place, byte) in code.prefix(16).enumerated() { words[place / 8] = words[place / 8] << 8 | UInt64(byte) }
         return ID(high: words[0], low: words[1])
     }
+
+    /// 32 secret bytes that are the same for every repetition.
+    func derivedSecret(user: UserID, idempotencyKey: String) -> [UInt8] {
+        var writer = ByteWriter()
+        writer.write("roost secret by idempotency key 1")
+        writer.write(user)
+        writer.write(idempotencyKey)
+        return Array(HMAC<SHA256>.authenticationCode(for: writer.bytes, using: SymmetricKey(data: self.macKey)))
+    }
 }

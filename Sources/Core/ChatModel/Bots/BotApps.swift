@@ -136,7 +136,7 @@ package struct AppShortcut: Hashable, Sendable {
 
 /// Issued and revoked together. Of the tokens only the SHA-256 is stored.
 package struct AppSecrets: Hashable, Sendable {
-    /// Random.
+    /// Differs from that of the app's earlier secrets.
     package let id: UInt64
     package let botToken: Digest
     /// Of the token that opens the app's sockets.

@@ -36,7 +36,7 @@ extension ChatActions {
     ///
     /// - Parameters:
     ///   - imported: a bot of an import to use instead of a new one. It keeps its names.
-    ///   - key: a retry with it finishes the app. It gets `already_exists` once the app exists: secrets are shown once.
+    ///   - key: a retry with it finishes the app, and gets the same secrets while the app has them.
     package func createApp(
         _ request: AppRequest, with bot: BotRequest, imported: UserID? = nil, by actor: Principal, key: String?
     ) async throws -> (bot: UserID, secrets: IssuedAppSecrets) {
@@ -53,7 +53,8 @@ extension ChatActions {
             id = try await self.createBot(ids, bot, by: actor).id
         }
         do {
-            return (id, try await self.createApp(request, of: id, by: actor))
+            guard let key else { return (id, try await self.createApp(request, of: id, by: actor)) }
+            return (id, try await self.createApp(request, of: id, by: actor, key: key))
         } catch let problem as Problem where problem.code == .nameTaken || problem.code == .quota {
             // Another request has taken a command or the last place since the check.
             try await self.finishing { try await self.checkRoom(for: request, of: id, actor) }
@@ -72,6 +73,23 @@ extension ChatActions {
         let secrets = IssuedAppSecrets(for: bot, at: self.now())
         try await self.put(request.settings, request.commands, secrets, of: bot, version: 1, by: actor)
         return secrets
+    }
+
+    /// A retry must not issue new secrets: if it came late, it would revoke those that are in use.
+    private func createApp(
+        _ request: AppRequest, of bot: UserID, by actor: Principal, key: String
+    ) async throws -> IssuedAppSecrets {
+        let keys: ClusterSecrets = try self.secrets().lasting
+        let issued = IssuedAppSecrets(for: bot, at: self.now(), by: actor.user, key: key, keys)
+        do {
+            try await self.put(request.settings, request.commands, issued, of: bot, version: 1, by: actor)
+            return issued
+        } catch let problem as Problem where problem.code == .alreadyExists {
+            guard let stored = try await self.app(of: bot, for: actor)?.secrets,
+                let earlier = IssuedAppSecrets.reissuing(stored, for: bot, by: actor.user, key: key, keys)
+            else { throw problem }
+            return earlier
+        }
     }
 
     /// Applies `change` to the current settings, and starts again after a concurrent change.

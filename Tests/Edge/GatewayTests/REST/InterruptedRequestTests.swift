@@ -33,8 +33,6 @@ import UseCases
         let testDescription: String
         /// False for a creation without a key, whose retry cannot recognize the first request.
         var canRetry = true
-        /// What a retry gets if the first request was applied, and its response cannot be given again.
-        var codeIfDone: String?
         let call: @Sendable (World) async throws -> Call
     }
 
@@ -78,8 +76,7 @@ import UseCases
             testDescription: "channel without a key", canRetry: false,
             call: { Self.creation("/v1/channels", Self.plans, in: $0, key: nil) }),
         Operation(
-            testDescription: "app", codeIfDone: "already_exists",
-            call: { Self.creation("/v1/apps", Self.robot, in: $0, key: "once") }),
+            testDescription: "app", call: { Self.creation("/v1/apps", Self.robot, in: $0, key: "once") }),
         Operation(
             testDescription: "user group",
             call: {
@@ -149,8 +146,7 @@ import UseCases
                 }
                 if isLate { world.service.resolveReservations() }
                 let retry = try await call.send(to: world.there)
-                let isDone = operation.codeIfDone != nil && retry.code == operation.codeIfDone
-                #expect(retry.status == wanted.status || isDone, "step \(count): \(retry.text)")
+                #expect(retry.status == wanted.status, "step \(count): \(retry.text)")
             }
             #expect(Self.rows(of: world) == wantedRows, "step \(count)")
             #expect(world.service.reservedNames.isEmpty, "step \(count)")
@@ -188,6 +184,21 @@ import UseCases
             ids.append(try #require(created["id"]?.asString, "\(reply.text)"))
         }
         #expect(Set(ids).count == 1)
+    }
+
+    @Test func `the retry of an app gets the same secrets until they are rotated`() async throws {
+        let world = try await Self.world()
+        let call = Self.creation("/v1/apps", Self.robot, in: world, key: "once")
+        let first = try await call.send(to: world.here)
+        world.service.advance(milliseconds: 1_000)
+        let retry = try await call.send(to: world.there)
+        #expect(first.status == 201 && retry.status == 201, "\(retry.text)")
+        for name in ["bot_token", "app_token", "signing_secret"] { #expect(retry.json[name] == first.json[name]) }
+
+        let bot = try #require(first.json["bot_id"]?.asString)
+        let rotated = try await world.here.send(.post, "/v1/bots/\(bot)/app/rotate", "{}", token: world.bob.access)
+        #expect(rotated.status == 200, "\(rotated.text)")
+        #expect(try await call.send(to: world.here).code == "already_exists")
     }
 
     @Test func `the key of a sign-up opens its account only with the password`() async throws {
