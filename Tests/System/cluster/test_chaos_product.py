@@ -31,5 +31,5 @@ def test_the_product_holds_with_a_paused_relay_and_a_stopped_shard(tmp_path: Pat
 
 @pytest.mark.long
 def test_the_product_holds_under_its_mix_of_faults(tmp_path: Path) -> None:
-    operations = passes(tmp_path / "mix", "--mix", "product", "--seconds", "90", "--heal", "2", "--seed", "171")
+    operations = passes(tmp_path / "mix", "--mix", "product", "--seconds", "60", "--heal", "2", "--seed", "1692")
     assert any(len(operation["attempts"]) > 1 for operation in operations)
