@@ -33,8 +33,6 @@ import UseCases
         let testDescription: String
         /// False for a creation without a key, whose retry cannot recognize the first request.
         var canRetry = true
-        /// What a retry gets if the first request was applied, and its response cannot be given again.
-        var codeIfDone: String?
         let call: @Sendable (World) async throws -> Call
     }
 
@@ -78,8 +76,7 @@ import UseCases
             testDescription: "channel without a key", canRetry: false,
             call: { Self.creation("/v1/channels", Self.plans, in: $0, key: nil) }),
         Operation(
-            testDescription: "app", codeIfDone: "already_exists",
-            call: { Self.creation("/v1/apps", Self.robot, in: $0, key: "once") }),
+            testDescription: "app", call: { Self.creation("/v1/apps", Self.robot, in: $0, key: "once") }),
         Operation(
             testDescription: "user group",
             call: {
@@ -149,8 +146,7 @@ import UseCases
                 }
                 if isLate { world.service.resolveReservations() }
                 let retry = try await call.send(to: world.there)
-                let isDone = operation.codeIfDone != nil && retry.code == operation.codeIfDone
-                #expect(retry.status == wanted.status || isDone, "step \(count): \(retry.text)")
+                #expect(retry.status == wanted.status, "step \(count): \(retry.text)")
             }
             #expect(Self.rows(of: world) == wantedRows, "step \(count)")
             #expect(world.service.reservedNames.isEmpty, "step \(count)")
@@ -188,6 +184,21 @@ import UseCases
             ids.append(try #require(created["id"]?.asString, "\(reply.text)"))
         }
         #expect(Set(ids).count == 1)
+    }
+
+    @Test func `the retry of an app gets the same secrets until they are rotated`() async throws {
+        let world = try await Self.world()
+        let call = Self.creation("/v1/apps", Self.robot, in: world, key: "once")
+        let first = try await call.send(to: world.here)
+        world.service.advance(milliseconds: 1_000)
+        let retry = try await call.send(to: world.there)
+        #expect(first.status == 201 && retry.status == 201, "\(retry.text)")
+        for name in ["bot_token", "app_token", "signing_secret"] { #expect(retry.json[name] == first.json[name]) }
+
+        let bot = try #require(first.json["bot_id"]?.asString)
+        let rotated = try await world.here.send(.post, "/v1/bots/\(bot)/app/rotate", "{}", token: world.bob.access)
+        #expect(rotated.status == 200, "\(rotated.text)")
+        #expect(try await call.send(to: world.here).code == "already_exists")
     }
 
     @Test func `the key of a sign-up opens its account only with the password`() async throws {
@@ -251,6 +262,32 @@ import UseCases
             let reply = try await world.here.send(.post, "/api/chat.postMessage", body, token: world.bob.access)
             #expect(reply.status == 503 && reply.json["error"] == .string(word), "\(reply.text)")
         }
+    }
+
+    private static let longText = String(repeating: "word ", count: MessageContent.textBytesMax / 4)
+
+    @Test func `a long Slack post that is refused after its first part is unknown once`() async throws {
+        let world = try await Self.world()
+        world.service.interleave(try Self.archiving(in: world), before: .postMessage, skips: 1)
+        let body = #"{"channel":"\#(world.channel)","text":"\#(Self.longText)"}"#
+        for word in ["internal_error", "is_archived"] {
+            let reply = try await world.here.send(.post, "/api/chat.postMessage", body, token: world.bob.access)
+            #expect(reply.json["error"] == .string(word), "\(reply.text)")
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `a webhook's long post that is refused after its first part is unknown once`(hasKey: Bool) async throws {
+        let world = try await Self.world()
+        let settings = #"{"channel_id":"\#(world.channel)","name":"ci"}"#
+        let hook = try await world.here.send(.post, "/v1/webhooks/incoming", settings, token: world.bob.access)
+        let token = try #require(hook.json["token"]?.asString, "\(hook.text)")
+        world.service.interleave(try Self.archiving(in: world), before: .postByHook, skips: 1)
+        let call = Call(
+            method: .post, path: "/api/v1/hooks.incoming/\(token)", body: #"{"text":"\#(Self.longText)"}"#, token: nil,
+            key: hasKey ? "once" : nil)
+        #expect(try await call.send(to: world.here).code == "outcome_unknown")
+        #expect(try await call.send(to: world.here).status == 410)
     }
 
     @Test func `the retry of a scheduled message succeeds if that message has just gone`() async throws {
