@@ -48,7 +48,8 @@ def test_a_change_reaches_members_their_permissions_and_the_audit_log(boss, memb
     for each in (changed, heard):
         assert [each[name] for name in RIGHTS] == ["owners", "everyone", "owners", [member.id]]
     assert abilities(member, channel) == {"can_post", "can_reply", "can_pin", "can_set_topic"}
-    entries = ok(boss.get("/v1/admin/audit", params={"action": "channel.rights", "target": channel}))["items"]
+    query = {"action": "channel.rights", "target": channel}
+    entries = until(lambda: len(found := ok(boss.get("/v1/admin/audit", params=query))["items"]) > 1 and found)
     assert [entry["details"] for entry in entries] == [
         {"add_right": "owners", "posters_added": member.id},
         {"post_right": "owners"},
@@ -73,7 +74,7 @@ def test_wrong_settings_change_nothing(boss, member):
 
 def test_a_message_that_was_scheduled_earlier_fails(boss, member):
     channel = announcements(boss, member, poster_ids=[member.id])
-    due = (datetime.now(UTC) + timedelta(seconds=3)).isoformat()
+    due = (datetime.now(UTC) + timedelta(seconds=5)).isoformat()
     ok(member.post("/v1/scheduled", {"channel_id": channel, "text": "Later", "send_at": due}))
     ok(boss.patch(f"/v1/channels/{channel}", {"poster_ids": []}))
     until(lambda: ok(member.get("/v1/notifications", params={"type": "scheduled_failed"}))["items"])

@@ -120,7 +120,13 @@ package struct FolderStore: ArchiveStore {
             let path = parent == "/" ? "/\(folder)" : "\(parent)/\(folder)"
             if access(path, F_OK) != 0 {
                 guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw ArchiveFile.failure("create", path) }
-                try ArchiveFile.syncFolder(parent)
+                do {
+                    try ArchiveFile.syncFolder(parent)
+                } catch {
+                    // The next attempt would take it for a durable folder.
+                    rmdir(path)
+                    throw error
+                }
             }
             parent = path
         }
