@@ -105,6 +105,42 @@ import Testing
         #expect(!rig.machine.isMember(user(linus), of: secret) && rig.machine.erasures.purging == [general])
     }
 
+    @Test func `the follows of a former member wait at an unreadable page, and those of the next one go`() throws {
+        var rig: Rig = Rig.paging()
+        let old: MessageID = rig.post("old", by: ada)
+        rig.apply(FollowThread(old, isFollowing: true, by: actor(grace)))
+        rig.fillPage()
+        rig.idle(hours: 50)
+        let recent: MessageID = rig.post("recent", by: ada)
+        rig.apply(FollowThread(recent, isFollowing: true, by: actor(linus)))
+        #expect(!rig.machine.erasesHistory(of: general))
+        for person in [grace, linus] { rig.apply(LeaveChannel(general, by: actor(person))) }
+        #expect(rig.machine.erasesHistory(of: general))
+        var damaged: ShardMachine = Self.withoutOldPages(rig)
+        let timers: TimersDue = try #require(Self.screened(on: damaged, rig))
+
+        Self.apply(timers, &damaged, &rig)
+        let content: ChannelContent = try #require(rig.machine.channels[general]?.content)
+        #expect(content.hasStoredFollows(of: user(grace)) && !content.hasStoredFollows(of: user(linus)))
+        rig.apply(TimersDue())
+        #expect(!rig.machine.hasErasureWork)
+    }
+
+    @Test func `any number of former members can wait at one page`() throws {
+        let rig: Rig = Self.history().rig
+        let page: PageRange = try #require(rig.machine.oldPages.first)
+        var spared: SparedWork = SparedWork()
+        for number in UInt64(1)...2_000 {
+            let key: [UInt8] = RecordKey.of(general, user(number))
+            if spared.postpones(nil, key) { continue }
+            let work: TimedWork = .timer(TimerSelection(kind: nil, prefix: key))
+            let isSpared: Bool = spared.add(work, needing: page, in: rig.machine)
+            try #require(isSpared)
+        }
+        #expect(spared.postponed.count < 16, "one TimersDue has 16 rounds to find them")
+        #expect(!spared.postpones(nil, RecordKey.of(secret, user(ada))))
+    }
+
     @Test func `a blocked scheduled message returns to its author, and is not posted by a repeat`() {
         var rig: Rig = Rig.withRooms()
         let head: UInt64? = rig.machine.head(of: general)

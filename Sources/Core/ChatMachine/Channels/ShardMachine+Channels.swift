@@ -106,11 +106,12 @@ extension ShardMachine {
         guard let entry = self.channels[event.channel], !entry.index.isOnDisk(event.seq) else { return nil }
         return entry.index[event.seq]
     }
-    /// Whether a timer may erase some of the channel's messages, by their times or their authors.
+    /// Whether a timer may erase some of the channel's messages or follows, by their times or their people.
     package func erasesHistory(of channel: ChannelID) -> Bool {
         guard let index = self.channels.index(forKey: channel) else { return false }
         return self.retentionDue(in: index) != nil || !self.channels.values[index].content.redactions.isEmpty
             || self.isBeingErased(channel) || self.erasures.purging.contains(channel)
+            || self.erasures.withFormerFollows.contains(channel)
     }
 
     /// Who is in the channel, without asking for whom: for the shell's own use.

@@ -8,6 +8,8 @@ package struct SparedWork: Equatable, Sendable {
     /// Beyond this, an erasure skips whole channels instead of their events.
     private static let skippedMax: Int = 256
     private static let postponedMax: Int = 1_024
+    /// Beyond this, the former follows of a whole channel wait. Any number of people may have some in one page.
+    private static let formerMembersMax: Int = 8
 
     /// These stay due.
     var postponed: [TimerSelection] = []
@@ -24,7 +26,7 @@ package struct SparedWork: Equatable, Sendable {
     package mutating func add(_ work: TimedWork, needing page: PageRange, in machine: ShardMachine) -> Bool {
         let before: SparedWork = self
         switch work {
-        case .timer(let timer): self.postpone(timer)
+        case .timer(let timer): self.postpone(self.widened(timer))
         case .erasure(let event):
             // Without its last page, a channel takes no event, so nothing in it can be deleted.
             let isClosed: Bool = !page.isLost && page.seqs.upperBound == machine.head(of: event.channel)
@@ -60,6 +62,13 @@ package struct SparedWork: Equatable, Sendable {
 
     /// Nil unless the event is skipped.
     func lastSkipped(with event: MessageID) -> UInt64? { self.skipped.first { $0.contains(event) }?.seqs.upperBound }
+
+    private func widened(_ timer: TimerSelection) -> TimerSelection {
+        guard timer.kind == nil, let channel: ChannelID = RecordKey.id(timer.prefix) else { return timer }
+        let prefix: [UInt8] = RecordKey.of(channel)
+        let waiting: Int = self.postponed.count(where: { $0.kind == nil && $0.prefix.starts(with: prefix) })
+        return waiting < Self.formerMembersMax ? timer : TimerSelection(kind: nil, prefix: prefix)
+    }
 
     private mutating func postpone(_ timer: TimerSelection) {
         if self.postponed.count < Self.postponedMax, !self.postponed.contains(timer) { self.postponed.append(timer) }

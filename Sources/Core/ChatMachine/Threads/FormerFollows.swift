@@ -61,10 +61,12 @@ extension ShardMachine {
     /// One step, for as many users as its budget allows.
     mutating func deleteFormerFollows(_ effects: inout ApplyEffects) {
         var changes: Int = 0
-        for channel in self.erasures.withFormerFollows {
+        for channel in self.erasures.withFormerFollows where !self.spared.postpones(nil, RecordKey.of(channel)) {
             guard let index = self.channels.index(forKey: channel) else { continue }
             for user in self.channels.values[index].content.formerFollows.keys.sorted() {
                 guard !self.stepBudget.isSpent, changes < ErasureBudget.changesMax else { return }
+                // Spared work costs no budget, or it would keep the channels after it waiting.
+                if self.spared.postpones(nil, RecordKey.of(channel, user)) { continue }
                 changes += 1 + self.deleteFormerFollows(of: user, in: index, &effects)
             }
         }
