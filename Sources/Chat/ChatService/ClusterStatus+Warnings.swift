@@ -63,12 +63,17 @@ extension ClusterStatus {
     }
 
     private var availabilityWarnings: [Warning] {
-        let stopped: [ShardID] = self.shards.filter { !$0.isAvailable }.map(\.id)
-        guard !stopped.isEmpty else { return self.absenceWarnings }
+        let unavailable: [Shard] = self.shards.filter { !$0.isAvailable }
+        guard !unavailable.isEmpty else { return self.absenceWarnings }
+        let stopped: [ShardID] = unavailable.map(\.id)
+        // A recovery could recreate such a shard empty.
+        let advice: String =
+            unavailable.allSatisfy { $0.isDamagedWithAllNodesUp }
+            ? "See \"A shard is damaged\" in the runbook."
+            : "Start the nodes that are down. If they are lost, see \"Recover from a lost majority\" in the runbook."
         let message: String = """
             \(stopped.count) of \(self.shards.count) shards \(stopped.count == 1 ? "is" : "are") unavailable \
-            (\(stopped.listed)). Start the nodes that are down. If they are lost, see "Recover from a lost \
-            majority" in the runbook.
+            (\(stopped.listed)). \(advice)
             """
         return [Warning(.shardsUnavailable, message)]
     }
@@ -135,6 +140,13 @@ extension ClusterStatus {
         let large: [ShardID] = self.shards.filter { $0.bytes ?? 0 > Self.shardBytesMax }.map(\.id)
         guard !large.isEmpty else { return warnings }
         return warnings + [Warning(.shardTooLarge, "moves and repairs are slow above 20 GB: \(large.listed)")]
+    }
+}
+
+extension ClusterStatus.Shard {
+    fileprivate var isDamagedWithAllNodesUp: Bool {
+        // Only a node that answers says whether its file has checksums.
+        self.replicas.contains { $0.damage != nil } && self.replicas.allSatisfy { $0.hasChecksums != nil }
     }
 }
 

@@ -79,6 +79,18 @@ import Testing
         #expect(status.warnings[0].message.hasPrefix("1 of 2 shards is unavailable (shard 1)."))
     }
 
+    @Test(arguments: [false, true])
+    func `a shard that stopped at damage is no lost majority while its nodes answer`(isPeerSilent: Bool) {
+        let replicas: [ClusterStatus.ReplicaStatus] = [
+            .init(node: Self.node(0), isVoter: true, lag: nil, hasChecksums: true, damage: "a page is damaged"),
+            .init(node: Self.node(1), isVoter: true, lag: nil, hasChecksums: isPeerSilent ? nil : true),
+        ]
+        let shard = ClusterStatus.Shard(id: ShardID(0), leader: nil, term: .zero, replicas: replicas)
+        let message: String = ClusterStatus(cluster: nil, epoch: .zero, nodes: [], shards: [shard]).warnings[0].message
+        #expect(message.contains("Recover from a lost majority") == isPeerSilent)
+        #expect(message.contains("A shard is damaged") != isPeerSilent)
+    }
+
     @Test(
         arguments: [
             ([-3_600_000, -3_600_400], 3, true), ([3_600_000, 20], 3, false), ([3_600_000], 2, false),
