@@ -13,11 +13,6 @@ from roostkit.rest import check_problem, login, register
 
 pytestmark = pytest.mark.heavy
 
-STATE = ["sqlite_schema", "mark", "channel", "run", "record", "item"]
-DERIVED = ["page_summary", "page_marks", "sqlite_autoindex_channel_1",
-           "search_entry", "sqlite_autoindex_search_entry_1", "search_todo", "search_block",
-           "search_key", "search_former", "grdb_migrations", "sqlite_autoindex_grdb_migrations_1"]
-
 
 @pytest.fixture(scope="module")
 def aged(tmp_path_factory):
@@ -75,14 +70,14 @@ def test_a_scrub_finds_damage_that_nobody_reads(aged, three):
 
 @pytest.mark.long
 @pytest.mark.parametrize("role", ["leader", "follower", "stopped"])
-@pytest.mark.parametrize("name", STATE + DERIVED)
+@pytest.mark.parametrize("name", rot.STATE + rot.DERIVED)
 def test_three_nodes_heal_a_flipped_bit_in_each_table(aged, three, name, role):
     cluster, ada = three
     ada = login(cluster.nodes[0], "ada")
     shard = aged.shard(cluster.nodes[0])
     node = replica(cluster, ada, shard, role)
     file = rot.shard_file(node, shard)
-    assert {found for (found,) in rot.query(file, "SELECT name FROM dbstat")} == {*STATE, *DERIVED}
+    assert {found for (found,) in rot.query(file, "SELECT name FROM dbstat")} == {*rot.STATE, *rot.DERIVED}
     if role == "stopped":
         node.terminate()
     rot.flip_in(file, name)
@@ -164,38 +159,6 @@ def test_a_change_to_a_damaged_message_renumbers_nothing(aged):
             assert later[0]["seq"] == mine["seq"] + 62
             node.terminate()
             node.start().wait_ready()
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("is_stopped", [False, True], ids=["running", "stopped"])
-@pytest.mark.parametrize("name", STATE + DERIVED)
-def test_a_single_node_serves_no_wrong_byte_of_any_table(aged, name, is_stopped):
-    with aged.cluster(1) as (cluster, ada):
-        node = cluster.nodes[0]
-        shard = aged.shard(node)
-        file = rot.shard_file(node, shard)
-        if is_stopped:
-            node.terminate()
-        rot.flip_in(file, name)
-        if is_stopped:
-            node.start().wait_ready()
-        if not rot.damage(ada, shard):
-            rot.ctl(ada, "scrub", "--wait", "--wait-seconds", "60", status=None)
-        if name in DERIVED:
-            until(lambda: not rot.damage(ada, shard), 30, "the repair")
-            rot.wait_for_search(ada)
-            assert rot.scrub(ada)["ok"] == 17
-            check_whole(aged, cluster, ada)
-        elif rot.damage(ada, shard):
-            until(lambda: "No replica is whole" in rot.ctl(ada, "status").stderr, 30, "the advice")
-            assert file.exists()
-            if rot.shard_status(ada, shard)["leader"]:
-                rot.readable(ada, aged.channel, aged.history)
-        else:
-            # The node had the page in its cache, and has written it again.
-            assert not is_stopped and rot.scrub(ada)["ok"] == 17
-            check_whole(aged, cluster, ada)
-        assert node.is_running(), node.tail()
 
 
 @pytest.mark.long

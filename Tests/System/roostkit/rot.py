@@ -1,6 +1,7 @@
 """Bit rot in shard files, in a lived-in workspace whose log no longer has its history."""
 
 import contextlib
+import itertools
 import json
 import shutil
 import sqlite3
@@ -14,6 +15,10 @@ from roostkit.rest import login
 
 PAGE = 4096
 SECRET = "Please pay 1000 euros"
+STATE = ["sqlite_schema", "mark", "channel", "run", "record", "item"]
+DERIVED = ["page_summary", "page_marks", "sqlite_autoindex_channel_1",
+           "search_entry", "sqlite_autoindex_search_entry_1", "search_todo", "search_block",
+           "search_key", "search_former", "grdb_migrations", "sqlite_autoindex_grdb_migrations_1"]
 
 
 class Aged:
@@ -23,18 +28,22 @@ class Aged:
         self.folder = Path(folder)
         archive = Archive(self.folder)
         with archive.cluster(1) as cluster:
-            workspace = lived_in(cluster.start(), people=12, channels=6, messages=messages, busiest=0.6)
-            ada = login(cluster.nodes[0], "ada")
-            self.channel = workspace.channel_ids["engineering"]
-            self.secret = ada.say(self.channel, SECRET)["seq"]
-            for number in range(150):
-                ada.say(self.channel, f"Later message {number}. " + "It fills the page. " * 10)
-            self.history = history(ada, self.channel)
-            self.other = workspace.channel_ids["general"]
-            self.other_history = history(ada, self.other)
-            take_point(ada)
+            take_point(self.fill(cluster.start(), messages))
             cluster.nodes[0].terminate()
         archive.run("restore", "--data", self.folder / "data")
+
+    def fill(self, cluster, messages):
+        """Returns the administrator."""
+        workspace = lived_in(cluster, people=12, channels=6, messages=messages, busiest=0.6)
+        ada = login(cluster.nodes[0], "ada")
+        self.channel = workspace.channel_ids["engineering"]
+        self.secret = ada.say(self.channel, SECRET)["seq"]
+        for number in range(150):
+            ada.say(self.channel, f"Later message {number}. " + "It fills the page. " * 10)
+        self.history = history(ada, self.channel)
+        self.other = workspace.channel_ids["general"]
+        self.other_history = history(ada, self.other)
+        return ada
 
     @contextlib.contextmanager
     def cluster(self, size):
@@ -100,11 +109,21 @@ def flip_secret(file, text=SECRET):
     raise AssertionError(f"{file} lacks the message")
 
 
+def leaf(file, name, row=None):
+    """The bytes of the page that has a table's or an index's row of that rank, or else of its middle page."""
+    pages = query(file, "SELECT pageno, ncell FROM dbstat WHERE name = ? AND pagetype = 'leaf' ORDER BY path", name)
+    page = pages[len(pages) // 2][0]
+    if row is not None:
+        # A table without rowids has one row between two leaves, in an interior page.
+        ends = itertools.accumulate(cells + (name in ("record", "item")) for _, cells in pages)
+        page = next(page for (page, _), end in zip(pages, ends, strict=True) if row < end)
+    return range((page - 1) * PAGE, page * PAGE)
+
+
 def flip_in(file, name):
     """Flips a bit in the content of a table's or an index's middle page."""
     checkpoint(file)
-    pages = query(file, "SELECT pageno FROM dbstat WHERE name = ? AND pagetype = 'leaf' ORDER BY path", name)
-    flip(file, pages[len(pages) // 2][0] * PAGE - 20)
+    flip(file, leaf(file, name)[-20])
 
 
 def ctl(person, *words, status=0):
