@@ -1,0 +1,195 @@
+"""The status, `/ready` and the runbook agree in each state of a damaged shard, and the runbook's steps lose nothing."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+import pytest
+from roostkit import cleartext, rot
+from roostkit.file_faults import FileFaults
+from roostkit.load import until
+from roostkit.manual import FENCE
+from roostkit.nodes import ROOT, Node
+from roostkit.paged import NEAR, Paged, Run, SingleNode
+from roostkit.rights import ok
+
+pytestmark = [pytest.mark.heavy, pytest.mark.long]
+
+COUNTS = ("refused", "damaged", "slow")
+
+
+def section(heading: str) -> str:
+    return re.search(rf"^#+ {heading}\n(.*?)^#", (ROOT / "RUNBOOK.md").read_text(), re.M | re.S)[1]
+
+
+@dataclass
+class State:
+    """A row of the runbook's table."""
+
+    warning: str
+    name: str
+    shard: str
+    counted_as: str
+    action: str
+
+    def matches(self, warnings: str) -> bool:
+        return bool(re.search(".*".join(map(re.escape, self.warning.split(" … "))), warnings))
+
+
+def states() -> list[State]:
+    rows = [line.strip("|").split("|") for line in section("A shard is damaged").splitlines() if line.startswith("| `")]
+    return [State(*(cell.strip(" `") for cell in row)) for row in rows]
+
+
+def disagreements(run: Run, node: Node, names: tuple[str, ...]) -> list[str]:
+    """Compares the status, `/ready` and a request with the first row that matches. `Whole` has no row."""
+    status = rot.ctl(run.ada.on(node), "status", "--check", status=None)
+    ready = ok(cleartext.get(node.http + "/ready"))["shards"]
+    answer = run.ada.on(node).get(f"/v1/channels/{run.paged.sibling}").status_code
+    whole = State("", "Whole", "Serves", "", "")
+    state = next((state for state in states() if state.matches(status.stderr)), whole)
+    is_stopped, is_damaged = answer != 200, state.counted_as in ("refused", "damaged")
+    counted = {name for name in COUNTS if ready[name]} - ({"slow"} if is_damaged else set())
+    rules = {
+        "the state": state.name in names,
+        "the request": state.shard in ("Either", "Stopped" if is_stopped else "Serves"),
+        "without leader": f"without leader {int(is_stopped)} " in status.stdout,
+        "unavailable": ready["unavailable"] == is_stopped,
+        "the count in /ready": counted == {state.counted_as} - {""},
+        "the count in the status": f"damaged {int(is_damaged)}" in status.stdout,
+        "--check": status.returncode == is_damaged,
+        "no other advice": "lost majority" not in status.stderr,
+    }
+    wrong = [name for name, holds in rules.items() if not holds]
+    return wrong and [*wrong, state.name, status.stdout, status.stderr, str(ready), str(answer)]
+
+
+def check_state(run: Run, *names: str, node: Node | None = None) -> None:
+    """They are read one after another, so they may differ while the state changes."""
+    last: list[str] = []
+
+    def agree() -> bool:
+        last[:] = disagreements(run, node or run.node, names)
+        return not last
+
+    try:
+        until(agree, 120, " or ".join(names))
+    except AssertionError as error:
+        raise AssertionError("\n".join([str(error), *last])) from error
+
+
+def check_end(run: Run, lost: range = range(0)) -> None:
+    run.check_whole(lost)
+    check_state(run, "Whole")
+
+
+def restart(run: Run) -> None:
+    run.node.terminate()
+    run.node.start().wait_ready()
+
+
+def give_up_by_the_runbook(run: Run) -> None:
+    command = FENCE.search(section("Give up damaged history"))[2].replace("--data ./roost-data", "").split()[1:]
+    # `all` would also continue the refused shards, empty.
+    assert "all" not in command
+    run.give_up(*(str(run.shard) if word == "7" else word for word in command))
+
+
+@pytest.fixture(scope="module")
+def paged(tmp_path_factory: pytest.TempPathFactory) -> Paged:
+    return Paged(tmp_path_factory.mktemp("paged"))
+
+
+@pytest.fixture(scope="module")
+def copies(paged: Paged) -> Iterator[SingleNode]:
+    with paged.single() as single:
+        yield single
+
+
+@pytest.fixture
+def single(copies: SingleNode) -> Iterator[SingleNode]:
+    yield copies
+    copies.node.kill()
+    print(copies.node.tail(200))
+
+
+def test_a_slow_file_needs_only_time(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    run.start()
+    check_state(run, "Whole")
+    with single.faults.delay_reads(run.file, offsets=run.leaf("reactions", run.file)):
+        assert run.unreadable()
+        check_state(run, "Slow file")
+    check_end(run)
+
+
+def test_a_repair_after_read_errors_needs_only_time(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    offsets = run.leaf("reactions", run.file)
+    run.start()
+    with single.faults.fail_reads(run.file, offsets=offsets):
+        run.try_commands()
+        check_state(run, "Repair on the node")
+    check_end(run)
+
+
+def test_a_repair_by_a_peer_needs_only_time(paged: Paged) -> None:
+    with paged.cluster(3) as (cluster, _):
+        run, node = Run(paged, cluster), cluster.nodes[2]
+        faults = FileFaults.of(node)
+        paged.stop(cluster.nodes)
+        run.flip("reactions", node)
+        with faults.delay_syncs(rot.shard_file(node, run.shard).with_suffix(".incoming")):
+            run.start()
+            run.finish_commands()
+            check_state(run, "Repair by a peer", node=node)
+        check_end(run)
+
+
+def test_lost_history_is_given_up_and_the_rest_stays(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    run.flip("reactions")
+    run.start()
+    run.try_commands()
+    check_state(run, "Lost history")
+    run.post()
+    restart(run)
+    check_state(run, "Lost history")
+    give_up_by_the_runbook(run)
+    check_end(run, lost=NEAR)
+
+
+def test_a_shard_that_stopped_at_lost_history_keeps_its_acknowledged_writes(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    run.log_commands()
+    run.flip("reactions")
+    run.node.start().wait_ready()
+    check_state(run, "Stopped at lost history")
+    restart(run)
+    check_state(run, "Stopped at lost history")
+    give_up_by_the_runbook(run)
+    check_end(run, lost=NEAR)
+
+
+def test_lost_state_is_refused_after_a_restart(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    run.start()
+    run.flip("channel")
+    run.wait_for_repairs()
+    check_state(run, "Lost state")
+    restart(run)
+    check_state(run, "Refused file")
+    run.check_other_shards()
+
+
+@pytest.mark.parametrize("place", ["reactions", "members"])
+def test_an_archive_that_returns_heals_the_shard(single: SingleNode, place: str) -> None:
+    """The runbook's steps before any loss: make the archive reachable, and restart the node."""
+    run = single.run(has_backup=True)
+    run.log_commands()
+    run.flip(place)
+    with single.archive.unreachable():
+        run.node.start().wait_ready()
+        check_state(run, "Repair on the node", "Stopped at lost history", "Refused file")
+    restart(run)
+    check_end(run)
