@@ -17,6 +17,8 @@ enum StateSource: Equatable, Sendable {
     case ownFile
     /// A salvaged file without the history that an operator has given up.
     case loss
+    /// A file that was built from the backup archive and the log.
+    case archive(RebuiltFile)
 }
 
 extension ReplicationHost {
@@ -30,6 +32,7 @@ extension ReplicationHost {
             switch source {
             case .snapshot: try store.switchToSealed(of: shard)
             case .salvage, .loss: try store.switchToSalvaged(of: shard)
+            case .archive(let file): try file.install()
             case .ownFile: break
             }
             return try self.openProjection(of: shard)
@@ -46,7 +49,8 @@ extension ReplicationHost {
         let (shard, log) = (replica.shard, self.currentLog)
         let (applied, configurations) = (replica.appliedIndex, replica.configurations)
         // A salvaged file must lead to the state that was acknowledged.
-        let isOwnState: Bool = source == .salvage || source == .ownFile
+        var isOwnState: Bool = source == .salvage || source == .ownFile
+        if case .archive = source { isOwnState = applied >= projection.appliedIndex }
         let expectedHash: UInt64? = isOwnState && applied > .zero ? replica.machine.stateHash : nil
         self.run(on: self.bulkPool, for: shard) { () throws(ProjectionError) -> ShardMachine in
             do throws(ProjectionError) {

@@ -99,6 +99,7 @@ extension ReplicationHost {
         for write in writes ?? [] { try? await write.get() }
         let log: (any ReplicaLog)? = try? await loop.submit {
             self.isStopped = true
+            self.archiveRepairs?.stop()
             defer { self.log = nil }
             return self.log
         }.get()

@@ -106,17 +106,19 @@ extension ReplicationHost {
 
     private func bringBack(_ replica: KnownReplica, _ disk: ReplicaDisk) throws(ReplicationFailure) {
         let shard = replica.shard
-        guard !disk.isStateLost || !replica.isAlone || disk.mayBeRepaired else {
-            do throws(ProjectionError) {
-                try disk.projection.close()
-            } catch {
-                throw .projection("shard \(shard): \(error)")
-            }
-            return self.refuse(
-                shard, replica.recovered,
+        if disk.isStateLost, replica.isAlone, !disk.mayBeRepaired {
+            let reason: String =
                 (disk.damage.map { "its file is damaged (\($0.detail))" } ?? "its projection is lost")
-                    + ", its log starts after index \(disk.baseIndex), and no other replica exists; restore from a backup"
-            )
+                + ", its log starts after index \(disk.baseIndex), and no other replica exists; restore from a backup"
+            guard let repairs = self.archiveRepairs, disk.damage?.isDiverged != true else {
+                do throws(ProjectionError) {
+                    try disk.projection.close()
+                } catch {
+                    throw .projection("shard \(shard): \(error)")
+                }
+                return self.refuse(shard, replica.recovered, reason)
+            }
+            repairs.refuseIfUnusable(shard, as: RefusedShard(description: reason, recovered: replica.recovered))
         }
         self.install(replica.own.id, of: shard, disk, disk.log(of: replica.recovered, replica.configurations))
     }

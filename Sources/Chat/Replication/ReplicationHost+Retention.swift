@@ -108,9 +108,10 @@ extension ReplicationHost {
     private func release(_ replica: ShardReplica) {
         // The salvaged copy needs the entries after it.
         guard !replica.isRepairing else { return }
+        let hold: LogHold? = self.archiveRepairs?.logHold(of: replica) ?? self.snapshots.logHold(of: replica)
         let last = replica.retention.release(
             nodeBytes: self.disk.logBytes, milliseconds: self.milliseconds,
-            hold: self.disk.state == .full ? nil : self.snapshots.logHold(of: replica))
+            hold: self.disk.state == .full ? nil : hold)
         guard let last, last > replica.raft.baseIndex, let note = replica.configurations.inForce(at: last)
         else { return }
         let bytes = note.encoded

@@ -79,6 +79,7 @@ extension ReplicationHost {
 
     /// Once a second: whatever asks again, or waits for minutes.
     private func tickSlowly() {
+        self.archiveRepairs?.tick()
         for case let replica? in self.replicas {
             self.tickRemoval(of: replica)
             if replica.awaitsState || replica.damage != nil { self.tickRepair(of: replica) }

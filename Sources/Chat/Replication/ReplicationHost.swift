@@ -63,6 +63,8 @@ package final class ReplicationHost: @unchecked Sendable {
     private(set) lazy var quiescence = Quiescence(host: self)
     private(set) lazy var cutHold = CutHold(host: self)
     private(set) lazy var scrubbing = Scrubbing(host: self)
+    /// Nil without a backup.
+    var archiveRepairs: ArchiveRepairs?
     /// Whether new files get page checksums. Read on any thread.
     let makesChecksums = Atomic<Bool>(false)
     /// The shard whose file is being given checksums.

@@ -63,6 +63,8 @@ package enum Failpoint: String, CaseIterable, Sendable {
     case removalFilesAfter = "removal.files.after"
     /// A replica was found damaged, or is whole again.
     case damageRepaired = "damage.repaired"
+    /// A repair has loaded a base from the backup archive, and has not applied its entries yet.
+    case repairArchiveLoaded = "repair.archive.loaded"
     /// A state took the place of another: listeners are caught up from it.
     case feedSwitch = "feed.switch"
 

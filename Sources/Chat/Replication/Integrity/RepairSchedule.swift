@@ -8,6 +8,8 @@ enum RepairSource: CaseIterable, Sendable {
     case peer
     /// The log, if it still begins with the first entry.
     case log
+    /// The node's backup archive, continued by the log.
+    case archive
     /// A copy of what is readable.
     case salvage
 }

@@ -39,12 +39,13 @@ extension ShardReplica {
     fileprivate var damageReport: String? {
         guard let damage = self.damage else { return nil }
         var clauses: [String] = [damage.note.detail]
+        if let problem = self.host.archiveRepairs?.problem(of: self.shard) { clauses.append(problem) }
         if self.awaitsState {
             clauses.append("the replica is stopped")
         } else if !damage.isWritable {
             clauses.append("the file refuses writes")
         }
-        if !self.isBeyondRepair {
+        if !self.isBeyondRepair || self.awaitsArchive {
             clauses.append("a repair is in progress")
         } else if self.lostHistory != nil {
             clauses.append("this history can be given up")

@@ -53,7 +53,7 @@ extension ReplicationHost {
 
 extension ShardReplica {
     var lostHistory: FileGaps? {
-        guard self.isBeyondRepair, let damage = self.damage, !damage.note.isDiverged,
+        guard self.isBeyondRepair, !self.awaitsArchive, let damage = self.damage, !damage.note.isDiverged,
             damage.gaps?.isEmpty == false
         else { return nil }
         return damage.gaps

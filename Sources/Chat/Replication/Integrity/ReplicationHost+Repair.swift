@@ -147,7 +147,9 @@ extension ReplicationHost {
         guard isNews else { return }
         self.store(note, of: replica.shard)
         let metadata: Logger.Metadata = ["shard": "\(replica.shard)", "reason": "\(note.detail)"]
-        if replica.hasOtherVoters {
+        if replica.awaitsArchive {
+            self.logger.error("Cannot repair a shard's file alone; waiting for the backup archive", metadata: metadata)
+        } else if replica.hasOtherVoters {
             // Another damaged replica may still repair itself, and then this one.
             self.logger.error("Cannot repair a shard's file alone; waiting for a whole replica", metadata: metadata)
         } else if damage.gaps != nil {

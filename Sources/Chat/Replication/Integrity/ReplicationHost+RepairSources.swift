@@ -34,6 +34,7 @@ extension ReplicationHost {
         case .peer: done(self.mayHaveWholePeer(replica) ? .waiting : .useless())
         // Without a salvaged copy, the file is replaced by an empty one.
         case .log: done(replica.raft.baseIndex == .zero && !replica.raft.isDamaged ? .ready(.salvage) : .useless())
+        case .archive: done(self.archiveRepairs?.outcome(for: replica) ?? .useless())
         case .salvage: self.salvage(replica, done)
         }
     }
@@ -86,6 +87,9 @@ extension ReplicationHost {
 
     private func salvage(_ replica: ShardReplica, _ done: @escaping (RepairOutcome) -> Void) {
         guard let damage = replica.damage else { return done(.waiting) }
+        // The log could not continue a copy of a file that is older than its first entry.
+        guard replica.projection is UnreadableProjection || replica.projection.appliedIndex >= replica.raft.baseIndex
+        else { return done(.useless()) }
         if let index = damage.givenUpAt {
             // No row is given up before the operator's entry is durable.
             guard replica.raft.commitIndex >= index else { return done(.waiting) }

@@ -131,7 +131,7 @@ final class Scrubbing {
     }
 
     private func report(of replica: ShardReplica, on index: LogIndex) -> ScrubReport {
-        guard replica.damage == nil else { return replica.isBeyondRepair ? .damaged : .busy }
+        guard replica.damage == nil else { return replica.isBeyondRepair && !replica.awaitsArchive ? .damaged : .busy }
         guard replica.isCurrent, replica.appliedIndex >= index else { return .busy }
         guard let scrub = replica.scrub, scrub.index == index else {
             return self.host.awaitsChecksums(replica) ? .busy : .idle

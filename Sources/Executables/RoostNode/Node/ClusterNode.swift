@@ -1,3 +1,4 @@
+import BackupRestore
 import BackupWriter
 import ChatMachine
 import ChatModel
@@ -45,6 +46,9 @@ final class ClusterNode: Sendable {
         let context = enlistment.context
         let links = NodeLinks(system: system)
         let host = Self.makeHost(identity, context, links: links)
+        if let archive = context.settings.backup.settings?.archive {
+            host.useForRepairs(BackupRepairArchive(archive, cluster: identity.cluster))
+        }
         let storage = StorageReporter(context.settings.backup)
         let router = Self.makeRouter(host, enlistment, storage, links: links, system: system)
         self.identity = identity

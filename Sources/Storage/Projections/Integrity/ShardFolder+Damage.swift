@@ -56,6 +56,10 @@ extension ShardFolder {
     /// Puts the salvaged copy in the projection's place, or leaves that place empty if there is none. The damaged file stays
     /// under another name until its note is removed. Nobody has it open.
     package func switchToSalvaged(_ shard: ShardID) throws(ProjectionError) {
+        try self.replaceDamaged(shard, with: self.path(shard, "salvaged"))
+    }
+
+    func replaceDamaged(_ shard: ShardID, with copy: String) throws(ProjectionError) {
         let (path, aside): (String, String) = (self.projection(of: shard), self.path(shard, "damaged"))
         // An older file that was set aside has rows that this one lacks.
         if !FileWork.exists(aside) {
@@ -65,12 +69,11 @@ extension ShardFolder {
                 }
             }
         }
-        let salvaged: String = self.path(shard, "salvaged")
-        guard FileWork.exists(salvaged) else { return try self.removeProjection(of: shard) }
+        guard FileWork.exists(copy) else { return try self.removeProjection(of: shard) }
         try FileWork.remove(path + "-wal")
         try FileWork.remove(path + "-shm")
         try FileWork.syncFolder(of: path)
-        try FileWork.rename(salvaged, to: path)
+        try FileWork.rename(copy, to: path)
     }
 
     package func freeBytes() throws(ProjectionError) -> UInt64 { try FileWork.freeBytes(on: self.directory) }
