@@ -170,12 +170,14 @@ def test_a_logged_command_that_needs_a_damaged_page_has_a_way_on(old: Workspace,
 
 def test_an_erasure_is_incomplete_until_the_history_is_given_up(old: Workspace, tmp_path: Path) -> None:
     archive = Archive(tmp_path)
-    with old.stopped(1, *archive.serve_options()) as (cluster, ada):
+    with old.stopped() as (cluster, ada):
         node = cluster.nodes[0]
         node.start().wait_ready()
         old.give_up(node, status=1)
         old.stop(node)
         old.flip(node)
+        # A backup from before the damage would repair it.
+        node.options += archive.serve_options()
         node.start().wait_ready()
         ok(erasing.begin(ada, old.ben, "delete"))
 
