@@ -81,6 +81,12 @@ package struct HostMessage: Sendable, Hashable {
         /// A replica that has no leader asks another for the committed entries that it lacks. Since data version 6.
         case entriesWanted(after: LogIndex)
         case entries([Entry], GroupIncarnation, Term)
+        /// A damaged replica asks another for rows that it cannot read. These three exist since data version 6.
+        case rowsWanted(RowSpan, GroupIncarnation)
+        /// Nil if the sender cannot give the beginning of that span.
+        case rows(RowSpan, LentRows?)
+        /// A replica was repaired with borrowed rows, so the replicas are to be compared.
+        case scrubWanted
     }
 
     /// A chunk's bytes; the transport's frame holds one with room to spare.
@@ -141,6 +147,9 @@ extension HostMessage.Body: Wire {
         case stateDiffers = 12
         case entriesWanted = 13
         case entries = 14
+        case rowsWanted = 15
+        case rows = 16
+        case scrubWanted = 17
         static var wireName: StaticStringName { "host message" }
     }
 
@@ -191,6 +200,15 @@ extension HostMessage.Body: Wire {
             writer.write(entries)
             writer.write(incarnation)
             writer.write(term)
+        case .rowsWanted(let span, let incarnation):
+            writer.write(Kind.rowsWanted)
+            writer.write(span)
+            writer.write(incarnation)
+        case .rows(let span, let lent):
+            writer.write(Kind.rows)
+            writer.write(span)
+            writer.write(lent)
+        case .scrubWanted: writer.write(Kind.scrubWanted)
         }
     }
 
@@ -214,6 +232,9 @@ extension HostMessage.Body: Wire {
         case .stateDiffers: self = .stateDiffers
         case .entriesWanted: self = .entriesWanted(after: try reader.read())
         case .entries: self = .entries(try reader.readArray(bytesEach: 3), try reader.read(), try reader.read())
+        case .rowsWanted: self = .rowsWanted(try reader.read(RowSpan.self), try reader.read(GroupIncarnation.self))
+        case .rows: self = .rows(try reader.read(RowSpan.self), try reader.readOptional(LentRows.self))
+        case .scrubWanted: self = .scrubWanted
         }
     }
 }

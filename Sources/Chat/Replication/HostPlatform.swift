@@ -121,6 +121,8 @@ package protocol ReplicaProjection: AnyObject, Sendable {
     var fileBytes: UInt64 { get }
     /// Set once a sync of the file has failed. Does not block.
     var syncFailure: ProjectionError? { get }
+    /// Which rows have changed since the file was opened.
+    var changes: ChangeJournal? { get }
     /// Fixes the state that the scrub hashes. Call it between two writes.
     func beginScrub() throws(ProjectionError) -> any ProjectionScrub
 }
@@ -128,6 +130,7 @@ package protocol ReplicaProjection: AnyObject, Sendable {
 extension ReplicaProjection {
     /// For projections without a file.
     package var syncFailure: ProjectionError? { nil }
+    package var changes: ChangeJournal? { nil }
 }
 
 extension WriteAheadLog: ReplicaLog {}

@@ -171,6 +171,10 @@ extension ReplicationHost {
         case .entries(let entries, let incarnation, let term):
             guard let replica = self.replicas[Int(shard.rawValue)], !replica.isLeaving else { return }
             replica.step(.committedElsewhere(entries, incarnation, term))
+        case .rowsWanted(let span, let incarnation): self.lendRows(span, of: incarnation, to: message)
+        case .rows(let span, let lent):
+            self.replicas[Int(shard.rawValue)]?.borrowing?.received(lent, for: span, from: message.from)
+        case .scrubWanted: self.replicas[Int(shard.rawValue)]?.isScrubDue = true
         }
     }
 

@@ -12,6 +12,10 @@ extension ShardReplica {
             return self.host.answerMembership(self, asker)
         }
         guard let read = self.readsByToken.removeValue(forKey: token) else { return }
+        self.serve(read, onceApplied: index)
+    }
+
+    func serve(_ read: PendingRead, onceApplied index: LogIndex) {
         if index <= self.appliedIndex {
             self.serve(read)
         } else if self.mayQueueRead {

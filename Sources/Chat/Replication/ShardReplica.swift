@@ -70,6 +70,9 @@ final class ShardReplica {
     var scrub: ReplicaScrub?
     /// While this replica leads, it begins a scrub without waiting for the interval.
     var wantsScrub = false
+    /// The same, also soon after a conflict: a member has borrowed rows since the last scrub began.
+    var isScrubDue: Bool = false
+    weak var borrowing: RowBorrowing?
     /// Its file had content when the replica was loaded.
     let wasOnDisk: Bool
     var conversionNotBefore: UInt64 = 0

@@ -203,7 +203,7 @@ package struct SnapshotSender: Sendable {
         case .refused(manifest.id, let refusal):
             self.end(recipient, .failed(recipient, refusal), &effects)
         case .offer, .chunk, .progress, .taken, .refused, .stateWanted, .membershipAsked, .leftOut, .lost,
-            .scrubAsked, .scrubReport, .stateDiffers, .entriesWanted, .entries:
+            .scrubAsked, .scrubReport, .stateDiffers, .entriesWanted, .entries, .rowsWanted, .rows, .scrubWanted:
             break  // Of an earlier transfer, or no answer at all.
         }
     }

@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
+import Replication
 
 // The binary forms. Kind numbers are for ever.
 
@@ -132,15 +133,20 @@ extension ForwardedOutcome: Wire {
 extension ReadRequest: Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.shard)
-        writer.write(self.isLocal)
+        // Earlier releases know only 0 and 1, as a Bool.
+        let mode: UInt16 = self.floor != nil ? 2 : self.isLocal ? 1 : 0
+        writer.write(tag: mode)
         writer.write(query: self.query)
         writer.write(self.voucher)
+        if let floor = self.floor { writer.write(floor) }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
         let shard: ShardID = try reader.read()
-        let isLocal = try reader.read(Bool.self)
+        let mode: UInt16 = try reader.readTag()
+        guard mode <= 2 else { throw .unknownKind(UInt64(mode), of: "ReadRequest") }
         self.init(
-            shard: shard, query: try reader.readQuery(), isLocal: isLocal, voucher: try reader.readOptional())
+            shard: shard, query: try reader.readQuery(), isLocal: mode > 0, voucher: try reader.readOptional())
+        if mode == 2 { self.floor = try reader.read(ReadFloor.self) }
     }
 }
 

@@ -108,6 +108,8 @@ package struct ReadRequest: Sendable {
     package let isLocal: Bool
     /// The word of the asking node's replica, which may save the leader a round of heartbeats.
     package let voucher: ReadVoucher?
+    /// Set on a local read that a damaged leader passes to a follower. Since data version 6.
+    package var floor: ReadFloor?
 }
 
 package enum ReadReply: Sendable {

@@ -178,7 +178,7 @@ extension ShardRouter: ChatService {
     private func attempt(_ read: PendingQuery, by ask: (ReadCompletion) -> Void) {
         let attempt = LocalAttempt(read)
         ask(
-            .anywhere { outcome in
+            self.orFollowers(read.shard, read.query) { (outcome: ReadOutcome) in
                 guard let read = attempt.end() else { return }
                 // Whoever waits for it need not wait for the loop too.
                 if case .answer(let answer) = outcome { return read.complete(.success(answer)) }
@@ -214,7 +214,11 @@ extension ShardRouter: ChatService {
     package func serve(_ request: ReadRequest, completion: @escaping @Sendable (ReadReply) -> Void) {
         guard self.shardMap.contains(request.shard) else { return completion(.unavailable) }
         self.onLoop {
-            let complete = ReadCompletion.anywhere { completion(ReadReply($0)) }
+            let reply: @Sendable (ReadOutcome) -> Void = { completion(ReadReply($0)) }
+            if let floor = request.floor {
+                return self.host.read(request.shard, request.query, notBefore: floor, ReadCompletion.anywhere(reply))
+            }
+            let complete: ReadCompletion = self.orFollowers(request.shard, request.query, reply)
             if request.isLocal {
                 self.host.readLocally(request.shard, request.query, complete)
             } else {

@@ -118,7 +118,7 @@ extension RowBatch {
     /// Items of events: their keys begin with channel and seq.
     private static func removeItems(of channel: ChannelID, _ seqs: ClosedRange<UInt64>, _ db: Database) throws {
         let delete = try db.cachedStatement(sql: "DELETE FROM item WHERE kind = ? AND key >= ? AND key < ?")
-        for kind in [ItemKind.messageText, .edit, .channelChange, .endedCall] {
+        for kind in Self.trimmedItems {
             try delete.execute(
                 arguments: [
                     Int64(kind.rawValue), Data(ItemKey.of(MessageID(channel: channel, seq: seqs.lowerBound))),
@@ -127,6 +127,7 @@ extension RowBatch {
         }
     }
 
+    static let trimmedItems: [ItemKind] = [.messageText, .edit, .channelChange, .endedCall]
     static let trimmedRecords: [RecordKind] = [.messageState, .reaction, .thread, .follow]
 
     static func removeRecords(of channel: ChannelID, through: UInt64, _ db: Database) throws {

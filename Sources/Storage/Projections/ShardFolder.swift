@@ -9,6 +9,7 @@ import Glibc
 ///     0007.backup      a copy that a backup is reading
 ///     0007.incoming    a copy that is arriving: any part of it may be missing
 ///     0007.snapshot    a copy that has arrived whole and was verified, and takes the projection's place next
+///     0007.merged      the readable rows of a damaged projection, while other replicas' rows are added
 ///     0007.salvaged    the readable rows of a damaged projection, about to take its place
 ///     0007.damage      a text that says what is wrong with the projection, until it is repaired
 ///     0007.damaged     a damaged projection that a salvaged one has replaced
@@ -142,7 +143,9 @@ package struct ShardFolder: Sendable {
     /// Clears away what a stopped process had under way. Sealed files stay: their shards' logs say what they are.
     package func sweep() throws(ProjectionError) {
         for name in try FileWork.names(in: self.directory)
-        where [".outgoing", ".incoming", ".backup", ".salvaged", ".converting"].contains(where: { name.contains($0) }) {
+        where [".outgoing", ".incoming", ".backup", ".merged", ".salvaged", ".converting"].contains(where: {
+            name.contains($0)
+        }) {
             try FileWork.remove("\(self.directory)/\(name)")
         }
     }

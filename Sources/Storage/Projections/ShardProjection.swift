@@ -22,6 +22,8 @@ package final class ShardProjection: Sendable {
     private let searcherSlot = Mutex<DatabaseQueue?>(nil)
     private let spareSlot = Mutex<DatabaseQueue?>(nil)
     let state: Mutex<State>
+    /// Not in `state`, which event loops read.
+    private let journal: Mutex<ChangeJournal>
     let postingsSweep = PostingsSweep()
 
     struct State {
@@ -54,6 +56,8 @@ package final class ShardProjection: Sendable {
         self.shard = shard
         self.path = path
         self.writer = Mutex(writer)
+        let (index, hash): (LogIndex, UInt64) = (state.appliedIndex, state.stateHash)
+        self.journal = Mutex(ChangeJournal(after: index, stateHash: hash))
         self.state = Mutex(state)
     }
 
@@ -166,6 +170,8 @@ package final class ShardProjection: Sendable {
 
     package var hasChecksums: Bool { self.state.withLock { $0.hasChecksums } }
     package var gaps: FileGaps { self.state.withLock { $0.gaps } }
+    /// Covers at least every transaction that a reader can see.
+    package var changes: ChangeJournal? { self.journal.withLock { $0 } }
     /// Set for good once a sync has failed, also in a call that succeeded. Only opening the file again makes it reliable.
     package var syncFailure: ProjectionError? { self.state.withLock { $0.syncFailure } }
     /// Zero if the file is gone.
@@ -195,6 +201,9 @@ package final class ShardProjection: Sendable {
             let (current, numbers) = self.state.withLock { ($0.appliedIndex, $0.channelNumbers) }
             guard appliedIndex > current, after ?? current == current else {
                 throw ProjectionError.notContiguous(appliedIndex: current, batch: after ?? appliedIndex)
+            }
+            self.journal.withLock { journal in
+                for change in rows.others { journal.note(change, at: appliedIndex) }
             }
             try self.withWriter { writer in
                 let numbersAfter = try writer.write { db in

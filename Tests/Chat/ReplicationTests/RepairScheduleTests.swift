@@ -7,7 +7,7 @@ import Testing
         var schedule: RepairSchedule = RepairSchedule()
         var tried: [RepairSource] = [schedule.source]
         while schedule.advance() { tried.append(schedule.source) }
-        #expect(tried == [.ownFile, .peer, .log, .salvage])
+        #expect(tried == [.ownFile, .peer, .log, .peerRows, .salvage])
         #expect(schedule.isDue(at: 0) && !schedule.isExhausted)
     }
 

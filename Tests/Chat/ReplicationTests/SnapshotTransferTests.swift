@@ -317,11 +317,11 @@ private struct TransferWorld {
         .chunk(SnapshotID(5), offset: 1 << 40, bytes: [1, 2, 3]),
         .progress(SnapshotID(5), offset: 77, rewind: true), .taken(SnapshotID(5), through: LogIndex(8)),
         .refused(SnapshotID(5), .busy), .stateWanted(above: LogIndex(4)), .membershipAsked, .leftOut(at: LogIndex(3)),
-        .lost, .entriesWanted(after: LogIndex(4)),
+        .scrubWanted, .lost, .entriesWanted(after: LogIndex(4)),
         .entries([Entry(index: LogIndex(5), term: Term(2), payload: .command([1]))], GroupIncarnation(3), Term(3)),
     ]
 
-    @Test(arguments: 0..<11) func `come back as they were, and every cut is refused`(place: Int) throws {
+    @Test(arguments: 0..<12) func `come back as they were, and every cut is refused`(place: Int) throws {
         let message = HostMessage(
             cluster: ClusterID(high: 9, low: 9), shard: ShardID(4), from: TransferWorld.sender, to: TransferWorld.own,
             body: Self.bodies[place])

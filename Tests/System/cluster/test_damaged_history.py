@@ -56,6 +56,7 @@ class Workspace:
         seqs = sorted(self.ids)
         # Both are in the second page, and more than one page of the file apart.
         self.lost, self.neighbour = (next(seq for seq in seqs if seq > start) for start in (1800, 1100))
+        self.apart = [*(next(seq for seq in seqs if seq > start) for start in (300, 800)), self.lost]
 
     @contextlib.contextmanager
     def stopped(self, size: int = 1, *options: str) -> Iterator[tuple[Cluster, Person]]:
@@ -78,20 +79,23 @@ class Workspace:
         node.terminate()
         rot.checkpoint(self.file(node))
 
-    def leaf(self, node: Node, kind: int = REACTION) -> int:
-        """The offset of the file's page with the reaction to `lost`, or with the channel's members."""
+    def leaf(self, node: Node, kind: int = REACTION, seq: int | None = None) -> int:
+        """The offset of the file's page with the reaction to `seq` or `lost`, or with the channel's members."""
         file = self.file(node)
         keys = [key for (key,) in rot.query(file, "SELECT key FROM record WHERE kind = ? ORDER BY key", kind)]
         if kind == REACTION:
             # An interior page may have that key. The next one is then in a leaf, whose gap includes both.
-            keys = [key for key in keys if int.from_bytes(key[16:24], "big") >= self.lost]
+            keys = [key for key in keys if int.from_bytes(key[16:24], "big") >= (seq or self.lost)]
         data = file.read_bytes()
         pages = rot.query(file, "SELECT pageno FROM dbstat WHERE name = 'record' AND pagetype = 'leaf'")
         starts = [(page - 1) * rot.PAGE for (page,) in pages]
         return next(start for key in keys for start in starts if bytes([kind]) + key in data[start : start + rot.PAGE])
 
-    def flip(self, node: Node, kind: int = REACTION) -> None:
-        rot.flip(self.file(node), self.leaf(node, kind) + rot.PAGE - 20)
+    def flip(self, node: Node, kind: int = REACTION, seq: int | None = None) -> None:
+        rot.flip(self.file(node), self.leaf(node, kind, seq) + rot.PAGE - 20)
+
+    def reactions_in_file(self, node: Node) -> int:
+        return rot.query(self.file(node), "SELECT count(*) FROM record WHERE kind = ?", REACTION)[0][0]
 
     def react(self, person: Person, seq: int) -> int:
         return person.put(f"/v1/messages/{self.ids[seq]}/reactions/👍").status_code
@@ -286,4 +290,75 @@ def test_a_bad_sector_costs_its_rows_once_the_error_has_lasted(old: Workspace) -
             until(lambda: old.file(node).with_suffix(".damaged").exists(), 400, "the salvage")
         old.wait_for_advice(ada)
         until(lambda: old.react(ada, old.neighbour) == 200, 120, "the reaction in the same page")
+        assert old.react(ada, old.lost) == 503
+
+
+@pytest.mark.parametrize("case", ["a scrub", "clicks", "a node is down", "members too"])
+def test_replicas_with_different_damage_repair_each_other(old: Workspace, case: str) -> None:
+    with old.stopped(3) as (cluster, ada):
+        running = cluster.nodes[:2] if case == "a node is down" else cluster.nodes
+        for node, seq in zip(running, old.apart, strict=False):
+            old.flip(node, MEMBER if case == "members too" and seq != old.lost else REACTION, seq)
+        for node in running:
+            node.start()
+        for node in running:
+            node.wait_ready()
+        is_clicked = case in ("clicks", "a node is down")
+        # A click can stop the replica that lacks its page, so the files end at different log indexes.
+        for seq in old.apart if is_clicked else []:
+            until(lambda seq=seq: old.react(ada, seq) == 200, 120, "the reaction")
+        if case == "a scrub":
+            assert rot.scrub(ada)["conflict"] == 0
+        until(lambda: all("Damaged shard file replaced" in log_of(node) for node in running), 120, "the repairs")
+        assert any("Copied a damaged file's missing rows" in log_of(node) for node in running)
+        if case == "a node is down":
+            cluster.nodes[2].start().wait_ready()
+
+        def scrubbed() -> str | None:
+            status = rot.shard_status(ada, old.shard)
+            return not status["scrub_pending"] and status["scrub"] and status["scrub"]["result"]
+
+        assert until(scrubbed, 120, "the scrub that follows by itself") in ("ok", "repaired")
+        for node in cluster.nodes:
+            until(lambda node=node: old.reactions_in_file(node) == MESSAGES + 3 * is_clicked, 30, "all reactions")
+            assert RESTORE not in log_of(node)
+        assert [old.emoji(ada, seq) for seq in old.apart] == [["🎉", "👍"] if is_clicked else ["🎉"]] * 3
+
+
+def test_a_follower_answers_a_read_that_the_leader_cannot(old: Workspace) -> None:
+    with old.stopped(3) as (cluster, ada):
+        for node, seq in zip(cluster.nodes, old.apart, strict=True):
+            old.flip(node, REACTION, seq)
+        cluster.start()
+        # No repair can create its file while a folder has that name.
+        obstacles = [old.file(node).with_suffix(".merged") for node in cluster.nodes]
+        for folder in obstacles:
+            folder.mkdir()
+        rot.ctl(ada, "scrub")
+        until(lambda: len(rot.damage(ada, old.shard)) == 3, 60, "the scrub's findings")
+        for node in cluster.nodes:
+            assert len(ada.on(node).history(old.room)) == MESSAGES
+            assert [old.emoji(ada.on(node), seq) for seq in old.apart] == [["🎉"]] * 3
+        assert len(rot.damage(ada, old.shard)) == 3
+        for folder in obstacles:
+            folder.rmdir()
+        until(lambda: not rot.damage(ada, old.shard), 180, "the repairs")
+
+
+def test_only_the_rows_that_every_replica_has_lost_stay_lost(old: Workspace) -> None:
+    with old.stopped(3) as (cluster, ada):
+        own = old.apart[0]
+        offsets = [(node, old.leaf(node)) for node in cluster.nodes]
+        offsets.append((cluster.nodes[0], old.leaf(cluster.nodes[0], REACTION, own)))
+        for node, offset in offsets:
+            rot.flip(old.file(node), offset + rot.PAGE - 20)
+        cluster.start()
+        rot.ctl(ada, "scrub")
+
+        def same_gap() -> bool:
+            reasons = rot.damage(ada, old.shard)
+            return len(reasons) == 3 and len(set(reasons)) == 1 and reasons[0].endswith("can be given up")
+
+        until(same_gap, 120, "the same gap on all replicas")
+        assert old.react(ada, own) == 200
         assert old.react(ada, old.lost) == 503

@@ -8,6 +8,8 @@ enum RepairSource: CaseIterable, Sendable {
     case peer
     /// The log, if it still begins with the first entry.
     case log
+    /// A copy of what is readable, with the missing rows from other damaged replicas. It may keep gaps.
+    case peerRows
     /// A copy of what is readable.
     case salvage
 }

@@ -12,6 +12,7 @@ struct ReplicaDamage: Sendable {
 
     var note: DamageNote
     var schedule: RepairSchedule = RepairSchedule()
+    var borrowing: BorrowingSchedule = BorrowingSchedule()
     /// Set once the file refuses writes: the channels whose rows it lacks since.
     var staleChannels: Set<ChannelID>?
     /// The rows after the file's state that will never be written to it. Nil if some of them are not known.

@@ -61,6 +61,7 @@ extension ReplicationHost {
         let active: [NodeID] = replica.raft.configuration.voters
             .filter { replica.raft.progress(of: $0.id)?.isActive == true }.map(\.node)
         if let heir = self.successor(of: replica, active.contains) { replica.step(.transferLeadership(to: heir.id)) }
+        self.borrowRowsIfDue(for: replica)
         if !replica.isRepairing, !damage.note.isDiverged, damage.schedule.isDue(at: self.milliseconds) {
             self.continueRepair(of: replica)
         }

@@ -34,6 +34,7 @@ extension ReplicationHost {
         case .peer: done(self.mayHaveWholePeer(replica) ? .waiting : .useless())
         // Without a salvaged copy, the file is replaced by an empty one.
         case .log: done(replica.raft.baseIndex == .zero && !replica.raft.isDamaged ? .ready(.salvage) : .useless())
+        case .peerRows: self.borrowRows(for: replica, done)
         case .salvage: self.salvage(replica, done)
         }
     }
@@ -148,7 +149,7 @@ extension ShardReplica {
     }
 
     /// - Precondition: no transaction is in flight.
-    fileprivate var salvagePlan: SalvagePlan {
+    var salvagePlan: SalvagePlan {
         var unwritten: SalvagePlan.UnwrittenRows?
         if let dropped = self.damage?.droppedRows, !(self.projection is UnreadableProjection) {
             unwritten = SalvagePlan.UnwrittenRows(

@@ -58,7 +58,7 @@ final class Scrubbing {
         switch step {
         case .request: break
         case .begin:
-            replica.wantsScrub = false
+            (replica.wantsScrub, replica.isScrubDue) = (false, false)
             replica.scrub = replica.damage == nil ? ReplicaScrub(index: replica.appliedIndex) : nil
         case .agree, .conflict: replica.scrub = nil
         case .repair(let outliers):

@@ -55,7 +55,10 @@ extension ClusterReport {
         if let silent = voters.first(where: { $0.checksums == nil }) {
             return "\(self.name(of: silent.nodeID)) does not respond"
         }
-        if voters.allSatisfy({ $0.damage != nil }) { return "no replica is whole" }
+        if voters.allSatisfy({ $0.damage != nil }) {
+            let isRepairing: Bool = voters.contains { $0.damage?.hasSuffix("a repair is in progress") == true }
+            return isRepairing ? nil : "no replica is whole"
+        }
         return shard.leader == nil ? "it has no leader" : nil
     }
 

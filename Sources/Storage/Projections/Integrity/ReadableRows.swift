@@ -2,7 +2,7 @@ import Foundation
 import GRDB
 
 /// The primary key of a row of `record` or `item`, in SQLite's order.
-struct RowKey: Comparable {
+struct RowKey: Comparable, Hashable, Sendable {
     static let first: RowKey = RowKey(kind: Int64.min, key: [])
     static let last: RowKey = RowKey(kind: Int64.max, key: [])
 

@@ -40,13 +40,7 @@ struct ShardCopy {
         from source: Database, to path: String, addingChecksums: Bool, _ fill: (ShardCopy) throws -> Value
     ) throws -> Value {
         let checksums: Bool = addingChecksums || source.hasChecksums
-        var configuration: Configuration = ShardProjection.configuration(isReader: false, checksums: checksums)
-        configuration.journalMode = .default
-        configuration.prepareDatabase { db in
-            // A copy that fails is thrown away.
-            try db.execute(sql: "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY")
-        }
-        let writer = try DatabaseQueue(path: path, configuration: configuration)
+        let writer = try DatabaseQueue(path: path, configuration: Self.configuration(checksums: checksums))
         try Schema.migrator.migrate(writer)
         try writer.write(StoredPages.makeTables)
         // The source's index answers until `SearchMigration` has replaced it.
@@ -56,17 +50,20 @@ struct ShardCopy {
         return value
     }
 
+    /// For writing a copy.
+    static func configuration(checksums: Bool) -> Configuration {
+        var configuration: Configuration = ShardProjection.configuration(isReader: false, checksums: checksums)
+        configuration.journalMode = .default
+        configuration.prepareDatabase { db in
+            // A copy that fails is thrown away.
+            try db.execute(sql: "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY")
+        }
+        return configuration
+    }
+
     /// Reads from the source. Nil if that meets damage.
     func ifReadable<Value>(_ read: () throws -> Value) throws -> Value? {
-        do {
-            return try read()
-        } catch let error as DatabaseError where error.isDamage {
-            // Some read errors end the transaction, and later reads would be of another moment.
-            guard self.source.isInsideTransaction else { throw error }
-            return nil
-        } catch is WireError {
-            return nil
-        }
+        try self.source.ifReadable(read)
     }
 
     /// Replaces the contents of these tables.
@@ -104,6 +101,19 @@ struct ShardCopy {
 }
 
 extension Database {
+    /// For a connection that is in a transaction. Nil if the read meets damage.
+    func ifReadable<Value>(_ read: () throws -> Value) throws -> Value? {
+        do {
+            return try read()
+        } catch let error as DatabaseError where error.isDamage {
+            // Some read errors end the transaction, and later reads would be of another moment.
+            guard self.isInsideTransaction else { throw error }
+            return nil
+        } catch is WireError {
+            return nil
+        }
+    }
+
     fileprivate func failure(reading table: String) -> DatabaseError {
         DatabaseError(resultCode: self.lastErrorCode, message: "cannot read the table \(table)")
     }
