@@ -1,5 +1,6 @@
 // Replicas that are damaged in different places lend each other rows. All of it on the loop, from data version 6.
 
+import ChatMachine
 import ClusterModel
 import Logging
 import Projections
@@ -14,7 +15,9 @@ extension ReplicationHost {
 
     /// The members that are known to run, and cannot send a snapshot.
     private func lenders(of replica: ShardReplica) -> [Replica] {
-        guard self.hasSixthVersion, self.shardFolder != nil else { return [] }
+        // The directory's own file may be the one that cannot be loaded.
+        let isKnownToAll: Bool = self.hasSixthVersion || self.replicas.contains { $0?.machine.hasTickets == true }
+        guard isKnownToAll, self.shardFolder != nil else { return [] }
         return replica.raft.configuration.members.filter { $0.node != self.node && self.isDamaged($0.id, of: replica) }
     }
 

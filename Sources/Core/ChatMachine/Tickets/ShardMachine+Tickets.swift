@@ -49,6 +49,9 @@ struct UsedTickets: Equatable, Sendable, Wire {
 }
 
 extension ShardMachine {
+    /// True only once data version 6 is active.
+    package var hasTickets: Bool { !self.tickets.isEmpty }
+
     /// The first step of applying an entry: finds its commands and uses up their tickets. The caller then applies those whose
     /// verdict is `.apply`, in their order.
     ///
