@@ -10,6 +10,8 @@ enum RepairSource: CaseIterable, Sendable {
     case log
     /// The node's backup archive, continued by the log.
     case archive
+    /// A copy of what is readable, with the missing rows from other damaged replicas. It may keep gaps.
+    case peerRows
     /// A copy of what is readable.
     case salvage
 }
