@@ -190,6 +190,6 @@ def test_an_archive_that_returns_heals_the_shard(single: SingleNode, place: str)
     run.flip(place)
     with single.archive.unreachable():
         run.node.start().wait_ready()
-        check_state(run, "Repair on the node", "Stopped at lost history", "Refused file")
+        check_state(run, "Waiting for the archive", "Repair on the node")
     restart(run)
     check_end(run)
