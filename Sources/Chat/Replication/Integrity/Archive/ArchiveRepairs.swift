@@ -56,8 +56,9 @@ final class ArchiveRepairs {
     /// For the status. Nil until an attempt has failed.
     func problem(of shard: ShardID) -> String? {
         guard let failure = self.repairs[shard]?.schedule.failure else { return nil }
-        let verdict: String = failure.isUnusable ? "cannot repair it" : "has not repaired it yet"
-        return "the backup archive \(verdict): \(failure.reason.prefix(400))"
+        let verdict: String =
+            failure.isUnusable ? "the backup archive cannot repair it" : "the backup archive has not repaired it yet"
+        return "\(verdict): \(failure.reason.prefix(400))"
     }
 
     /// A damaged shard gets no new base, so the entries that the archive lacks must stay.
