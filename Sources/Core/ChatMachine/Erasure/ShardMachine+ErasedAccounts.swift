@@ -73,7 +73,7 @@ extension ShardMachine {
         self.offerAccountEvent(.accountChanged, of: user, &effects)
     }
 
-    private mutating func sendErasure(of user: UserID, _ effects: inout ApplyEffects) {
+    mutating func sendErasure(of user: UserID, _ effects: inout ApplyEffects) {
         guard let messages = self.directory.erasedAccounts[user], let account = self.account(user) else { return }
         let wasImported = self.directory.importedPeople.values.contains { $0.account == user }
         let order = ErasureOrder(user, messages: messages, wasImported: wasImported)
