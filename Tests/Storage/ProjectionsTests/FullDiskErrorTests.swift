@@ -19,6 +19,7 @@ import Testing
             #expect(self.error(code, hasRoom: false) != .diskFull(path: "x"))
         }
         #expect(self.error(.SQLITE_FULL, hasRoom: true) == .diskFull(path: "x"))
+        #expect("\(self.error(.SQLITE_FULL, hasRoom: true))" == "cannot write x: No space left on device")
     }
 
     @Test func `the probe leaves nothing behind and takes a folder that is gone for no lack of room`() throws {
