@@ -111,6 +111,27 @@ def test_a_redaction_finds_the_channels_that_a_stopped_shard_has_not_heard_of(fi
     assert five.texts(served).count("back") == len(served)
 
 
+def test_a_reactivation_brings_back_no_session_of_a_stopped_shard(five):
+    person, pair, stopped = five.newcomer()
+    reactivate = f"/v1/admin/users/{person.id}/reactivate"
+    channel = next(channel for channel in five.channels if shard_of(channel) not in stopped)
+    read = f"/v1/channels/{channel}?consistency=local"
+    with five.without(pair) as node:
+        until(lambda: person.on(node).get(read).is_success, 60, "a read without the person's shard")
+        five.deactivate(person, "keep", node)
+        until(lambda: person.on(node).get(read).status_code == 401, 30, "the deactivation")
+        check_problem(five.admin.on(node).post(reactivate), 503, "unavailable")
+        check_problem(person.on(node).get(read), 401, "session_ended")
+
+    repeat(five.admin.on(node), reactivate)
+    for each in five.cluster.nodes:
+        until(lambda each=each: five.admin.on(each).get(read).is_success, 60, "a node that accepts tokens")
+        check_problem(person.on(each).get(read), 401, "session_ended")
+    refresh = cleartext.post(node.http + "/auth/refresh", json={"refresh_token": person.grant["refresh_token"]})
+    check_problem(refresh, 401, "invalid_refresh_token")
+    assert login(node, person.name).get(read).status_code == 200
+
+
 @pytest.mark.parametrize("how", ["redact", "erase"])
 def test_posts_through_a_paused_node_are_refused_or_deleted(five, how):
     paused, node = five.cluster.nodes[4], five.admin.node

@@ -75,22 +75,6 @@ extension ChatActions {
         return account
     }
 
-    /// A reactivation is refused until every shard has the account's redaction. That takes a moment, unless one is stopped.
-    func performStandingChange(_ command: SetStanding) async throws -> AccountRecord {
-        guard command.isDeactivated == false else { return try await self.performRepeatedly(command) }
-        for _ in 0..<10 {
-            do {
-                return try await self.performRepeatedly(command)
-            } catch let problem as Problem where problem.code == .overloaded {
-                try await self.runtime.sleep(for: .milliseconds(200))
-            }
-        }
-        throw Problem(
-            .unavailable,
-            detail: "Earlier changes have not reached every shard. Try again when all shards are available.",
-            retryAfterSeconds: 1)
-    }
-
     package func requireFifthVersion(to action: String) throws(Problem) {
         guard self.hasFifthVersion else {
             throw Problem(.unsupportedVersion, detail: "Run `roost ctl upgrade finalize` before you \(action).")

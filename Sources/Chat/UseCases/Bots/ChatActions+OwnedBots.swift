@@ -56,8 +56,13 @@ extension ChatActions {
     {
         let accounts = self.chat.directory.accounts
         let before = accounts[user]
-        let account = try await self.performRepeatedly(
-            SetManagedStanding(user, role: role, isDeactivated: isDeactivated, source: source))
+        let command = SetManagedStanding(user, role: role, isDeactivated: isDeactivated, source: source)
+        let account: AccountRecord
+        if isDeactivated == false {
+            account = try await self.reactivating(user) { try await self.performRepeatedly(command) }
+        } else {
+            account = try await self.performRepeatedly(command)
+        }
         if let before { try await self.demoteBots(of: before, becoming: role) }
         try await self.cancelScheduledMessages(of: accounts.bots(of: user), ownedBy: account)
         return account

@@ -58,7 +58,7 @@ extension ChatActions {
         }
     }
 
-    private var knowsPendingRevocations: Bool { self.chat.directory.registry.activeVersion >= .sixth }
+    var knowsPendingRevocations: Bool { self.chat.directory.registry.activeVersion >= .sixth }
 
     /// Polls for about five seconds, as long as a command waits for an election.
     private func awaitDirectory(until isDone: () async throws -> Bool) async throws {

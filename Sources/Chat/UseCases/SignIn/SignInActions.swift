@@ -108,6 +108,10 @@ package struct SignInActions: Sendable {
         do {
             // Read first, so that nothing fails once the token is used.
             let (user, profile) = try await self.actions.answer(GetProfile(claim.user))
+            // A shard that has just returned may not have heard of the deactivation yet.
+            guard self.actions.chat.directory.accounts[claim.user]?.deactivatedAt == nil else {
+                throw Problem(.invalidRefreshToken)
+            }
             let session = try await self.actions.perform(rotation)
             let hasSecondFactor = self.actions.chat.directory.accounts.hasSecondFactor(user.id)
             return try await self.grant(session, to: user, profile, hasSecondFactor: hasSecondFactor)

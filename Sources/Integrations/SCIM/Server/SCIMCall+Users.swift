@@ -102,8 +102,12 @@ extension SCIMCall {
         let account = self.actions.chat.directory.accounts[resource.id.user]
         let isErased = account?.deactivatedAt != nil && account?.displayName == ""
         let resource = isErased && self.actions.hasFifthVersion ? resource.erased : resource
+        let command = PutSCIMUser(resource, isActive: isActive, token: self.token.digest)
+        if isActive == true {
+            return try await self.actions.reactivating(resource.id.user) { try await self.store(command, .user) }
+        }
         try await self.actions.restrictingBots(of: isActive == false ? [resource.id.user] : []) {
-            try await self.store(PutSCIMUser(resource, isActive: isActive, token: self.token.digest), .user)
+            try await self.store(command, .user)
         }
     }
 

@@ -111,8 +111,8 @@ extension SignOnActions {
         if account.deactivatedAt != nil,
             try await self.identities(of: account.id).contains(where: { $0.key == identity.key && $0.hasDeactivated })
         {
-            account = try await self.actions.performRepeatedly(
-                SetManagedStanding(account.id, role: nil, isDeactivated: false, source: source))
+            account = try await self.actions.setManagedStanding(
+                of: account.id, role: nil, isDeactivated: false, source: source)
         }
         guard account.deactivatedAt == nil else { throw Problem(ProblemCode.userDeactivated) }
         let note = try await self.note(on: identity, of: account.id, logger)

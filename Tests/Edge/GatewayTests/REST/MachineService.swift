@@ -21,6 +21,7 @@ final class MachineService: ChatService, FeedSource {
         var rival: (kind: CommandKind, command: any Command, skips: Int)?
         var rivalOfRead: (any Command)?
         var rebuilds = 0
+        var heldOutbox: ShardID?
         var staleDirectory: DirectorySnapshot?
         var directoryCopy = DirectoryCopy.current
         var index: (@Sendable (SearchRequest) -> QueryAnswer)?
@@ -50,6 +51,12 @@ final class MachineService: ChatService, FeedSource {
         self.state.withLock { state in
             for _ in 0..<5 { self.deliverOutboxes(&state) }
         }
+    }
+
+    /// The effects of the key's shard stay in its outbox. nil lets them go.
+    func holdOutbox(of key: ShardKey?) {
+        let shard: ShardID? = key.map { self.shard($0) }
+        self.state.withLock { $0.heldOutbox = shard }
     }
 
     /// The next commands fail so, in this order, and are not applied.
@@ -255,7 +262,7 @@ final class MachineService: ChatService, FeedSource {
     }
 
     private func deliverOutboxes(_ state: inout State) {
-        for shard in state.machines.keys.sorted() {
+        for shard in state.machines.keys.sorted() where shard != state.heldOutbox {
             for entry in state.machines[shard]?.outbox ?? [] {
                 let target = self.shard(entry.target)
                 _ = self.apply(ApplyEffect(entry), target, &state)

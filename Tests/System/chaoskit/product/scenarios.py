@@ -283,6 +283,7 @@ async def depart(office: Office, person: Session, ending: str, reachable: list[N
     elif ended.ok and ending == "reactivate":
         request = f"POST /v1/admin/users/{person.id}/reactivate"
         await office.call("reactivate", office.admin, request, writes=dict.fromkeys(ended.writes))
+        await try_nodes(office, person, office.client.nodes)
 
 
 async def end_access(office: Office, person: Session, ending: str, via: Node) -> Operation:
