@@ -3,6 +3,7 @@ extension ProjectionError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .corrupt(let path, let detail): "\(path) is corrupt: \(detail)"
+        case .unreadable(let path, let detail): "cannot read \(path): \(detail)"
         case .unrestorable(let path, let error): "the records of \(path) form no valid state: \(error)"
         case .unknownSchema(let path, let version): "\(path) has the unknown schema version \(version)"
         case .wrongShard(let path, let found): "\(path) belongs to shard \(found)"

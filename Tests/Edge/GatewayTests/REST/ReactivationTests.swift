@@ -1,5 +1,9 @@
 import ChatMachine
 import ChatModel
+<<<<<<< HEAD
+=======
+import ChatService
+>>>>>>> revive
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
