@@ -1,9 +1,6 @@
 import ChatMachine
 import ChatModel
-<<<<<<< HEAD
-=======
 import ChatService
->>>>>>> revive
 import ClientProtocol
 import ClusterModel
 import HTTPTypes
