@@ -43,10 +43,11 @@ extension ShardMachine {
         to root: UInt64, by author: UserID, writtenAt at: Timestamp, in index: ChannelPlace,
         _ effects: inout ApplyEffects
     ) -> ThreadSummary? {
+        let channel: ChannelID = self.channels.values[index].record.id
+        // Before the guard: a root on disk seems to have no thread, and the step would ask for one page after another.
+        self.chargePage(of: MessageID(channel: channel, seq: root))
         // A root that was trimmed shows nothing any more.
         guard var thread = self.channels.values[index].content.thread(of: root) else { return nil }
-        let channel: ChannelID = self.channels.values[index].record.id
-        self.chargePage(of: MessageID(channel: channel, seq: root))
         thread.replyCount -= thread.replyCount > 0 ? 1 : 0
         if thread.replyCount == 0 {
             thread.lastReplyAt = nil
