@@ -145,8 +145,9 @@ extension ByteWriter {
 extension ByteReader {
     /// Reads the tagged fields that `ByteWriter.write(fieldsOf:before:)` may have put in front of the next field.
     package mutating func readFields() throws(WireError) -> EncodedFields {
-        guard self.remaining >= 3, self.bytes[self.offset] == ByteWriter.tagEscape, self.bytes[self.offset + 1] == 0,
-            self.bytes[self.offset + 2] == 0
+        // A final ff 00 is a truncated marker, which would otherwise pass for an overlong variable-length integer.
+        guard self.remaining >= 2, self.bytes[self.offset] == ByteWriter.tagEscape, self.bytes[self.offset + 1] == 0,
+            self.remaining == 2 || self.bytes[self.offset + 2] == 0
         else { return EncodedFields(reader: nil) }
         _ = try self.take(3)
         return EncodedFields(reader: ByteReader(self.bytes, in: try self.readRange()))
