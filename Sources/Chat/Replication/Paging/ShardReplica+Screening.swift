@@ -77,7 +77,9 @@ extension ShardReplica {
     /// The fetch has ended. Screens at once, because the pages could be evicted before the turn ends.
     func resumeScreening() {
         self.paging.screen.missing = []
-        self.screenProposals()
+        let ready: Int = self.screenProposals()
+        // With no page left on disk they pass unmarked, and an eviction would make them wait again.
+        for proposal in self.queuedProposals.prefix(ready) { proposal.isScreened = true }
         self.host.markDirty(self)
     }
 
