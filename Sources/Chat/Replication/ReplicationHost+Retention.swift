@@ -99,7 +99,9 @@ extension ReplicationHost {
             self.logger.warning(
                 "Checkpoint postponed: out of file descriptors", metadata: ["shard": "\(replica.shard)"])
         // A file that cannot be checkpointed would keep the log, and erased text, for good.
-        case .failure(let error) where error.isDamage: replica.stopProjecting(after: QueuedRows(), error.damage ?? "")
+        case .failure(let error) where error.isDamage:
+            self.noteFailure(error, of: replica, generation)
+            replica.stopProjecting(after: QueuedRows(), error.damage ?? "")
         case .failure(let error): self.stop(.projection("shard \(replica.shard), checkpoint: \(error)"))
         }
     }

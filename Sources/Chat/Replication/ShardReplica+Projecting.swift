@@ -56,6 +56,7 @@ extension ShardReplica {
     private func failedToProject(_ rows: QueuedRows, _ error: ProjectionError, _ generation: UInt64) {
         self.isProjecting = false
         guard generation == self.generation, let detail = error.damage else { return self.project() }
+        self.host.noteFailure(error, of: self, generation)
         self.stopProjecting(after: rows, detail)
     }
 

@@ -51,6 +51,8 @@ typedef struct checked_file {
     int sync_error;
     /// The path of a WAL whose folder has not been synced yet. SQLite keeps it valid until the file is closed.
     const char *unsynced_path;
+    /// See `page_checksums_read_around_errors`.
+    int reads_around_errors;
 } checked_file;
 
 static sqlite3_vfs *system_vfs;
@@ -73,11 +75,18 @@ static uint32_t big_endian(const unsigned char *bytes) {
     return (uint32_t)bytes[0] << 24 | (uint32_t)bytes[1] << 16 | (uint32_t)bytes[2] << 8 | bytes[3];
 }
 
+/// A statement turns SQLITE_IOERR_CORRUPTFS, which stands for EIO, into SQLITE_CORRUPT. An error that may pass would then
+/// look like a wrong checksum.
+static int read_bytes(checked_file *file, void *buffer, int amount, sqlite3_int64 offset) {
+    int code = file->real->pMethods->xRead(file->real, buffer, amount, offset);
+    return code == SQLITE_IOERR_CORRUPTFS && !file->database->reads_around_errors ? SQLITE_IOERR_READ : code;
+}
+
 /// Two fields mark the format, so that one damaged field cannot turn the checks off.
 static int detect_format(checked_file *file) {
     if (file->format != FORMAT_UNKNOWN) return SQLITE_OK;
     unsigned char page[PAGE];
-    int code = file->real->pMethods->xRead(file->real, page, PAGE, 0);
+    int code = read_bytes(file, page, PAGE, 0);
     if (code == SQLITE_IOERR_SHORT_READ) return SQLITE_OK;
     if (code != SQLITE_OK) return code;
     file->format = page[RESERVED_BYTES_OFFSET] != 0 || stored_number(page) == 1 ? FORMAT_CHECKED : FORMAT_PLAIN;
@@ -89,7 +98,7 @@ static int is_frame_page(int amount, sqlite3_int64 offset) {
 }
 
 static int read_page(checked_file *file, unsigned char *page, sqlite3_int64 offset) {
-    int code = file->real->pMethods->xRead(file->real, page, PAGE, offset);
+    int code = read_bytes(file, page, PAGE, offset);
     if (code != SQLITE_OK) return code == SQLITE_IOERR_SHORT_READ ? SQLITE_CORRUPT : code;
     int is_wal = file->database != file;
     uint32_t expected[4];
@@ -107,7 +116,7 @@ static int checked_read(sqlite3_file *base, void *buffer, int amount, sqlite3_in
     // SQLite reads the database header before it knows of the WAL, and reads it again as part of page 1.
     int is_unchecked = file->database != file ? !is_frame_page(amount, offset) : offset + amount <= DATABASE_HEADER;
     if (file->database->format != FORMAT_CHECKED || is_unchecked) {
-        return file->real->pMethods->xRead(file->real, buffer, amount, offset);
+        return read_bytes(file, buffer, amount, offset);
     }
     if (amount == PAGE) return read_page(file, buffer, offset);
     // From 3.45 on, SQLite reads parts of overflow pages. Only a damaged page size makes a read cross a page's end.
@@ -154,7 +163,7 @@ static int write_frame_page(checked_file *file, const unsigned char *page, sqlit
     // A transaction that writes a page twice overwrites it without its header.
     if (file->frame_offset != offset - FRAME_HEADER) {
         unsigned char field[4];
-        int code = file->real->pMethods->xRead(file->real, field, sizeof field, offset - FRAME_HEADER);
+        int code = read_bytes(file, field, sizeof field, offset - FRAME_HEADER);
         if (code != SQLITE_OK) return code;
         number = big_endian(field);
     }
@@ -302,6 +311,11 @@ static checked_file *main_file(void *db) {
 int page_checksums_are_enabled(void *db) {
     checked_file *file = main_file(db);
     return file != NULL && file->format == FORMAT_CHECKED;
+}
+
+void page_checksums_read_around_errors(void *db) {
+    checked_file *file = main_file(db);
+    if (file != NULL) file->reads_around_errors = 1;
 }
 
 int page_checksums_sync_error(void *db) {

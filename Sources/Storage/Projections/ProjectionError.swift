@@ -52,7 +52,7 @@ extension DatabaseError {
     /// A wrong checksum, an invalid structure, or a sector that the disk cannot read.
     var isDamage: Bool { [.SQLITE_CORRUPT, .SQLITE_NOTADB].contains(self.resultCode) || self.isReadError }
 
-    /// A running statement reports `EIO` as `SQLITE_CORRUPT`; see `Database.hasMetReadError`.
+    /// See also `Database.hasMetReadError`.
     var isReadError: Bool { [.SQLITE_IOERR_READ, .SQLITE_IOERR_CORRUPTFS].contains(self.extendedResultCode) }
 
     /// Of the database, its log, or the index of that.

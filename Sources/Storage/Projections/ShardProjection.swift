@@ -263,7 +263,12 @@ package final class ShardProjection: Sendable {
 
     /// Reads the whole file, on a connection of its own: it is slow, and must not trust cached pages.
     package func verify() throws(ProjectionError) {
-        let verdict = try self.read(on: Mutex(nil)) { db in try String.fetchOne(db, sql: "PRAGMA quick_check(1)") }
+        let verdict = try self.read(on: Mutex(nil)) { (db: Database) throws -> String? in
+            let verdict: String? = try String.fetchOne(db, sql: "PRAGMA quick_check(1)")
+            // The check lists a page that it could not read as a finding.
+            guard verdict == "ok" || !db.hasMetReadError else { throw DatabaseError(resultCode: .SQLITE_IOERR_READ) }
+            return verdict
+        }
         guard verdict == "ok" else {
             throw .corrupt(path: self.path, detail: verdict ?? "the integrity check returned no result")
         }

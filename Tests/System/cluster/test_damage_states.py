@@ -133,6 +133,18 @@ def test_a_repair_after_read_errors_needs_only_time(single: SingleNode) -> None:
     check_end(run)
 
 
+def test_single_read_errors_never_use_up_the_repairs(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    offsets = run.leaf("reactions", run.file)
+    run.start()
+    for count in range(1, 6):
+        with single.faults.fail_reads(run.file, offsets=offsets, times=1):
+            rot.ctl(run.ada, "scrub", "--wait", "--wait-seconds", "60", status=None)
+            until(lambda count=count: run.log().count("reads whole again") == count, 60, "the repair")
+    assert "Damaged shard file replaced" not in run.log()
+    check_end(run)
+
+
 def test_a_repair_by_a_peer_needs_only_time(paged: Paged) -> None:
     with paged.cluster(3) as (cluster, _):
         run, node = Run(paged, cluster), cluster.nodes[2]

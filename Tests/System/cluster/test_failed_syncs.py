@@ -10,13 +10,12 @@ from pathlib import Path
 import httpx
 import pytest
 from roostkit import cleartext, files, rot
-from roostkit.file_faults import Fault, FileFaults
-from roostkit.nodes import ROOT, Cluster, Node
+from roostkit.file_faults import Fault, FileFaults, build_vfs
+from roostkit.nodes import Cluster, Node
 from roostkit.rest import Person, register
 from roostkit.shards import shard_of
 
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--shards", "16"]
-STORAGE = ROOT / "Sources/Storage"
 # Each transaction starts an automatic checkpoint. Prints how many succeeded, and the error of an explicit checkpoint.
 WRITER = """
 import ctypes, json, sqlite3, sys
@@ -38,11 +37,7 @@ print(json.dumps([written, error]))
 
 @pytest.fixture(scope="module")
 def vfs(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    library = tmp_path_factory.mktemp("vfs") / "vfs.so"
-    folders = [STORAGE / "CPageChecksums", STORAGE / "CChecksum"]
-    arguments = [each for folder in folders for each in (f"-I{folder}/include", *folder.glob("*.c"))]
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, *arguments, "-lsqlite3"], check=True)
-    return library
+    return build_vfs(tmp_path_factory.mktemp("vfs"))
 
 
 @pytest.mark.parametrize(

@@ -16,7 +16,7 @@ import subprocess
 from pathlib import Path
 from typing import Self
 
-from roostkit.nodes import Node
+from roostkit.nodes import ROOT, Node
 
 SOURCE = Path(__file__).with_suffix(".c")
 RULE_COUNT = 64
@@ -105,6 +105,15 @@ class FileFaults:
         ctypes.pointer(rule)[0] = values
         rule.operation = operation
         return Fault(rule)
+
+
+def build_vfs(folder: Path) -> Path:
+    """Roost's SQLite VFS as a shared library, for tests that need no node."""
+    library, storage = folder / "vfs.so", ROOT / "Sources/Storage"
+    modules = [storage / "CPageChecksums", storage / "CChecksum"]
+    arguments = [each for module in modules for each in (f"-I{module}/include", *module.glob("*.c"))]
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, *arguments, "-lsqlite3"], check=True)
+    return library
 
 
 def milliseconds(seconds: float | None) -> int:

@@ -17,8 +17,9 @@ extension ReplicationHost {
     ///
     /// - Parameter generation: the replica's when the operation began.
     func noteFailure(_ error: ProjectionError, of replica: ShardReplica, _ generation: UInt64) {
-        guard let detail = error.damage, replica.generation == generation, replica.damage == nil else { return }
-        self.markDamaged(replica, DamageNote(detail))
+        guard let detail = error.damage, replica.generation == generation else { return }
+        replica.forgetRepairs(after: error)
+        if replica.damage == nil { self.markDamaged(replica, DamageNote(detail)) }
     }
 
     func markDamaged(_ replica: ShardReplica, _ note: DamageNote) {
@@ -129,8 +130,7 @@ extension ReplicationHost {
             "Cannot repair a shard's file yet; trying again",
             metadata: ["shard": "\(replica.shard)", "error": "\(error)"])
         if replica.damage == nil { replica.damage = ReplicaDamage(note: DamageNote("its new file cannot be used")) }
-        // The disk explains why the damage has returned, so earlier repairs do not count against the next.
-        if error.isReadError { replica.repairs = [] }
+        replica.forgetRepairs(after: error)
         let now: UInt64 = self.milliseconds
         replica.damage?.schedule.retry(afterReadError: error.isReadError, at: now, pauseMax: 60_000)
     }
@@ -188,6 +188,11 @@ extension ShardReplica {
     var isBeyondRepair: Bool {
         guard let damage = self.damage else { return false }
         return (damage.schedule.isExhausted || damage.note.isDiverged) && !self.host.mayHaveWholePeer(self)
+    }
+
+    /// A read error explains why the damage has returned, so earlier repairs do not count against the next.
+    fileprivate func forgetRepairs(after error: ProjectionError) {
+        if error.isReadError { self.repairs = [] }
     }
 
     /// What a read that meets damage is told. Unless this is the last copy and beyond repair, a retry may succeed.

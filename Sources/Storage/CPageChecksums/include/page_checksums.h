@@ -14,6 +14,10 @@ int page_checksums_enable(void *db);
 /// 1 if the connection's main database has checksums. Call it after the first read or write.
 int page_checksums_are_enabled(void *db);
 
+/// EIO fails a statement with SQLITE_IOERR_READ, which ends its transaction. After this call it fails with
+/// SQLITE_CORRUPT instead, and the transaction can go on with other pages.
+void page_checksums_read_around_errors(void *db);
+
 /// The errno of the connection's first failed sync, or 0. All its later syncs fail too. `db` may be NULL.
 int page_checksums_sync_error(void *db);
 

@@ -20,6 +20,7 @@ extension ShardFolder {
             // The transaction ends with its connection. SQLite refuses to commit one that has met damage.
             return try DatabaseQueue(path: path, configuration: configuration).inDatabase {
                 (db: Database) throws -> LentRows? in
+                db.readAroundErrors()
                 try db.beginTransaction(.deferred)
                 let (_, index, hash): (ShardID, LogIndex, UInt64) = try ShardProjection.readMark(db, path)
                 guard db.hasChecksums else { return nil }

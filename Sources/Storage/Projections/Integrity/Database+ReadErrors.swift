@@ -1,7 +1,8 @@
 import GRDB
 import GRDBSQLite
 
-// SQLite reports a failed read of a page as it does a wrong checksum. Only the second proves that the file is damaged.
+// Only a wrong checksum proves that a file is damaged. After `readAroundErrors`, and in an integrity check, a failed read
+// looks the same.
 
 extension Database {
     /// Whether the system has ever failed a call of this connection on the file or its WAL.

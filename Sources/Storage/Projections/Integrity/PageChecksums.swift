@@ -17,6 +17,9 @@ extension Database {
     /// The errno of the first failed sync on this connection, or 0.
     var syncError: CInt { page_checksums_sync_error(UnsafeMutableRawPointer(self.sqliteConnection)) }
 
+    /// Keeps the transaction open after a read error. Only `hasMetReadError` then tells one from a wrong checksum.
+    func readAroundErrors() { page_checksums_read_around_errors(UnsafeMutableRawPointer(self.sqliteConnection)) }
+
     /// Has no effect on a file that already has a page.
     func enableChecksums() throws {
         let code: CInt = page_checksums_enable(UnsafeMutableRawPointer(self.sqliteConnection))

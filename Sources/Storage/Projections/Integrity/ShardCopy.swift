@@ -25,6 +25,7 @@ struct ShardCopy {
             // The transaction ends with its connection. SQLite refuses to commit one that has met damage.
             return try DatabaseQueue(path: path, configuration: reading).inDatabase { source in
                 try source.blamingReadErrors { () throws -> Value in
+                    source.readAroundErrors()
                     try source.beginTransaction(.deferred)
                     _ = try ShardProjection.readMark(source, path)
                     return try Self.write(from: source, to: copyPath, addingChecksums: addingChecksums, fill)
