@@ -154,6 +154,26 @@ import Testing
         #expect(!gaps.records.contains { $0.events.contains(Self.early) })
     }
 
+    @Test(arguments: [false, true])
+    func `a file is whole only with the held copies of its lost events`(isLenderSalvaged: Bool) throws {
+        let (folder, other): (Folder, Folder) = (try Folder(), try Folder())
+        let (own, lender): (Shard, Shard) = (try self.replica(folder), try self.replica(other))
+        try self.damage("run", [Array("message 301.".utf8)], in: own)
+        try lender.projection.close()
+        let hold: [RowChange] = [RowChange.hold(general, seqs: Self.early.seq...Self.early.seq)]
+        for (each, isSalvaged) in [(folder, true), (other, isLenderSalvaged)] {
+            if isSalvaged {
+                _ = try ShardFolder(directory: each.path).salvage(Self.shardID)
+                try ShardFolder(directory: each.path).switchToSalvaged(Self.shardID)
+            }
+            let file: ShardProjection = try ShardProjection.open(path: each.file, shard: Self.shardID)
+            try file.write(hold, appliedIndex: file.appliedIndex.next(), stateHash: 1)
+            try file.close()
+        }
+        let gaps: FileGaps = try self.repair(own, in: folder, from: lender, in: other)
+        #expect(gaps.events.isEmpty && gaps.isEmpty == !isLenderSalvaged)
+    }
+
     @Test func `the journal forgets each kind by itself, and then reports a change`() {
         func span(_ kind: RecordKind) -> RowSpan {
             RowSpan(RowSpan.Table.record, kind.rawValue, MessageOverlay.keys(general, 1...10))

@@ -108,15 +108,17 @@ extension ShardCopy {
         }
     }
 
-    /// A legal hold keeps an empty copy of an event that is in a gap.
+    /// A legal hold keeps an empty copy of an event that is in a gap. One that stays empty is a gap too: a whole file would
+    /// replace those of replicas that have the copy.
     fileprivate func emptyHeldEvents() throws -> [MergedCopy.Hole] {
         let keys: [ColumnBytes] = try ColumnBytes.fetchAll(
             self.target, sql: "SELECT key FROM item WHERE kind = ? AND length(value) = 0",
             arguments: [Int64(ItemKind.heldEvent.rawValue)])
-        var spans: [RowSpan] = keys.map { (key: ColumnBytes) -> RowSpan in
-            RowSpan(items: .heldEvent, prefix: key.bytes)
+        guard !keys.isEmpty else { return [] }
+        var empty: FileGaps = FileGaps()
+        empty.items = keys.map { (key: ColumnBytes) -> ItemGap in
+            ItemGap(kind: ItemKind.heldEvent, from: key.bytes, to: ItemKey.end(of: key.bytes))
         }
-        if !spans.isEmpty { spans.append(RowSpan(items: .heldSize, prefix: [])) }
-        return spans.map { (span: RowSpan) -> MergedCopy.Hole in MergedCopy.Hole(span: span, gaps: FileGaps()) }
+        return empty.holes + [MergedCopy.Hole(span: RowSpan(items: .heldSize, prefix: []), gaps: FileGaps())]
     }
 }
