@@ -135,8 +135,12 @@ final class RowBorrowing {
             return salvaged
         } _: { (salvaged: SalvageResult) in
             let known: FileGaps = self.replica.damage?.gaps ?? self.replica.gaps
-            let isBetter: Bool = self.mayLeaveGaps && !salvaged.wasOvertaken && salvaged.gaps.summary != known.summary
+            // Only the salvage that follows finds out whether a read error lasts.
+            let isSettled: Bool = !copy.hasMetReadError && !salvaged.hasMetReadError && !salvaged.wasOvertaken
+            let isBetter: Bool = self.mayLeaveGaps && isSettled && salvaged.gaps.summary != known.summary
             guard salvaged.gaps.isEmpty || isBetter else { return self.fail() }
+            // If the replay needs one of them, the file is never adopted, and an operator must still be able to give them up.
+            if isBetter, !salvaged.gaps.isEmpty { self.replica.damage?.gaps = salvaged.gaps }
             self.host.logger.notice(
                 "Copied a damaged file's missing rows from other replicas",
                 metadata: ["shard": "\(shard)", "ranges": "\(self.filledCount)"])

@@ -24,6 +24,8 @@ package struct MergedCopy: Sendable {
     let stateHash: UInt64
     /// Of records and items.
     package let holes: [Hole]
+    /// The disk has failed a read, so the damaged file may still have the rows of some holes.
+    package let hasMetReadError: Bool
 
     /// Call it when the records are there, because they say where retention has cut each channel.
     package func missingEvents() throws(ProjectionError) -> [Hole] {

@@ -24,7 +24,7 @@ extension ShardFolder {
                 let (_, index, hash): (ShardID, LogIndex, UInt64) = try ShardProjection.readMark(copy.target, target)
                 return MergedCopy(
                     shard: shard, path: target, salvagedPath: self.path(shard, "salvaged"), index: index,
-                    stateHash: hash, holes: holes)
+                    stateHash: hash, holes: holes, hasMetReadError: copy.source.hasMetReadError)
             }
         } catch {
             throw ProjectionError(error, path: source)
