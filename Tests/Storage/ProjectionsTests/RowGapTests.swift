@@ -180,6 +180,14 @@ import Testing
         #expect(throws: expected) { try self.salvage(folder, SalvagePlan(givesUp: givesUp)) }
     }
 
+    @Test func `a salvage that fails leaves no copy`() throws {
+        let folder: Folder = try Folder()
+        let copy: String = folder.path + "/0001.salvaged"
+        try Data([1]).write(to: URL(fileURLWithPath: copy))
+        #expect(throws: ProjectionError.self) { try self.salvage(folder) }
+        #expect(!FileManager.default.fileExists(atPath: copy))
+    }
+
     @Test(arguments: [true, false])
     func `giving up an edit's rows does not bring back the earlier text`(isItem: Bool) throws {
         let folder: Folder = try Folder()

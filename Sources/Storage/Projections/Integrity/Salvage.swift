@@ -35,6 +35,8 @@ struct Salvage {
             try FileWork.sync(copyPath)
             return result
         } catch {
+            // A copy whose sync has failed must never take the file's place, nor the room of the next attempt.
+            try FileWork.removeDatabase(copyPath)
             throw ProjectionError(error, path: path)
         }
     }
