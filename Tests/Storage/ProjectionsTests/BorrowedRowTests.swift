@@ -161,12 +161,12 @@ import Testing
         try self.damage("run", [Array("message 301.".utf8)], in: own)
         try lender.projection.close()
         let hold: [RowChange] = [RowChange.hold(general, seqs: Self.early.seq...Self.early.seq)]
-        for (each, isSalvaged) in [(folder, true), (other, isLenderSalvaged)] {
+        for (place, isSalvaged) in [(folder, true), (other, isLenderSalvaged)] {
             if isSalvaged {
-                _ = try ShardFolder(directory: each.path).salvage(Self.shardID)
-                try ShardFolder(directory: each.path).switchToSalvaged(Self.shardID)
+                _ = try ShardFolder(directory: place.path).salvage(Self.shardID)
+                try ShardFolder(directory: place.path).switchToSalvaged(Self.shardID)
             }
-            let file: ShardProjection = try ShardProjection.open(path: each.file, shard: Self.shardID)
+            let file: ShardProjection = try ShardProjection.open(path: place.file, shard: Self.shardID)
             try file.write(hold, appliedIndex: file.appliedIndex.next(), stateHash: 1)
             try file.close()
         }
