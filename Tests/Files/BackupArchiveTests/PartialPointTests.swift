@@ -118,4 +118,20 @@ extension ArchiveWriter {
         try await writer.expire(through: 1)
         try await self.requireObjects(at: 19)
     }
+
+    @Test func `a partial point's chain stays if the oldest points lack its shard`() async throws {
+        let writer: ArchiveWriter = try await self.test.writer()
+        let all: [ShardID] = [.directory, other, ShardID(2)]
+        for second: Int64 in 1...19 {
+            var stopped: Set<ShardID> = []
+            if second <= 17 { stopped.insert(second == 17 ? all[2] : other) }
+            var shards: [ShardPoint] = []
+            for shard in all where !stopped.contains(shard) { shards.append(try await writer.renew(shard, at: second)) }
+            let previous: RestorePoint? = await writer.lastPoint
+            _ = try await writer.commit(
+                shards, without: stopped, after: previous, at: moment(second), isAfterGap: false)
+        }
+        try await writer.expire(through: 1)
+        try await self.requireObjects(at: 17)
+    }
 }

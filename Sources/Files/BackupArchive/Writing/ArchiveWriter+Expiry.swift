@@ -92,7 +92,8 @@ extension ArchiveWriter {
         for shard in last.shards where !stopped.contains(shard.shard) {
             let chains: [ChainID] = oldest.compactMap { $0?[shard.shard]?.chain.id }
             // If the oldest points are damaged or lack the shard, it is unknown which chains the points after them need.
-            guard oldest.isEmpty || !chains.isEmpty else { continue }
+            let isKnown: Bool = oldest.prefix(Self.overlapPoints).contains { $0?[shard.shard] != nil }
+            guard oldest.isEmpty || isKnown else { continue }
             let needed = NeededChains(
                 oldest: chains.reduce(shard.chain.id, min), earlier: earlier.map { $0[shard.shard] })
             guard try await cluster.hasChain(of: shard.shard, besides: needed) else { continue }
