@@ -65,10 +65,10 @@ struct ArchiveOpener {
             // Whoever created the folder after the report has chosen a new archive.
             if isExpected, !self.hasReportedMissingFolder { try await writer.setLostPoint(recorded) }
         }
+        let previous: RestorePoint? = isOwn ? try await writer.lastReadablePoint() : nil
         return await PointWriter(
-            writer, isOwn: isOwn, continuesChains: isOwn && survey.unrecordedCount == 0, isClaimed: claim != nil,
-            context,
-            epoch: self.epoch)
+            writer, after: previous, continuesChains: isOwn && survey.unrecordedCount == 0, isClaimed: claim != nil,
+            context, epoch: self.epoch)
     }
 
     private func survey(recorded: Timestamp?, isAccepted: Bool) async throws -> (ArchiveSurvey, isOwn: Bool) {

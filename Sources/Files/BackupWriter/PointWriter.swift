@@ -46,15 +46,14 @@ actor PointWriter {
     private static let renewalBudget = Duration.seconds(2)
 
     /// - Parameters:
-    ///   - isOwn: whether the archive's last point is a state of this cluster, and not of another copy.
+    ///   - previous: the archive's last readable point, unless another copy of the cluster wrote it.
     ///   - continuesChains: false if the logs may have other entries than the last point at the same indices.
     init(
-        _ archive: ArchiveWriter, isOwn: Bool, continuesChains: Bool, isClaimed: Bool, _ context: WriterContext,
-        epoch: UInt64
+        _ archive: ArchiveWriter, after previous: RestorePoint?, continuesChains: Bool, isClaimed: Bool,
+        _ context: WriterContext, epoch: UInt64
     ) async {
-        let own: RestorePoint? = isOwn ? await archive.lastPoint : nil
-        let last: RestorePoint? = continuesChains ? own : nil
-        let stopped: [ShardID] = own?.stopped.map(\.shard) ?? []
+        let last: RestorePoint? = continuesChains ? await archive.lastPoint : nil
+        let stopped: [ShardID] = previous?.stopped.map(\.shard) ?? []
         var copiers: [ShardCopier] = []
         var continuesLastPoint = true
         for shard in ([.directory] + context.router.channelShards).sorted() {
@@ -70,7 +69,7 @@ actor PointWriter {
         self.context = context
         self.epoch = epoch
         self.copiers = copiers
-        self.lastPoint = own
+        self.lastPoint = previous
         self.faults = ShardFaults(stopped: Set(stopped))
     }
 

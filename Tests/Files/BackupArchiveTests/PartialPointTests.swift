@@ -21,8 +21,9 @@ extension ArchiveWriter {
     fileprivate func renewedPoint(at second: Int64, isStopped: Bool) async throws -> RestorePoint {
         var shards: [ShardPoint] = [try await self.renew(.directory, at: second)]
         if !isStopped { shards.append(try await self.renew(other, at: second)) }
+        let previous: RestorePoint? = try await self.lastReadablePoint()
         return try await self.commit(
-            shards, without: isStopped ? [other] : [], after: self.lastPoint, at: moment(second), isAfterGap: false)
+            shards, without: isStopped ? [other] : [], after: previous, at: moment(second), isAfterGap: false)
     }
 }
 
@@ -46,6 +47,19 @@ extension ArchiveWriter {
         #expect(point[other] == whole[other])
         #expect(point.stateTime(of: .directory) == moment(30))
         #expect(point.shardCount == 2)
+    }
+
+    @Test func `a stopped shard keeps an earlier state if the last point is damaged`() async throws {
+        let first: ArchiveWriter = try await self.test.writer()
+        let whole: RestorePoint = try await first.renewedPoint(at: 10, isStopped: false)
+        try await first.renewedPoint(at: 20, isStopped: false)
+        let newest: String = try #require(try self.test.paths("/points/").first)
+        var bytes: Data = try Data(contentsOf: URL(fileURLWithPath: newest))
+        bytes[bytes.count - 1] ^= 1
+        try bytes.write(to: URL(fileURLWithPath: newest))
+        let point: RestorePoint = try await self.test.writer().renewedPoint(at: 30, isStopped: true)
+        #expect(point.stopped == [StoppedShard(shard: other, stateTime: moment(10))])
+        #expect(point[other] == whole[other])
     }
 
     @Test func `a shard that was never copied has no state in the point`() async throws {

@@ -30,6 +30,8 @@ package actor ArchiveWriter {
     private var checkCount = 0
     private let saving = AsyncSemaphore(limit: 1)
 
+    private static let damagedPointsMax: Int = 16
+
     /// Continues from the archive's last point. Throws `wrongKey` or `foreignKey` if the archive has another key.
     ///
     /// The caller must check that each shard's log still continues its chain, and write a new base if it does not, as
@@ -103,11 +105,22 @@ package actor ArchiveWriter {
 
     // MARK: Points
 
+    /// The last point or, if that is damaged, one shortly before it. Stopped shards keep their states of it.
+    package func lastReadablePoint() async throws -> RestorePoint? {
+        if let point = self.lastPoint { return point }
+        let cluster: ClusterArchive = self.cluster
+        for name in self.points.suffix(Self.damagedPointsMax).reversed() {
+            let point: RestorePoint? = try await unlessDamaged { try await cluster.point(name) }
+            if let point { return point }
+        }
+        return nil
+    }
+
     /// Writes a point, after everything that it needs has been written. One call at a time.
     ///
     /// - Parameters:
     ///   - stopped: the shards that `copied` lacks. They make the point partial, and keep their state of `previous`.
-    ///   - previous: the last point, unless another copy of the cluster wrote it.
+    ///   - previous: the last readable point, unless another copy of the cluster wrote it.
     ///   - isAfterGap: starts a new range, because states since the last point cannot be restored.
     package func commit(
         _ copied: [ShardPoint], without stopped: Set<ShardID> = [], after previous: RestorePoint? = nil,
