@@ -124,6 +124,19 @@ extension HoldRig {
         #expect(rig[.shard(self.graceShard)].machine.erasures.people[user(grace)]?.messages == .delete)
     }
 
+    @Test(arguments: [ContentPolicy.keep, ContentPolicy.redact])
+    func `a later redaction removes the profile again`(policy: ContentPolicy) {
+        var rig = HoldRig()
+        let earlier: HoldRig = rig
+        rig.apply(SetStanding(user(grace), role: nil, isDeactivated: true, policy: policy, by: HoldRig.admin))
+        let expected: UserRecord? = rig.entry(of: grace)?.record
+        #expect(expected?.displayName.isEmpty == (policy == .redact))
+        rig.restore(self.graceShard, from: earlier)
+        rig.deliver()
+        #expect(rig.entry(of: grace)?.record.displayName == expected?.displayName)
+        #expect(rig.entry(of: grace)?.record.email == expected?.email)
+    }
+
     @Test func `a hold that has ended since leaves the shard`() {
         var rig = HoldRig()
         rig.hold(HoldScope(coversEverything: true))

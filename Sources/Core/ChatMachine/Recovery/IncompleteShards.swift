@@ -33,6 +33,7 @@ struct ShardRemains: Sendable {
     let usersWithSecondFactors: Set<UserID>
     let unapprovedBots: Set<UserID>
     let erasures: [UserID: ErasedMessages]
+    let redactedUsers: Set<UserID>
     /// With their names, and without the deleted ones.
     let channels: [ChannelID: String]
     let hooks: [OutgoingHook]
@@ -44,6 +45,7 @@ struct ShardRemains: Sendable {
         self.usersWithSecondFactors = Set(machine.secondFactors.filter { $0.value.isEnrolled }.keys)
         self.unapprovedBots = machine.unapprovedBots
         self.erasures = machine.erasures.people.mapValues { $0.messages }
+        self.redactedUsers = Set(machine.suspensions.filter { $0.value == .redacted }.keys)
         self.channels = machine.channels.filter { !$0.value.isDeleted }.mapValues { $0.record.name }
         self.hooks = machine.hookQueues.map { $0.hook }
         self.userGroups = machine.userGroupMembers.keys.sorted()

@@ -32,6 +32,10 @@ extension ShardMachine {
             let standing = Standing(
                 role: account.role, deactivatedAt: account.deactivatedAt, version: account.version, policy: .keep)
             self.send(.setStanding(id, standing), to: .user(id), &effects)
+            // The suspension deletes the messages again, but not the profile.
+            if self.suspensions[id] == .redacted, !remains.redactedUsers.contains(id) {
+                self.send(.eraseUser(id, .anonymise), to: .user(id), &effects)
+            }
             self.send(.setUsername(id, account.username), to: .user(id), &effects)
             self.setVerifiedSessions(remains.usersWithSecondFactors.contains(id) ? [] : nil, of: id, &effects)
         }
