@@ -24,7 +24,7 @@ package struct RestoreReport: Sendable {
     package var incompleteShards: [IncompleteShard] = []
     /// A legal hold or a change of one is or may be undone, so the cluster erases nothing for good until its settings are saved.
     package var keepsEverything = false
-    /// Damage after the point, which may have left `undone` and `regainedAccess` incomplete.
+    /// Damage or a stopped shard after the point, which may have left `undone` and `regainedAccess` incomplete.
     package var warnings: [String] = []
     /// Of all accounts, also those from after the point.
     package var usernames: [UserID: String] = [:]
@@ -235,6 +235,9 @@ package struct Restore: Sendable {
         var report = RestoreReport(cluster: self.cluster)
         let newest = try await self.newestPoint(warnings: &report.warnings)
         plan.undoesHolds = try await self.mayUndoHolds(built[0], until: newest, isLast: report.warnings.isEmpty)
+        for stopped in newest.stopped where gaps[stopped.shard] == nil {
+            report.warnings.append("the last point lacks the latest changes of shard \(stopped.shard)")
+        }
         if !gaps.isEmpty { report.incompleteShards = try await self.survey(gaps, in: built, for: &plan) }
         report.keepsEverything = plan.undoesHolds
         let dropped: [ShardID: [FileID]] = Dictionary(

@@ -235,7 +235,9 @@ def test_a_stopped_shard_does_not_stop_the_backup_of_the_others(outage: SimpleNa
 def test_the_last_whole_point_outlasts_the_retention(outage: SimpleNamespace, node: Node) -> None:
     refusal = outage.archive.run("restore", "--data", node.data, status=1).stderr
     whole = re.search(r"the last whole point is (\S+);", refusal)[1]
-    assert outage.archive.restore(node, "--at", whole)["incomplete_shards"] == []
+    report = outage.archive.restore(node, "--at", whole)
+    assert report["incomplete_shards"] == [] and not report["keeps_everything"]
+    assert f"the last point lacks the latest changes of shard {outage.shard}" in report["warnings"]
     ada = login(node.start().wait_ready(), "ada")
     assert texts(ada, outage.stopped) == ["before"] and texts(ada, outage.running) == []
 

@@ -59,7 +59,7 @@ struct RestoreSummary {
             + Self.sections(of: self.report.files)
             + Self.section("Check that this is the point that you meant", self.timeWarnings)
             + Self.section(
-                "The archive is damaged after the point, so more actions may be undone than are listed",
+                "The archive is damaged or partial after the point, so more actions may be undone than are listed",
                 self.report.warnings)
     }
 
