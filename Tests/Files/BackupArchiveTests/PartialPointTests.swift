@@ -54,9 +54,7 @@ extension ArchiveWriter {
         let whole: RestorePoint = try await first.renewedPoint(at: 10, isStopped: false)
         try await first.renewedPoint(at: 20, isStopped: false)
         let newest: String = try #require(try self.test.paths("/points/").first)
-        var bytes: Data = try Data(contentsOf: URL(fileURLWithPath: newest))
-        bytes[bytes.count - 1] ^= 1
-        try bytes.write(to: URL(fileURLWithPath: newest))
+        try flipBit(newest)
         let point: RestorePoint = try await self.test.writer().renewedPoint(at: 30, isStopped: true)
         #expect(point.stopped == [StoppedShard(shard: other, stateTime: moment(10))])
         #expect(point[other] == whole[other])
