@@ -151,7 +151,9 @@ extension ShardReplica {
     }
 
     private func trial(_ logged: LoggedCommand) -> (effects: ApplyEffects, missing: [PageRange]) {
-        var machine: ShardMachine = self.paging.screen.copy.take() ?? self.machine
+        // Only a damaged replica refuses commands, and it must not refuse the retry of one that has succeeded.
+        var machine: ShardMachine =
+            self.paging.screen.copy.take() ?? (self.damage == nil ? self.machine.withoutMessageKeys() : self.machine)
         var effects: ApplyEffects = ApplyEffects()
         let index: LogIndex = max(machine.lastApplied, self.appliedIndex).next()
         let missing: [PageRange] = PageFaults.collect { machine.apply(logged, at: index, into: &effects) }.missing

@@ -25,6 +25,14 @@ extension ShardMachine {
         return root > self.channels.values[index].index.floor && !self.channels.values[index].index.isOnDisk(root)
     }
 
+    /// A copy for trials that takes every retry for a new command. While a copy shares the day's idempotency keys, the next
+    /// post has to duplicate them all.
+    package func withoutMessageKeys() -> ShardMachine {
+        var copy: ShardMachine = self
+        copy.messageKeys = MessageKeys()
+        return copy
+    }
+
     /// The records of one of `HistoryPage.recordKinds`, as the rules have written them. Nil unless all are in memory.
     package func records(_ kind: RecordKind, of events: EventRange) -> [RowChange]? {
         guard let content = self.channels[events.channel]?.content else { return nil }
