@@ -43,4 +43,43 @@ extension ShardReplica {
         #expect(counts == [1, 0])
         try await scene.finish()
     }
+
+    @Test func `before version 6 nothing that needs history is logged while all voters are damaged`() async throws {
+        let scene: BackupScene = try await BackupScene(voters: 3)
+        let (cluster, shard): (InProcessCluster, ShardID) = (scene.cluster, scene.shard)
+        var verdicts: [Bool] = []
+        let hasLeader: Bool = await cluster.eventually(30) {
+            for node in cluster.connected where verdicts.isEmpty {
+                guard let host = cluster.member(node)?.host else { continue }
+                verdicts = (try? await host.loop.submit { Self.verdicts(of: host, shard) }.get()) ?? []
+            }
+            return !verdicts.isEmpty
+        }
+        #expect(hasLeader)
+        #expect(verdicts == [true, false, false, true, true])
+        try await scene.finish()
+    }
+
+    /// Empty unless the host leads the shard. The damage ends before the loop's next turn.
+    private static func verdicts(of host: ReplicationHost, _ shard: ShardID) -> [Bool] {
+        guard let replica = host.replicas[Int(shard.rawValue)], replica.isLeader, replica.isCurrent,
+            replica.hasOtherVoters
+        else { return [] }
+        let message: MessageID = MessageID(channel: BackupScene.channel, seq: 1)
+        let reaction: React = React(message, emoji: "👍", by: BackupScene.alice)
+        let content: MessageContent = MessageContent(text: "Hello", clientID: nil, thread: nil)
+        let post: PostMessage = PostMessage(BackupScene.channel, content, by: BackupScene.alice)
+        replica.damage = ReplicaDamage(note: DamageNote("a test"))
+        defer {
+            replica.damage = nil
+            replica.damagedPeers = [:]
+            replica.paging.screen.copy = nil
+        }
+        let withWholePeers: Bool = replica.admits(reaction, by: .fifth)
+        for voter in replica.raft.configuration.voters { replica.damagedPeers[voter.id] = host.milliseconds }
+        return [
+            withWholePeers, replica.admits(reaction, by: .fifth), replica.admits(TimersDue(), by: .fifth),
+            replica.admits(post, by: .fifth), replica.admits(reaction, by: .sixth),
+        ]
+    }
 }

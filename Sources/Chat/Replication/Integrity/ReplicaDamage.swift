@@ -54,7 +54,7 @@ struct ReplicaDamage: Sendable {
 
 extension Command {
     /// The message that it changes or replies to.
-    fileprivate var earlierMessage: MessageID? {
+    var earlierMessage: MessageID? {
         if let effect = (self as? ApplyEffect)?.entry.effect, case .postScheduled(let message, _) = effect {
             return message.content.thread
         }

@@ -90,6 +90,13 @@ extension ShardReplica {
             return .passes
         }
         let isTimers: Bool = logged.command is TimersDue
+        // The other voters may have gaps that this replica does not know. Before version 6, one that stops at a gap stays
+        // stopped, because it can borrow no rows.
+        if logged.rules < .sixth, self.damage != nil, isTimers || logged.command.earlierMessage != nil,
+            self.hasOtherVoters, !self.host.mayHaveWholePeer(self)
+        {
+            return .refused
+        }
         // With nothing in flight, the machine itself is the state that the command will meet.
         if isTimers || self.damage != nil, isFirst, self.appliedIndex == self.raft.lastIndex {
             self.paging.screen.copy = nil
