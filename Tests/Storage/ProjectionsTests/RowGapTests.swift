@@ -171,6 +171,25 @@ import Testing
         #expect(try self.view(lost, repaired.projection)?.reactions.count == 2)
     }
 
+    @Test(arguments: [true, false])
+    func `a later write overtakes a salvage only if the running machine has lost records`(hasRecords: Bool) throws {
+        let folder: Folder = try Folder()
+        let shard: Shard = try self.aged(folder)
+        _ = try self.damageMiddle("record", RecordKind.reaction.rawValue, in: shard)
+        let gaps: FileGaps = try self.salvage(folder)
+        let (projection, loaded): (ShardProjection, ShardMachine) = try self.start(folder)
+        try projection.close()
+        var live: ShardMachine = hasRecords ? shard.machine : loaded
+        var effects: ApplyEffects = ApplyEffects()
+        let logged: LoggedCommand = LoggedCommand(at: shard.now.advanced(byMilliseconds: 1), command: TimersDue())
+        let later: LogIndex = shard.index.next()
+        let missing: [PageRange] = PageFaults.collect { live.apply(logged, at: later, into: &effects) }.missing
+        #expect(missing.isEmpty)
+        let plan = SalvagePlan(live: live, unwritten: SalvagePlan.UnwrittenRows([], after: later, through: later))
+        let result: SalvageResult = try ShardFolder(directory: folder.path).salvage(Self.shardID, plan)
+        #expect(result.wasOvertaken == hasRecords && result.gaps == gaps)
+    }
+
     @Test(arguments: [false, true])
     func `unreadable members fail a salvage, even on an operator's order`(givesUp: Bool) throws {
         let folder: Folder = try Folder()

@@ -101,7 +101,12 @@ struct Salvage {
         if hash != live.stateHash {
             guard let unwritten = self.plan.unwritten else { return }
             guard unwritten.after == index else {
-                self.wasOvertaken = true
+                // A busy shard overtakes every slow copy, so that counts only if it costs records.
+                self.wasOvertaken = self.gaps.records.contains { (gap: RecordGap) -> Bool in
+                    Self.pages(of: gap.events.seqs).contains { (seqs: ClosedRange<UInt64>) -> Bool in
+                        live.records(gap.kind, of: EventRange(gap.events.channel, seqs)) != nil
+                    }
+                }
                 return
             }
             for rows in unwritten.batches { try batch.write(rows, to: target) }

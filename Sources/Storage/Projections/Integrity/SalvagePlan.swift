@@ -30,6 +30,6 @@ package struct SalvageResult: Sendable {
     package let gaps: FileGaps
     /// The disk has failed a read, so the next salvage may lack less.
     package let hasMetReadError: Bool
-    /// The file was written after the plan was made, so the running machine could not supply records.
+    /// The file was written after the plan was made, so the running machine could not supply records that it has.
     package let wasOvertaken: Bool
 }
