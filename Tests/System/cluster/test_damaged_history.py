@@ -347,6 +347,21 @@ def test_a_follower_answers_a_read_that_the_leader_cannot(old: Workspace) -> Non
         until(lambda: not rot.damage(ada, old.shard), 180, "the repairs")
 
 
+def test_history_is_not_given_up_after_a_borrowing_that_may_yet_succeed(old: Workspace) -> None:
+    with old.stopped(3) as (cluster, ada):
+        with contextlib.ExitStack() as faults:
+            for node, seq in zip(cluster.nodes, old.apart, strict=True):
+                old.flip(node, REACTION, seq)
+                faults.enter_context(FileFaults.of(node).fail_reads(old.file(node).with_suffix(".merged")))
+            cluster.start()
+            rot.ctl(ada, "scrub")
+            until(lambda: all("waiting for a whole replica" in log_of(node) for node in cluster.nodes), 90, "salvages")
+            assert [text.endswith("a repair is in progress") for text in rot.damage(ada, old.shard)] == [True] * 3
+            assert old.give_up(cluster.nodes[0], status=None) != 0
+        until(lambda: not rot.damage(ada, old.shard), 240, "the repairs")
+        assert [old.emoji(ada, seq) for seq in old.apart] == [["🎉"]] * 3
+
+
 def test_only_the_rows_that_every_replica_has_lost_stay_lost(old: Workspace) -> None:
     with old.stopped(3) as (cluster, ada):
         own = old.apart[0]

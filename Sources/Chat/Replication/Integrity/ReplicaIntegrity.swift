@@ -45,7 +45,7 @@ extension ShardReplica {
         } else if !damage.isWritable {
             clauses.append("the file refuses writes")
         }
-        if !self.isBeyondRepair || self.awaitsArchive {
+        if self.mayBeRepaired {
             clauses.append("a repair is in progress")
         } else if self.lostHistory != nil {
             clauses.append("this history can be given up")

@@ -23,6 +23,12 @@ extension ReplicationHost {
 
     // MARK: Borrowing
 
+    /// Whether a damaged member may still have rows for this replica. Nothing that loses data is advised meanwhile.
+    func awaitsRows(_ replica: ShardReplica) -> Bool {
+        guard let damage = replica.damage, !damage.note.isDiverged, damage.givenUpAt == nil else { return false }
+        return damage.borrowing.mayGetRows(from: Set(self.lenders(of: replica).map(\.id)))
+    }
+
     func borrowRows(for replica: ShardReplica, _ done: @escaping (RepairOutcome) -> Void) {
         let lenders: [Replica] = self.lenders(of: replica)
         guard let folder = self.shardFolder, let damage = replica.damage, damage.givenUpAt == nil, !lenders.isEmpty
@@ -90,6 +96,8 @@ extension ReplicationHost {
             case .failure(let error):
                 self.logger.warning(
                     "Cannot read rows for a damaged replica", metadata: ["shard": "\(shard)", "error": "\(error)"])
+                // The borrower would conclude that this file lacks the rows.
+                guard error.isDamage else { return }
                 self.post(.rows(span, nil), of: shard, from: message.to, to: message.from)
             }
         }

@@ -52,9 +52,11 @@ extension ReplicationHost {
 }
 
 extension ShardReplica {
+    /// While this is true, no advice may lose data.
+    var mayBeRepaired: Bool { !self.isBeyondRepair || self.awaitsArchive || self.host.awaitsRows(self) }
+
     var lostHistory: FileGaps? {
-        guard self.isBeyondRepair, !self.awaitsArchive, let damage = self.damage, !damage.note.isDiverged,
-            damage.gaps?.isEmpty == false
+        guard !self.mayBeRepaired, let damage = self.damage, !damage.note.isDiverged, damage.gaps?.isEmpty == false
         else { return nil }
         return damage.gaps
     }

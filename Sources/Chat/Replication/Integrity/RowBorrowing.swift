@@ -15,6 +15,13 @@ final class RowBorrowing {
         let lenders: [Replica]
     }
 
+    private enum Failure {
+        /// Another attempt with the lenders that have responded would end the same way.
+        case lasting
+        case readError
+        case passing
+    }
+
     private static let repeatSeconds: Int64 = 2
     private static let sendsMax: Int = 5
 
@@ -24,7 +31,10 @@ final class RowBorrowing {
     private let generation: UInt64
     private let incarnation: GroupIncarnation
     private let mayLeaveGaps: Bool
+    /// Read errors have lasted so long that they count as damage.
+    private let acceptsReadErrors: Bool
     private let done: (RepairOutcome) -> Void
+    /// Without those that have stayed silent.
     private var lenders: [Replica]
     private var copy: MergedCopy?
     /// The last one is being filled.
@@ -46,6 +56,7 @@ final class RowBorrowing {
         self.generation = replica.generation
         self.incarnation = replica.raft.incarnation
         self.mayLeaveGaps = mayLeaveGaps
+        self.acceptsReadErrors = replica.damage?.borrowing.hasLastingReadErrors(at: replica.host.milliseconds) == true
         self.done = done
         self.lenders = lenders
     }
@@ -56,7 +67,7 @@ final class RowBorrowing {
             try folder.beginMerge(of: shard)
         } _: { (copy: MergedCopy) in
             guard self.replica.raft.baseIndex <= copy.index, copy.index <= self.replica.syncedIndex else {
-                return self.fail("the log does not continue the file")
+                return self.fail(.lasting, "the log does not continue the file")
             }
             (self.copy, self.holes) = (copy, copy.holes)
             self.fillNextHole(of: copy)
@@ -113,7 +124,9 @@ final class RowBorrowing {
     }
 
     private func leaveHole() {
-        guard let copy = self.copy, let hole = self.holes.popLast(), hole.mayStay else { return self.fail() }
+        guard let copy = self.copy, let hole = self.holes.popLast(), hole.mayStay else {
+            return self.failForLackOfRows()
+        }
         self.unfilled.append(hole)
         // Later, so that many holes without a lender do not nest their calls.
         self.schedule(in: TimeAmount.milliseconds(0)) { self.fillNextHole(of: copy) }
@@ -123,7 +136,7 @@ final class RowBorrowing {
 
     private func finish(_ copy: MergedCopy) {
         guard self.isWanted else { return self.end(.waiting) }
-        guard self.unfilled.isEmpty || self.filledCount > 0 else { return self.fail() }
+        guard self.unfilled.isEmpty || self.filledCount > 0 else { return self.failForLackOfRows() }
         guard !self.replica.isProjecting else {
             return self.schedule(in: TimeAmount.milliseconds(100)) { self.finish(copy) }
         }
@@ -134,13 +147,17 @@ final class RowBorrowing {
             try folder.removeMerged(shard)
             return salvaged
         } _: { (salvaged: SalvageResult) in
-            let known: FileGaps = self.replica.damage?.gaps ?? self.replica.gaps
-            // Only the salvage that follows finds out whether a read error lasts.
-            let isSettled: Bool = !copy.hasMetReadError && !salvaged.hasMetReadError && !salvaged.wasOvertaken
-            let isBetter: Bool = self.mayLeaveGaps && isSettled && salvaged.gaps.summary != known.summary
-            guard salvaged.gaps.isEmpty || isBetter else { return self.fail() }
-            // If the replay needs one of them, the file is never adopted, and an operator must still be able to give them up.
-            if isBetter, !salvaged.gaps.isEmpty { self.replica.damage?.gaps = salvaged.gaps }
+            if !salvaged.gaps.isEmpty {
+                let known: FileGaps = self.replica.damage?.gaps ?? self.replica.gaps
+                guard salvaged.gaps.summary != known.summary else { return self.failForLackOfRows() }
+                guard !salvaged.hasMetReadError, !copy.hasMetReadError || self.acceptsReadErrors else {
+                    return self.fail(.readError, "the disk reports a read error")
+                }
+                guard !salvaged.wasOvertaken else { return self.fail(.passing, "the file has changed meanwhile") }
+                guard self.mayLeaveGaps else { return self.fail(.passing, "another source may have all of them") }
+                // If the replay needs one of them, the file is never adopted, and an operator must still be able to give them up.
+                self.replica.damage?.gaps = salvaged.gaps
+            }
             self.host.logger.notice(
                 "Copied a damaged file's missing rows from other replicas",
                 metadata: ["shard": "\(shard)", "ranges": "\(self.filledCount)"])
@@ -149,7 +166,19 @@ final class RowBorrowing {
         }
     }
 
-    private func fail(_ reason: String = "no replica has them as of this file's log index") {
+    private func failForLackOfRows() {
+        let failure: Failure = self.copy?.hasMetReadError == true ? .readError : .lasting
+        self.fail(failure, "no replica that responds has them as of this file's log index")
+    }
+
+    private func fail(_ failure: Failure, _ reason: String) {
+        let now: UInt64 = self.host.milliseconds
+        let responding: Set<ReplicaID> = Set(self.lenders.map(\.id))
+        switch failure {
+        case .passing: break
+        case .readError where !self.acceptsReadErrors: self.replica.damage?.borrowing.metReadError(at: now)
+        case .readError, .lasting: self.replica.damage?.borrowing.foundUseless(responding)
+        }
         self.host.logger.warning(
             "Cannot get a damaged file's missing rows from other replicas",
             metadata: ["shard": "\(self.replica.shard)", "reason": "\(reason)"])
@@ -187,7 +216,8 @@ final class RowBorrowing {
             case .success(let value): next(value)
             case .failure(let error):
                 // The salvage that follows needs less space, and finds out whether a read error lasts.
-                self.fail(error.damage ?? "\(error)")
+                guard let detail = error.damage else { return self.fail(.passing, "\(error)") }
+                self.fail(error.isReadError ? .readError : .lasting, detail)
             }
         }
     }
