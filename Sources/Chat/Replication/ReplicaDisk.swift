@@ -164,13 +164,14 @@ extension ReplicationHost {
                 try store.removeSalvaged(of: shard)
                 throw .unreadable(path: "shard \(shard)", detail: "the disk reports a read error")
             }
-            try store.switchToSalvaged(of: shard)
         } catch {
             var disk = unreadable
             disk.damage = DamageNote(error.damage ?? "\(error)")
             disk.mayBeRepaired = error.mayPass
             return disk
         }
+        // A failure here ends the start, as it stops a running node: a second sync of the folder would prove nothing.
+        try store.switchToSalvaged(of: shard)
         var disk = try self.open(shard)
         guard !disk.isStateLost, disk.projection.gaps.isEmpty else { return disk }
         try store.setDamageNote(nil, of: shard)
@@ -248,8 +249,8 @@ extension ProjectionError {
 
     fileprivate var mayPass: Bool {
         switch self {
-        case .unreadable, .diskFull, .noDescriptor: true
-        case .corrupt, .unrestorable, .unknownSchema, .wrongShard, .notContiguous, .closed, .storage: false
+        case .unreadable, .diskFull, .noDescriptor, .storage: true
+        case .corrupt, .unrestorable, .unknownSchema, .wrongShard, .notContiguous, .closed: false
         }
     }
 

@@ -10,7 +10,7 @@ from roostkit.file_faults import FileFaults
 from roostkit.load import until
 from roostkit.manual import FENCE
 from roostkit.nodes import ROOT, Node
-from roostkit.paged import NEAR, Paged, Run, SingleNode
+from roostkit.paged import NEAR, RESTORE, Paged, Run, SingleNode
 from roostkit.rights import ok
 
 pytestmark = [pytest.mark.heavy, pytest.mark.long]
@@ -143,6 +143,16 @@ def test_single_read_errors_never_use_up_the_repairs(single: SingleNode) -> None
             until(lambda count=count: run.log().count("reads whole again") == count, 60, "the repair")
     assert "Damaged shard file replaced" not in run.log()
     check_end(run)
+
+
+def test_a_failed_sync_of_the_salvage_at_a_start_needs_only_time(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    run.flip("page_summary")
+    with single.faults.fail_syncs(run.file.with_suffix(".salvaged")) as fault:
+        run.start()
+        until(lambda: fault.hits, 60, "the salvage")
+    check_end(run)
+    assert RESTORE not in run.log()
 
 
 def test_a_repair_by_a_peer_needs_only_time(paged: Paged) -> None:
