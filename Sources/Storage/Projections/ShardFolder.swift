@@ -11,6 +11,7 @@ import Glibc
 ///     0007.snapshot    a copy that has arrived whole and was verified, and takes the projection's place next
 ///     0007.merged      the readable rows of a damaged projection, while other replicas' rows are added
 ///     0007.salvaged    the readable rows of a damaged projection, about to take its place
+///     0007.salvaged-next   a salvaged or rebuilt file that takes the projection's place, also after a kill
 ///     0007.rebuilt-N   a file that is being built from the backup archive
 ///     0007.damage      a text that says what is wrong with the projection, until it is repaired
 ///     0007.damaged     a damaged projection that a salvaged one has replaced
@@ -143,6 +144,7 @@ package struct ShardFolder: Sendable {
 
     /// Clears away what a stopped process had under way. Sealed files stay: their shards' logs say what they are.
     package func sweep() throws(ProjectionError) {
+        try self.finishSwitches()
         let kinds: [String] = [".outgoing", ".incoming", ".backup", ".merged", ".salvaged", ".rebuilt", ".converting"]
         for name in try FileWork.names(in: self.directory) where kinds.contains(where: { name.contains($0) }) {
             try FileWork.remove("\(self.directory)/\(name)")

@@ -70,10 +70,35 @@ extension ShardFolder {
             }
         }
         guard FileWork.exists(copy) else { return try self.removeProjection(of: shard) }
+        // The old file is no good without its WAL, so from this rename on a start finishes the switch.
+        let next: String = self.path(shard, Self.nextKind)
+        do throws(ProjectionError) {
+            try FileWork.rename(copy, to: next)
+            try self.finishSwitch(of: shard)
+        } catch {
+            // The node goes on after this error only, and the copy would be out of date at its next start.
+            if case .diskFull = error { try FileWork.remove(next) }
+            throw error
+        }
+    }
+
+    /// The previous release sweeps this name away, so it cannot outlast a rollback.
+    private static let nextKind: String = "salvaged-next"
+
+    /// For a start: completes the switches that a kill has interrupted.
+    func finishSwitches() throws(ProjectionError) {
+        for name in try FileWork.names(in: self.directory) where name.hasSuffix("." + Self.nextKind) {
+            guard let number = UInt16(name.dropLast(Self.nextKind.count + 1)) else { continue }
+            try self.finishSwitch(of: ShardID(number))
+        }
+    }
+
+    private func finishSwitch(of shard: ShardID) throws(ProjectionError) {
+        let path: String = self.projection(of: shard)
         try FileWork.remove(path + "-wal")
         try FileWork.remove(path + "-shm")
         try FileWork.syncFolder(of: path)
-        try FileWork.rename(copy, to: path)
+        try FileWork.rename(self.path(shard, Self.nextKind), to: path)
     }
 
     package func freeBytes() throws(ProjectionError) -> UInt64 { try FileWork.freeBytes(on: self.directory) }
