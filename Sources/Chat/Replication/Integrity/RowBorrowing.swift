@@ -150,7 +150,8 @@ final class RowBorrowing {
             if !salvaged.gaps.isEmpty {
                 let known: FileGaps = self.replica.damage?.gaps ?? self.replica.gaps
                 guard salvaged.gaps.summary != known.summary else { return self.failForLackOfRows() }
-                guard !salvaged.hasMetReadError, !copy.hasMetReadError || self.acceptsReadErrors else {
+                guard !salvaged.hasMetReadError else { return self.fail(.passing, "cannot read the merged copy") }
+                guard !copy.hasMetReadError || self.acceptsReadErrors else {
                     return self.fail(.readError, "the disk reports a read error")
                 }
                 guard !salvaged.wasOvertaken else { return self.fail(.passing, "the file has changed meanwhile") }
