@@ -90,6 +90,13 @@ extension ShardReplica {
             return .passes
         }
         let isTimers: Bool = logged.command is TimersDue
+        // The other voters may have gaps that this replica does not know. Before version 6, one that stops at a gap stays
+        // stopped, because it can borrow no rows.
+        if logged.rules < .sixth, self.damage != nil, isTimers || logged.command.earlierMessage != nil,
+            self.hasOtherVoters, !self.host.mayHaveWholePeer(self)
+        {
+            return .refused
+        }
         // With nothing in flight, the machine itself is the state that the command will meet.
         if isTimers || self.damage != nil, isFirst, self.appliedIndex == self.raft.lastIndex {
             self.paging.screen.copy = nil
@@ -151,7 +158,9 @@ extension ShardReplica {
     }
 
     private func trial(_ logged: LoggedCommand) -> (effects: ApplyEffects, missing: [PageRange]) {
-        var machine: ShardMachine = self.paging.screen.copy.take() ?? self.machine
+        // Only a damaged replica refuses commands, and it must not refuse the retry of one that has succeeded.
+        var machine: ShardMachine =
+            self.paging.screen.copy.take() ?? (self.damage == nil ? self.machine.withoutMessageKeys() : self.machine)
         var effects: ApplyEffects = ApplyEffects()
         let index: LogIndex = max(machine.lastApplied, self.appliedIndex).next()
         let missing: [PageRange] = PageFaults.collect { machine.apply(logged, at: index, into: &effects) }.missing
