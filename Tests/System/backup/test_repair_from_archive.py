@@ -34,7 +34,7 @@ class Site:
 
     def write_more(self, text: str = "Only the log has this") -> None:
         """Adds a message, and deletes one that the base has."""
-        doomed = next(message for message in self.history.values() if message["text"].startswith("Later message 140."))
+        doomed = self.history[self.aged.secret + 140]
         assert self.ada.delete(f"/v1/messages/{doomed['id']}").is_success
         self.ada.say(self.aged.channel, text)
         self.history = rot.history(self.ada, self.aged.channel)
