@@ -328,8 +328,10 @@ def test_replicas_with_different_damage_repair_each_other(old: Workspace, case: 
 
 
 def test_a_follower_answers_a_read_that_the_leader_cannot(old: Workspace) -> None:
+    # One replica must answer the whole read, which loads up to two pages of events. So each loses another page.
+    lost = [next(seq for seq in sorted(old.ids) if seq > start) for start in (500, 1500, 2500)]
     with old.stopped(3) as (cluster, ada):
-        for node, seq in zip(cluster.nodes, old.apart, strict=True):
+        for node, seq in zip(cluster.nodes, lost, strict=True):
             old.flip(node, REACTION, seq)
         cluster.start()
         # No repair can create its file while a folder has that name.
@@ -340,7 +342,7 @@ def test_a_follower_answers_a_read_that_the_leader_cannot(old: Workspace) -> Non
         until(lambda: len(rot.damage(ada, old.shard)) == 3, 60, "the scrub's findings")
         for node in cluster.nodes:
             assert len(ada.on(node).history(old.room)) == MESSAGES
-            assert [old.emoji(ada.on(node), seq) for seq in old.apart] == [["🎉"]] * 3
+            assert [old.emoji(ada.on(node), seq) for seq in lost] == [["🎉"]] * 3
         assert len(rot.damage(ada, old.shard)) == 3
         for folder in obstacles:
             folder.rmdir()
