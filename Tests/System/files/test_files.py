@@ -5,7 +5,6 @@ import io
 import os
 import re
 import socket
-import time
 from urllib.parse import quote, unquote, urlsplit
 
 import httpx
@@ -18,6 +17,7 @@ from roostkit.files import announce, client, complete, download, place, settled,
 from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import check_problem, register, unique
+from roostkit.timing import ahead
 
 pytestmark = pytest.mark.neighbours
 PIECE = 8 << 20
@@ -200,19 +200,14 @@ def test_files_are_posted_listed_and_found(ada, ben, channel):
     assert cleartext.get(url).status_code == 404
 
 
-def test_a_scheduled_message_brings_its_file(cluster, ada, channel):
+def test_a_scheduled_message_brings_its_file(cluster, ada, channel, soon):
     begun = announce(ada, channel, "plan.txt", 4)
     assert cleartext.request("PUT", begun["upload"]["url"], content=b"plan").status_code == 200
     complete(ada, begun["file"])
-    # A time that has passed when the request arrives is refused.
-    for lead in (3, 15):
-        at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + lead))
-        answer = ada.post("/v1/scheduled", {
-            "channel_id": channel, "text": "", "file_ids": [begun["file"]["id"]], "send_at": at})
-        if answer.status_code != 422:
-            break
+    body = {"channel_id": channel, "text": "", "file_ids": [begun["file"]["id"]]}
+    answer = soon(lambda seconds: ada.post("/v1/scheduled", body | {"send_at": ahead(seconds)}))
     assert answer.status_code == 201 and answer.json()["files"][0]["name"] == "plan.txt", answer.text
-    message = until(lambda: (ada.on(cluster.nodes[1]).history(channel) or [None])[-1], lead + 20)
+    message = until(lambda: (ada.on(cluster.nodes[1]).history(channel) or [None])[-1], 30)
     assert [file["id"] for file in message["files"]] == [begun["file"]["id"]]
 
 

@@ -72,16 +72,12 @@ def test_mark_as_unread_brings_back_counts_mentions_and_the_inbox(cluster, ada, 
     check_problem(ben.put(f"/v1/channels/{ada.channel()['id']}/unread", {"seq": 1}), 403, "forbidden")
 
 
-def test_a_reminder_of_a_read_message_is_unread(ada, ben):
+def test_a_reminder_of_a_read_message_is_unread(ada, ben, soon):
     message = ada.say(joined(ada, ben), "later")
     read(ben, message)
-    # A time that has passed when the request arrives is refused.
-    for lead in (1, 15):
-        answer = ben.post("/v1/reminders", {"message_id": message["id"], "at": ahead(lead)})
-        if answer.status_code != 422:
-            break
+    answer = soon(lambda seconds: ben.post("/v1/reminders", {"message_id": message["id"], "at": ahead(seconds)}))
     assert answer.status_code == 201, answer.text
-    assert within(lead + 15, lambda: kinds(ben, message)) == ["reminder"]
+    assert within(30, lambda: kinds(ben, message)) == ["reminder"]
     assert notifications(ben, ben.node)["unread"] == 1
 
 
