@@ -282,8 +282,8 @@ package struct Restore: Sendable {
             }
             incomplete.add(machine)
         }
-        plan.incomplete = incomplete
         var shards: [IncompleteShard] = []
+        var restrictions: LaterRestrictions = incomplete.restrictions
         plan.dataVersion = try await self.source.withState(of: built[0], in: self.shards) {
             replay, projection -> FeatureVersion in
             for (shard, gap) in gaps.sorted(by: { $0.key < $1.key }) {
@@ -291,8 +291,13 @@ package struct Restore: Sendable {
                     try IncompleteShard(
                         shard, gap, among: incomplete, directory: replay.machine, projection, in: self.source))
             }
+            let entries: [AuditEntry] = try projection.auditEntries(after: 0) { LaterRestrictions.needs($0.note) }
+            let notes: [AuditNote] = entries.map { $0.note }
+            restrictions = LaterRestrictions(for: incomplete.shards, in: replay.machine, notes: notes)
             return replay.machine.registry.activeVersion
         }
+        incomplete.restrictions = restrictions
+        plan.incomplete = incomplete
         // Such a shard gets its holds again only after effects that may erase what they cover.
         if shards.contains(where: { !$0.loss.holds.isEmpty }) { plan.undoesHolds = true }
         return shards

@@ -9,7 +9,7 @@ import Testing
 extension HoldRig {
     /// Restores the cluster as it is, except that one shard has its state of `earlier`, or none. Delivers no effect.
     @discardableResult
-    fileprivate mutating func restore(
+    mutating func restore(
         _ shard: ShardID, from earlier: HoldRig?, version: FeatureVersion = FeatureRange.current.highest
     ) -> ShardLoss {
         let now: Timestamp = self.rigs[0].now.advanced(byMilliseconds: ShardMachine.dayMilliseconds)
@@ -23,7 +23,10 @@ extension HoldRig {
         for rig in self.rigs.dropFirst() where earlier != nil || rig.machine.shard != shard {
             plan.incomplete.add(rig.machine)
         }
+        plan.incomplete.restrictions = LaterRestrictions(
+            for: [shard], in: self.rigs[0].machine, notes: self.restrictingNotes)
         let loss: ShardLoss = self.rigs[0].machine.loss(of: shard, plan.incomplete)
+        plan.undoesHolds = !loss.holds.isEmpty
         for place in self.rigs.indices {
             var rig: Rig = self.rigs[place]
             var effects = ApplyEffects()
@@ -35,14 +38,27 @@ extension HoldRig {
         return loss
     }
 
-    fileprivate func entry(of person: UInt64) -> UserEntry? { self[.user(user(person))].machine.users[user(person)] }
+    private var restrictingNotes: [AuditNote] {
+        var entries: [AuditEntry] = []
+        for (place, value) in self.rigs[0].rows.items where place.kind == ItemKind.audit.rawValue {
+            do {
+                entries.append(try AuditEntry(encoded: value))
+            } catch {
+                Issue.record(error)
+            }
+        }
+        entries.sort { $0.number < $1.number }
+        return entries.map { $0.note }.filter { LaterRestrictions.needs($0) }
+    }
 
-    fileprivate func sidebar(of person: UInt64) -> Set<ChannelID> {
+    func entry(of person: UInt64) -> UserEntry? { self[.user(user(person))].machine.users[user(person)] }
+
+    func sidebar(of person: UInt64) -> Set<ChannelID> {
         let copies: [MembershipCopy] = self.entry(of: person)?.memberships ?? []
         return Set(copies.filter { $0.isMember }.map { $0.channel })
     }
 
-    fileprivate func owner(ofChannelName name: String) -> NameOwner? {
+    func owner(ofChannelName name: String) -> NameOwner? {
         self.rigs[0].machine.names[RecordKey.of(UniqueName(kind: .channel, name: name))]?.owner
     }
 }

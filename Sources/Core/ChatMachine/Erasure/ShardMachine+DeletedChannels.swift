@@ -19,10 +19,7 @@ extension ShardMachine {
         try self.checkRoom(for: self.channels.values[index].members.count + messages, in: index)
         let name = UniqueName(kind: .channel, name: self.channels.values[index].extra.folded)
         self.endCalls(in: channel, by: actor.user, &effects)
-        self.makeTombstone(at: index, &effects)
-        self.put(deleted: channel, isPurging: true, &effects)
-        self.forgetHoldLinks(of: channel, &effects)
-        self.dismissMembers(at: index, &effects)
+        self.discardChannel(at: index, &effects)
         let details = [
             AuditDetail(name: "name", value: record.name), AuditDetail(name: "type", value: record.type.name),
         ]
@@ -31,6 +28,15 @@ extension ShardMachine {
         self.send(.audit(note), to: .directory, &effects)
         self.send(.leaveName(name, channel, epoch: .max), to: .directory, &effects)
         self.send(.channelDeleted(channel, by: actor), to: .directory, &effects)
+    }
+
+    /// The part of a deletion that is in the channel's own shard.
+    mutating func discardChannel(at index: ChannelPlace, _ effects: inout ApplyEffects) {
+        let channel: ChannelID = self.channels.values[index].record.id
+        self.makeTombstone(at: index, &effects)
+        self.put(deleted: channel, isPurging: true, &effects)
+        self.forgetHoldLinks(of: channel, &effects)
+        self.dismissMembers(at: index, &effects)
     }
 
     /// Private and archived, so that no rule lets anybody join it or write to it.

@@ -9,6 +9,7 @@ package struct IncompleteShards: Sendable {
     private(set) var remains: [ShardID: ShardRemains] = [:]
     /// The copies that the users' shards have of the memberships in these shards' channels.
     private(set) var memberships: [ChannelID: [UserID: MembershipCopy]] = [:]
+    package var restrictions = LaterRestrictions()
 
     /// - Precondition: the directory is not among them.
     package init(_ shards: Set<ShardID> = []) {
@@ -29,11 +30,11 @@ package struct IncompleteShards: Sendable {
 
 /// What the directory must know of a shard's earlier state, to bring that state up to date.
 struct ShardRemains: Sendable {
+    let clock: Timestamp
     let users: Set<UserID>
     let usersWithSecondFactors: Set<UserID>
     let unapprovedBots: Set<UserID>
     let erasures: [UserID: ErasedMessages]
-    let redactedUsers: Set<UserID>
     /// With their names, and without the deleted ones.
     let channels: [ChannelID: String]
     let hooks: [OutgoingHook]
@@ -41,11 +42,11 @@ struct ShardRemains: Sendable {
     let holds: [HoldID]
 
     init(_ machine: ShardMachine) {
+        self.clock = machine.clock
         self.users = Set(machine.users.keys)
         self.usersWithSecondFactors = Set(machine.secondFactors.filter { $0.value.isEnrolled }.keys)
         self.unapprovedBots = machine.unapprovedBots
         self.erasures = machine.erasures.people.mapValues { $0.messages }
-        self.redactedUsers = Set(machine.suspensions.filter { $0.value == .redacted }.keys)
         self.channels = machine.channels.filter { !$0.value.isDeleted }.mapValues { $0.record.name }
         self.hooks = machine.hookQueues.map { $0.hook }
         self.userGroups = machine.userGroupMembers.keys.sorted()

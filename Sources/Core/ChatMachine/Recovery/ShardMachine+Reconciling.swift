@@ -13,8 +13,17 @@ extension ShardMachine {
                 for shard in incomplete.shards.sorted() {
                     try self.recreate(shard, keeping: incomplete.remains[shard], &effects)
                 }
+                // After the holds, which keep the names that this removes.
+                for user in incomplete.restrictions.anonymisedUsers.sorted()
+                where incomplete.shards.contains(self.map.owner(of: .user(user))) {
+                    self.send(.eraseUser(user, .anonymise), to: .user(user), &effects)
+                }
             } else if incomplete.shards.contains(self.shard) {
+                // First, because it needs the channels' heads of the earlier state.
                 self.repeatDepartures(incomplete, &effects)
+                if let remains = incomplete.remains[self.shard] {
+                    try self.repeatRestrictions(incomplete.restrictions, since: remains.clock, &effects)
+                }
                 self.resendChannels(besidesTo: incomplete.shards, &effects)
                 try self.forgetRemoteMemberships(&effects)
             }
@@ -32,10 +41,6 @@ extension ShardMachine {
             let standing = Standing(
                 role: account.role, deactivatedAt: account.deactivatedAt, version: account.version, policy: .keep)
             self.send(.setStanding(id, standing), to: .user(id), &effects)
-            // The suspension deletes the messages again, but not the profile.
-            if self.suspensions[id] == .redacted, !remains.redactedUsers.contains(id) {
-                self.send(.eraseUser(id, .anonymise), to: .user(id), &effects)
-            }
             self.send(.setUsername(id, account.username), to: .user(id), &effects)
             self.setVerifiedSessions(remains.usersWithSecondFactors.contains(id) ? [] : nil, of: id, &effects)
         }

@@ -13,8 +13,10 @@ extension IncompleteShard {
         guard let stateTime else { return "Shard \(self.shard) is left out and starts empty: \(self.reason)." }
         return """
             Shard \(self.shard) has its state of \(CalendarTime(stateTime).text): \(self.reason). Revocations in it since \
-            then may be undone without being listed. Removed members, owners and incoming webhooks of its channels may be \
-            back, and so may earlier passwords and email addresses of its people.
+            then are undone, and not listed, if only that shard knew of them. In its channels, archiving is undone, and \
+            removed owners, incoming webhooks, members whose accounts are in an incomplete shard, and texts that their \
+            authors deleted or edited may be back. So may earlier passwords, email addresses and second factors of its \
+            people. A channel that was deleted but may be held is archived and private instead.
             """
     }
 

@@ -1,0 +1,88 @@
+import ChatModel
+import ClusterModel
+import Placement
+
+/// What the directory knows that a shard's earlier state may lack: the channels' names, and what the audit log says was
+/// removed or restricted.
+///
+/// It comes from the whole audit log, so no two shards' clocks are compared. Applying any of it twice changes nothing.
+package struct LaterRestrictions: Sendable {
+    struct ChannelName: Sendable {
+        let folded: String
+        let isConfirmed: Bool
+        let isListed: Bool
+    }
+
+    struct ChannelDeletion: Sendable {
+        /// By the clock of the channel's shard.
+        let at: Timestamp
+        /// Who deleted it; nil if they are no longer an active administrator.
+        let administrator: UserID?
+    }
+
+    private static let actions: Set<String> = [
+        "channel.delete", "channel.rights", "message.deleted", "user.deactivate", "user.erase", "user.reactivate",
+    ]
+
+    private(set) var names: [ChannelID: [ChannelName]] = [:]
+    private(set) var deletedChannels: [ChannelID: ChannelDeletion] = [:]
+    private(set) var deletedMessages: [MessageID: AuditNote] = [:]
+    /// The details of each channel's `channel.rights` entries, oldest first.
+    private(set) var rightChanges: [ChannelID: [AuditDetail]] = [:]
+    /// Deactivated people whose profile was removed. Erased accounts are sent again by `resendErasures`.
+    private(set) var anonymisedUsers: Set<UserID> = []
+    /// Those of them whose messages were deleted, and for whom no suspension repeats that.
+    private(set) var redactedUsers: Set<UserID> = []
+
+    init() {}
+
+    /// - Parameters:
+    ///   - directory: at the point, and not refounded yet.
+    ///   - notes: its audit log, oldest first. Those for which `needs` is false may be left out.
+    package init(for shards: Set<ShardID>, in directory: ShardMachine, notes: [AuditNote]) {
+        for shard in shards {
+            for key in directory.channelNameKeys(in: shard) {
+                guard let record = directory.names[key], case .channel(let channel) = record.owner,
+                    let name = RecordKey.name(key)
+                else { continue }
+                self.names[channel, default: []].append(
+                    ChannelName(folded: name.name, isConfirmed: record.isConfirmed, isListed: record.isListed))
+            }
+        }
+        for note in notes {
+            if let user = UserID(note.target) {
+                self.add(note, about: user, in: directory)
+            } else if let channel = ChannelID(note.target) {
+                self.add(note, about: channel, in: directory)
+            } else if note.action == "message.deleted", let message = MessageID(note.target) {
+                self.deletedMessages[message] = note
+            }
+        }
+    }
+
+    package static func needs(_ note: AuditNote) -> Bool { Self.actions.contains(note.action) }
+
+    private mutating func add(_ note: AuditNote, about channel: ChannelID, in directory: ShardMachine) {
+        if note.action == "channel.rights" {
+            self.rightChanges[channel, default: []].append(contentsOf: note.details)
+        } else if note.action == "channel.delete" {
+            let account: AccountRecord? = note.actor.flatMap { directory.account($0) }
+            let administrator: UserID? = account?.isActiveAdministrator == true ? note.actor : nil
+            self.deletedChannels[channel] = ChannelDeletion(at: note.at, administrator: administrator)
+        }
+    }
+
+    private mutating func add(_ note: AuditNote, about user: UserID, in directory: ShardMachine) {
+        // The earlier state may be from after the reactivation, with a new profile and new messages.
+        if note.action == "user.reactivate" {
+            self.anonymisedUsers.remove(user)
+            self.redactedUsers.remove(user)
+        }
+        guard note.action == "user.deactivate" || note.action == "user.erase",
+            let detail = note.details.first(where: { $0.name == "policy" }),
+            let policy = ContentPolicy(name: detail.value), policy != .keep
+        else { return }
+        if !directory.isErased(account: user) { self.anonymisedUsers.insert(user) }
+        if policy == .redact, directory.suspensions[user] != .redacted { self.redactedUsers.insert(user) }
+    }
+}
