@@ -35,13 +35,13 @@ package enum ProjectionError: Error, Equatable, Sendable {
         case let error as DatabaseError where error.isReadError:
             self = .unreadable(path: path, detail: "the disk reports a read error")
         case let error as DatabaseError where error.isDamage:
-            self = .corrupt(path: path, detail: error.message ?? error.description)
+            self = .corrupt(path: path, detail: error.withFailureMessage.message ?? error.description)
         case let error as DatabaseError:
             switch error.resultCode {
             case .SQLITE_FULL: self = .diskFull(path: path)
             // SQLite knows ENOSPC only: a used-up quota (EDQUOT) is to it a write that failed.
             case .SQLITE_IOERR where error.isRefusedWrite && !hasRoom(path): self = .diskFull(path: path)
-            default: self = .storage(path: path, detail: error.description)
+            default: self = .storage(path: path, detail: error.withFailureMessage.description)
             }
         default: self = .storage(path: path, detail: "\(error)")
         }
@@ -54,6 +54,15 @@ extension DatabaseError {
 
     /// See also `Database.hasMetReadError`.
     var isReadError: Bool { [.SQLITE_IOERR_READ, .SQLITE_IOERR_CORRUPTFS].contains(self.extendedResultCode) }
+
+    /// A message is read from a connection, which may report success: a backup fails on another one, and a reset clears it.
+    /// The result code's own text replaces such a message.
+    fileprivate var withFailureMessage: DatabaseError {
+        let successes: [ResultCode] = [.SQLITE_OK, .SQLITE_ROW, .SQLITE_DONE]
+        let texts: [String?] = successes.map { (code: ResultCode) in DatabaseError(resultCode: code).message }
+        guard texts.contains(self.message) else { return self }
+        return DatabaseError(resultCode: self.extendedResultCode, sql: self.sql)
+    }
 
     /// Of the database, its log, or the index of that.
     fileprivate var isRefusedWrite: Bool {

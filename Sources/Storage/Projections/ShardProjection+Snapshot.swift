@@ -37,7 +37,12 @@ extension ShardProjection {
             try db.execute(sql: "PRAGMA synchronous = OFF; PRAGMA user_version = 1")
         }
         let target = try DatabaseQueue(path: path, configuration: configuration)
-        try source.backup(to: target)
+        do {
+            try source.backup(to: target)
+        } catch let error as DatabaseError where error.isDamage {
+            // The target is new, so the damage is in the source.
+            throw ProjectionError(error, path: self.path)
+        }
         try source.close()
         // The copy says of itself that it has a log of its own, as its origin has; it has none.
         try target.writeWithoutTransaction { db in

@@ -87,6 +87,15 @@ import Testing
         #expect(self.isCorrupt { _ = try self.digest(Shard(folder.file).projection) })
     }
 
+    @Test func `a snapshot of a damaged file names that file and the damage`() throws {
+        let folder = try Folder()
+        try self.damageRun(of: 150, in: self.filled(folder))
+        let projection: ShardProjection = try ShardProjection.open(
+            path: folder.file, shard: ShardID(1), checksums: true)
+        let expected = ProjectionError.corrupt(path: folder.file, detail: "database disk image is malformed")
+        #expect(throws: expected) { try projection.snapshot(to: folder.path + "/copy") }
+    }
+
     @Test func `SQLite recovers a WAL whose pages have checksums`() throws {
         let (folder, crashed) = (try Folder(), try Folder())
         var shard = try self.filled(folder, batch: 100)
