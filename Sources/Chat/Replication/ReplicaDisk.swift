@@ -25,6 +25,8 @@ struct ReplicaDisk: Sendable {
     var damage: DamageNote?
     /// The file could not be loaded or salvaged for a reason that may pass.
     var mayBeRepaired: Bool = false
+    /// An operator accepted a loss, and nothing of the state was left.
+    var wasEmptied: Bool = false
 
     /// The log does not reach back to the state: somebody else's has to take its place.
     var isStateLost: Bool { self.appliedIndex < self.baseIndex || self.projection is UnreadableProjection }
@@ -203,6 +205,7 @@ extension ReplicationHost {
         _ disk: ReplicaDisk, _ last: LogIndex, _ configurations: [(LogIndex, Configuration)]
     ) throws(ProjectionError) -> ReplicaDisk {
         var disk = disk
+        disk.wasEmptied = disk.appliedIndex == .zero
         let index = max(disk.appliedIndex, last)
         if index > disk.appliedIndex {
             try disk.projection.write(QueuedRows(), after: nil, appliedIndex: index, stateHash: disk.machine.stateHash)

@@ -19,6 +19,9 @@ extension ReplicationHost {
     /// Shards that wait for an operator, and why.
     package var refusedShards: [ShardID: String] { self.refused.mapValues(\.description) }
 
+    /// Shards that `acceptDataLoss` has started empty. Known once they have a leader.
+    package var emptiedShards: Set<ShardID> { self.emptied }
+
     func refuse(_ shard: ShardID, _ recovered: WALRecovery.RecoveredShard, _ reason: String) {
         self.refused[shard] = RefusedShard(description: reason, recovered: recovered)
         self.logger.critical("Shard is offline on this node", metadata: ["shard": "\(shard)", "reason": "\(reason)"])

@@ -272,6 +272,10 @@ extension ReplicationHost {
                     guard !self.isStopped, let configuration = configurations.last?.1,
                         let own = configuration.member(on: self.node)
                     else { return }
+                    if disk.wasEmptied {
+                        self.emptied.insert(shard)
+                        self.logger.critical("Shard starts empty", metadata: ["shard": "\(shard)"])
+                    }
                     let log = self.logAfterLoss(shard, disk, recovered, configurations)
                     self.install(own.id, of: shard, disk, log)
                     self.turn.repaired.append(shard)

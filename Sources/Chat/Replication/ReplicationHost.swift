@@ -52,6 +52,8 @@ package final class ReplicationHost: @unchecked Sendable {
     var dormant: [ShardID: WALRecovery.RecoveredShard] = [:]
     /// Shards that this node must not serve with what its disk has of them.
     var refused: [ShardID: RefusedShard] = [:]
+    /// Refused shards that an operator has resumed without any of their state.
+    var emptied: Set<ShardID> = []
     /// What is remembered of deleted replicas.
     var tombstones: [ShardID: ReplicaTombstone] = [:]
     /// Shards whose vote is lost together with the id that it was given under: the first message tells the id.

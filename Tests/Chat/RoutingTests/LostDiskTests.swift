@@ -108,6 +108,8 @@ import Testing
         #expect(await cluster.eventually { first.host.loopLeaderCount() == cluster.shardMap.shardCount })
         #expect(try await host.loop.submit { host.acceptDataLoss(of: shard, at: .wallClock) }.get())
         #expect(await cluster.eventually { first.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
+        let emptied: Set<ShardID> = try await host.loop.submit { host.emptiedShards }.get()
+        #expect(emptied == [shard])
         // What was there is lost, as the operator has accepted; the shard serves again.
         _ = try await first.router.perform(
             CreateNamedChannel(

@@ -162,7 +162,7 @@ def test_the_repair_waits_for_the_archive_and_the_rest_serves(site: Site, fault:
         site.find_damage()
         until(lambda: WAITING in log_of(site.node), 120, "the end of the other sources")
         site.wait_for_status("Wait for it to end")
-        words = "--data", site.node.data, "--shards", site.shard, "--accept-data-loss", "--damaged"
+        words = "--data", site.node.data, "--shards", site.shard, "--accept-data-loss", "--give-up-history"
         roost("node", "force-quorum", *words, status=1)
         site.ada.say(site.aged.other, "Other channels work")
         later = site.ada.say(site.aged.channel, "And so does this one")

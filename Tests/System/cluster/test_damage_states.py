@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 import pytest
 from roostkit import cleartext, rot
+from roostkit.archives import roost
 from roostkit.file_faults import FileFaults
 from roostkit.load import until
 from roostkit.manual import FENCE
@@ -88,11 +89,14 @@ def restart(run: Run) -> None:
     run.node.start().wait_ready()
 
 
+def command_of(heading: str, shards: int | str) -> list[str]:
+    """The section's command, without `roost` and `--data`."""
+    command = FENCE.search(section(heading))[2].replace("--data ./roost-data", "").split()[1:]
+    return [str(shards) if word == "7" else word for word in command]
+
+
 def give_up_by_the_runbook(run: Run) -> None:
-    command = FENCE.search(section("Give up damaged history"))[2].replace("--data ./roost-data", "").split()[1:]
-    # `all` would also continue the refused shards, empty.
-    assert "all" not in command
-    run.give_up(*(str(run.shard) if word == "7" else word for word in command))
+    run.give_up(*command_of("Give up damaged history", run.shard))
 
 
 @pytest.fixture(scope="module")
@@ -204,6 +208,21 @@ def test_lost_state_is_refused_after_a_restart(single: SingleNode) -> None:
     run.check_other_shards()
 
 
+def test_giving_up_history_never_empties_a_shard(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    run.flip("channel")
+    run.start()
+    check_state(run, "Refused file")
+    before, data = run.file.read_bytes(), ("--data", run.node.data)
+    for shards in (run.shard, "all"):
+        done = roost(*command_of("Give up damaged history", shards), *data, status=1)
+        assert f"skipped shard {run.shard}: more than its history is damaged" in done.stderr
+    check_state(run, "Refused file")
+    assert run.file.read_bytes() == before
+    done = roost(*command_of("Continue with a damaged shard", run.shard), *data)
+    assert f"shard {run.shard} starts empty" in done.stderr
+
+
 @pytest.mark.parametrize("place", ["reactions", "members"])
 def test_an_archive_that_returns_heals_the_shard(single: SingleNode, place: str) -> None:
     """The runbook's steps before any loss: make the archive reachable, and restart the node."""
@@ -213,5 +232,7 @@ def test_an_archive_that_returns_heals_the_shard(single: SingleNode, place: str)
     with single.archive.unreachable():
         run.node.start().wait_ready()
         check_state(run, "Waiting for the archive", "Repair on the node")
+        for heading in ("Give up damaged history", "Continue with a damaged shard"):
+            roost(*command_of(heading, "all"), "--data", run.node.data, status=1)
     restart(run)
     check_end(run)

@@ -107,7 +107,7 @@ class Workspace:
         until(lambda: "Give up damaged history" in rot.ctl(ada, "status").stderr, 120, "the advice")
 
     def give_up(self, node: Node, status: int | None = 0) -> int:
-        words = "--data", node.data, "--shards", self.shard, "--accept-data-loss", "--damaged"
+        words = "--data", node.data, "--shards", self.shard, "--accept-data-loss", "--give-up-history"
         return roost("node", "force-quorum", *words, status=status).returncode
 
 

@@ -232,6 +232,7 @@ def test_a_lone_voter_that_has_lost_acknowledged_entries_is_refused_by_name_and_
             [binary(), "node", "force-quorum", "--data", str(node.data), "--shards", "all", "--accept-data-loss",
              "--damaged"], capture_output=True, text=True, timeout=60)
         assert done.returncode == 0, done.stderr
+        assert "continues from what is left on disk" in done.stderr
         until(lambda: refused() == 0, what="going on")
         until(lambda: admin.post("/v1/messages", {"channel_id": channel, "text": "after", "client_id": "after"}).status_code
               == 202, what="writing again")

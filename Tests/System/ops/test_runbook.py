@@ -324,6 +324,9 @@ def test_two_of_three_are_gone_for_good(desk):
     done = desk.run("roost node recover --data ./roost-data --lost n2,n3 --accept-data-loss --recreate-empty", **lost)
     assert "0 groups resumed, 0 recreated empty, 0 nodes removed" in done
     desk.run("roost node force-quorum --data ./roost-data --shards 7 --accept-data-loss --damaged", status=1, **data)
+    give_up = "roost node force-quorum --data ./roost-data --shards 7 --accept-data-loss --give-up-history"
+    desk.run(give_up, status=1, **data)
+    desk.run(f"{give_up} --damaged", status=2, **data)
     for number in (2, 3):
         desk.run(f"scripts/cluster wipe {number}")
         desk.run(f"scripts/cluster restart {number}", seconds=120)

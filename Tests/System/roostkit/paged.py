@@ -239,7 +239,7 @@ class Run:
         return until(settled, 120, "the end of the repair")[0]
 
     def give_up(self, *command: str) -> None:
-        words = command or ("node", "force-quorum", "--shards", self.shard, "--accept-data-loss", "--damaged")
+        words = command or ("node", "force-quorum", "--shards", self.shard, "--accept-data-loss", "--give-up-history")
         until(lambda: roost(*words, "--data", self.node.data, status=None).returncode == 0, 120, "giving up")
 
     # Commands

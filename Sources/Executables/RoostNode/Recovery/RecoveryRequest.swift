@@ -24,6 +24,8 @@ package struct RecoveryRequest: Sendable {
         case forceQuorum(ShardList, acceptsOutdated: Bool)
         /// Let sole voters serve whose disk has lost acknowledged entries.
         case acceptLoss(ShardList)
+        /// Separate from `acceptLoss`, because a restart can turn a shard with lost history into one that would start empty.
+        case giveUpHistory(ShardList)
     }
 
     struct Order: Codable, Sendable {

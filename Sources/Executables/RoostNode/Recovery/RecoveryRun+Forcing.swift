@@ -54,15 +54,41 @@ extension RecoveryRun {
         let accepted = try await host.loop.submit {
             shards.filter { host.acceptDataLoss(of: $0, at: .wallClock) }
         }.get()
-        var old: [ShardID: GroupIncarnation] = Dictionary(uniqueKeysWithValues: accepted.map { ($0, .founding) })
+        try await self.conclude(
+            "group.accept_loss", Dictionary(uniqueKeysWithValues: accepted.map { ($0, .founding) }))
+        guard !accepted.isEmpty else {
+            throw NodeFailure(
+                "nothing was resumed: this node refuses none of these shards; "
+                    + "for damaged history, use --give-up-history instead of --damaged")
+        }
+        let emptied: Set<ShardID> = try await host.loop.submit { host.emptiedShards }.get()
+        for shard in accepted {
+            let outcome: String =
+                emptied.contains(shard)
+                ? "starts empty: all its channels and accounts are lost, unless a backup or a cold copy has them"
+                : "continues from what is left on disk, and may lack acknowledged writes"
+            self.say("shard \(shard) \(outcome)", isWarning: true)
+        }
+    }
+
+    mutating func giveUpHistory(_ list: ShardList) async throws {
+        let shards: [ShardID] = try self.shards(in: list)
+        _ = try await self.findSurvivors()
+        let host: ReplicationHost = self.member.host
+        let refused: [ShardID: String] = try await host.loop.submit { host.refusedShards }.get()
+        for shard in shards where refused[shard] != nil {
+            self.say(
+                "skipped shard \(shard): more than its history is damaged; see 'A shard is damaged' in the runbook",
+                isWarning: true)
+        }
         let lost: [LostHistory] = try await self.beginGivingUp(shards)
+        var old: [ShardID: GroupIncarnation] = [:]
         for history in lost { old[history.life.shard] = history.before }
         // An interrupted run may have given up history without announcing it.
         if old.isEmpty { try await self.announceEarlierRuns() }
         try await self.conclude("group.accept_loss", old, lost: lost)
         guard old.isEmpty else { return }
-        throw NodeFailure(
-            "nothing was resumed: this node refuses none of these shards, and has none whose history is beyond repair")
+        throw NodeFailure("nothing was given up: this node can give up no history of these shards")
     }
 
     private func shards(in list: ShardList) throws -> [ShardID] {

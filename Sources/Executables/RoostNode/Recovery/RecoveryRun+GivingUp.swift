@@ -1,4 +1,4 @@
-// `roost node force-quorum --damaged` for shards whose history no replica can read in full.
+// `roost node force-quorum --give-up-history` for shards whose history no replica can read in full.
 
 import ClusterModel
 import NIOCore

@@ -128,7 +128,8 @@ extension RecoveryRun {
             case .noReplica:
                 if let holder = self.surveys.first(where: { $0.value.refused.contains(shard) })?.key {
                     steps.stranded.append(shard)
-                    self.say("shard \(shard): damaged on \(self.name(of: holder)); see 'force-quorum --damaged'")
+                    self.say(
+                        "shard \(shard): damaged on \(self.name(of: holder)); see 'A shard is damaged' in the runbook")
                 } else if mayRecreate {
                     let node = active.isEmpty ? self.node : active[Int(shard.rawValue) % active.count]
                     let incarnation = plan.incarnation(of: shard).next(at: .wallClock)

@@ -54,6 +54,7 @@ struct RecoveryRun {
             case .forceQuorum(let shards, let acceptsOutdated):
                 try await self.forceQuorum(shards, acceptsOutdated: acceptsOutdated)
             case .acceptLoss(let shards): try await self.acceptLoss(shards)
+            case .giveUpHistory(let shards): try await self.giveUpHistory(shards)
             }
         } catch {
             self.progress.failure = "\(error)"

@@ -7,7 +7,7 @@ struct ForceQuorumCommand: AsyncParsableCommand {
         abstract: "Make this node the only voter of groups that have lost their majority.",
         discussion: """
             Prefer 'roost node recover', which handles all survivors at once. Use this command if a survivor runs an \
-            older version, or with --damaged.
+            older version, or with --damaged or --give-up-history.
 
             Turn the lost machines off first: if they are only cut off, the cluster splits in two. Then run this on a \
             running survivor's machine. It skips groups whose sound voters still make a majority, replicas that were \
@@ -15,8 +15,10 @@ struct ForceQuorumCommand: AsyncParsableCommand {
             that only the lost nodes had are lost. Afterwards, remove those nodes with 'roost ctl remove'.
 
             With --damaged, the command instead resumes groups whose only voter is this node and whose log has \
-            lost acknowledged entries. Each continues from what is left on disk, and is empty if nothing is. It also \
-            gives up the history that no replica of a shard can read, and keeps the rest of that shard.
+            lost acknowledged entries. Each continues from what is left on disk, and is empty if nothing is.
+
+            With --give-up-history, it instead drops the history that no replica of a shard can read, and keeps the \
+            rest of that shard. It never empties a shard.
             """)
 
     @OptionGroup var directory: NodeDataOption
@@ -25,8 +27,10 @@ struct ForceQuorumCommand: AsyncParsableCommand {
     var shards: String
     @Flag(help: "Confirm that acknowledged messages may be lost.")
     var acceptDataLoss = false
-    @Flag(help: "Resume only damaged groups that no other replica can repair.")
+    @Flag(help: "Resume only damaged groups that have no other voter. A shard whose file is unusable starts empty.")
     var damaged = false
+    @Flag(help: "Only drop the history that no replica can read.")
+    var giveUpHistory: Bool = false
     @Flag(help: "Also force a last replica that its group has probably left behind. It may lack days of messages.")
     var acceptOutdated = false
 
@@ -37,7 +41,14 @@ struct ForceQuorumCommand: AsyncParsableCommand {
         guard self.acceptDataLoss else {
             throw UsageError("--accept-data-loss is required: acknowledged messages may be lost")
         }
-        try await RecoveryRequest(dataDirectory: self.directory.enter())
-            .submit(self.damaged ? .acceptLoss(shards) : .forceQuorum(shards, acceptsOutdated: self.acceptOutdated))
+        if self.damaged, self.giveUpHistory {
+            throw UsageError("--give-up-history cannot be combined with --damaged, which may empty a shard")
+        }
+        try await RecoveryRequest(dataDirectory: self.directory.enter()).submit(self.action(on: shards))
+    }
+
+    private func action(on shards: ShardList) -> RecoveryRequest.Action {
+        if self.giveUpHistory { return .giveUpHistory(shards) }
+        return self.damaged ? .acceptLoss(shards) : .forceQuorum(shards, acceptsOutdated: self.acceptOutdated)
     }
 }
