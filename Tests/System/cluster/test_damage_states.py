@@ -59,7 +59,7 @@ def disagreements(run: Run, node: Node, names: tuple[str, ...]) -> list[str]:
         "the count in /ready": counted == {state.counted_as} - {""},
         "the count in the status": f"damaged {int(is_damaged)}" in status.stdout,
         "--check": status.returncode == is_damaged,
-        "no other advice": "lost majority" not in status.stderr,
+        "no other advice": not re.search("lost majority|node that is down|do not agree", status.stderr),
     }
     wrong = [name for name, holds in rules.items() if not holds]
     return wrong and [*wrong, state.name, status.stdout, status.stderr, str(ready), str(answer)]

@@ -159,7 +159,7 @@ extension ClusterReport {
                     String(shard.id), shard.leader.map(Self.short) ?? "none", String(shard.term),
                     shard.replicas.map {
                         Self.short($0.nodeID) + ($0.role == "voter" ? "" : "(\($0.role))")
-                            + ($0.alive == false ? "(down)" : "")
+                            + self.absence(of: $0)
                     }
                     .joined(separator: " "),
                     shard.replicas.map { $0.lag.map(String.init) ?? "?" }.joined(separator: " "),
@@ -175,8 +175,21 @@ extension ClusterReport {
     }
 
     var shardsWithDeadVoter: Int {
-        let dead = Set(self.nodes.filter { $0.gossip == "dead" }.map(\.id))
-        return self.shards.count { !dead.isDisjoint(with: $0.voters) || $0.livingVoters < $0.voters.count }
+        self.shards.count { (shard: Shard) -> Bool in
+            shard.replicas.contains { $0.role == "voter" && self.isNodeDown(of: $0) }
+        }
+    }
+
+    /// `alive` is also false for a replica that a running node has refused or not yet opened.
+    private func isNodeDown(of replica: Replica) -> Bool {
+        let node: Node? = self.nodes.first { $0.id == replica.nodeID }
+        let hasResponded: Bool = node?.disk != nil || replica.checksums != nil
+        return node?.gossip == "dead" || (replica.alive == false && !hasResponded)
+    }
+
+    private func absence(of replica: Replica) -> String {
+        guard replica.alive == false else { return "" }
+        return self.isNodeDown(of: replica) ? "(down)" : "(offline)"
     }
 
     func votes(of node: String) -> Int { self.shards.count { $0.voters.contains(node) } }
