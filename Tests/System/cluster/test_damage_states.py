@@ -11,7 +11,9 @@ from roostkit.file_faults import FileFaults
 from roostkit.load import until
 from roostkit.manual import FENCE
 from roostkit.nodes import ROOT, Node
+from roostkit.operating import new_password, reset
 from roostkit.paged import NEAR, RESTORE, Paged, Run, SingleNode
+from roostkit.rest import login
 from roostkit.rights import ok
 
 pytestmark = [pytest.mark.heavy, pytest.mark.long]
@@ -221,6 +223,27 @@ def test_giving_up_history_never_empties_a_shard(single: SingleNode) -> None:
     assert run.file.read_bytes() == before
     done = roost(*command_of("Continue with a damaged shard", run.shard), *data)
     assert f"shard {run.shard} starts empty" in done.stderr
+
+
+def test_a_shard_without_a_file_or_a_backup_has_a_way_on(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    for file in list(run.file.parent.glob(f"{run.file.name}*")):
+        file.unlink()
+    run.start()
+    check_state(run, "Refused file")
+    assert "(#give-up-a-refused-shard)" in next(state.action for state in states() if state.name == "Refused file")
+    done = roost(*command_of("Give up a refused shard", run.shard), "--data", run.node.data)
+    assert f"shard {run.shard} starts empty" in done.stderr and "reset-password" in done.stderr
+
+    def sidebar() -> list[str]:
+        return [item["id"] for item in ok(run.ada.get("/v1/users/me/channels", params={"limit": 200}))["items"]]
+
+    # The shard has its people back before it tells the others of its lost channels.
+    until(lambda: run.paged.room not in sidebar(), 60, "a sidebar without the lost channel")
+    carl = login(run.node, run.paged.carl, new_password(reset(run.node.data, run.paged.carl)))
+    ok(carl.post(f"/v1/channels/{run.paged.other}/join"))
+    run.check_other_shards()
+    until(lambda: rot.ctl(run.ada, "status", "--check", status=None).returncode == 0, 60, "a healthy status")
 
 
 @pytest.mark.parametrize("place", ["reactions", "members"])

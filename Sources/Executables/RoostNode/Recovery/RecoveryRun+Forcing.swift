@@ -69,6 +69,7 @@ extension RecoveryRun {
                 : "continues from what is left on disk, and may lack acknowledged writes"
             self.say("shard \(shard) \(outcome)", isWarning: true)
         }
+        try await self.reconcileEmptied(accepted.filter { emptied.contains($0) })
     }
 
     mutating func giveUpHistory(_ list: ShardList) async throws {

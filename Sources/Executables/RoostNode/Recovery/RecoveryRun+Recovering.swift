@@ -188,9 +188,20 @@ extension RecoveryRun {
                 "the forced groups may stay on one node until the lost nodes are removed; finish the recovery soon",
                 isWarning: true)
         }
-        guard !steps.recreated.isEmpty else { return }
+        if !steps.recreated.isEmpty { self.warnOfLostPasswords(in: steps.recreatedShards) }
+    }
+
+    /// For shards that have started empty in place. Otherwise their people would keep their names, but have no accounts.
+    mutating func reconcileEmptied(_ shards: [ShardID]) async throws {
+        guard !shards.isEmpty, !shards.contains(.directory), self.registry.activeVersion >= RecreateShard.introducedIn
+        else { return }
+        for shard in shards { try await self.log(RecreateShard(shard)) }
+        self.warnOfLostPasswords(in: shards)
+    }
+
+    private mutating func warnOfLostPasswords(in shards: [ShardID]) {
         self.say(
-            "the people of \(steps.recreatedShards.listed) can sign in only after an administrator has reset "
+            "the people of \(shards.listed) can sign in only after an administrator has reset "
                 + "their passwords; see 'roost node reset-password'", isWarning: true)
     }
 
