@@ -72,6 +72,10 @@ final class ShardReplica {
     var wantsScrub = false
     /// The same, also soon after a conflict: a member has borrowed rows since the last scrub began.
     var isScrubDue: Bool = false
+    /// It has seen the last conflict arise while its file was whole. Otherwise a repair or a restore may have ended it.
+    var isConflictConfirmed: Bool = false
+    /// Where its log ended when it was loaded.
+    let loadedIndex: LogIndex
     weak var borrowing: RowBorrowing?
     /// Its file had content when the replica was loaded.
     let wasOnDisk: Bool
@@ -179,6 +183,7 @@ final class ShardReplica {
         self.projection = disk.projection
         self.gaps = disk.projection.gaps
         self.wasOnDisk = disk.appliedIndex > .zero
+        self.loadedIndex = raft.lastIndex
         self.appliedIndex = disk.appliedIndex
         self.projectedIndex = disk.appliedIndex
         self.deferredThrough = disk.appliedIndex

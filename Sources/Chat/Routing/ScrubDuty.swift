@@ -54,7 +54,7 @@ final class ScrubDuty: LeaderDuty, @unchecked Sendable {
     func leave(_ shard: ShardID) { self.reading[shard] = nil }
 
     private func isDue(_ shard: ShardID, _ state: ScrubState, _ router: ShardRouter) -> Bool {
-        if router.host.isScrubDue(of: shard) { return true }
+        if router.host.isScrubDue(of: shard) || router.host.doubtsConflict(of: shard) { return true }
         let interval: Int64 = router.settings.scrubMilliseconds
         guard let last = state.last else {
             return router.host.wantsScrub(of: shard) || Self.uptime(router) >= min(interval, Self.graceMilliseconds)

@@ -87,6 +87,33 @@ import Testing
         try await cluster.finish()
     }
 
+    @Test func `a conflict from before the start is checked again, and a new one is not`() async throws {
+        let (cluster, router) = try await self.cluster(faulty: [])
+        let shard: ShardID = cluster.shardMap.shard(of: .channel(self.channel))
+        // The leader's own verdict may come first.
+        let isLogged: Bool = await cluster.eventually(30) {
+            do {
+                try await router.perform(Scrub(.begin, of: shard))
+                try await router.perform(Scrub(.conflict, of: shard))
+                return true
+            } catch {
+                return false
+            }
+        }
+        #expect(isLogged)
+        #expect(await cluster.eventually(30) { await cluster.isAlike(3) })
+        #expect(await self.result(of: shard, router) == .conflict)
+        let host: ReplicationHost = try #require(cluster.member(InProcessCluster.id(1))).host
+        let isDoubted: Bool = try await host.loop.submit { host.doubtsConflict(of: shard) }.get()
+        #expect(!isDoubted)
+
+        for number in 1...3 { await cluster.stop(number) }
+        let restarted: ShardRouter = try await cluster.start(1).router
+        for number in 2...3 { try await cluster.start(number) }
+        #expect(await cluster.eventually(60) { await self.result(of: shard, restarted) == .ok })
+        try await cluster.finish()
+    }
+
     @Test func `a scrub is due after its interval`() async throws {
         let (cluster, router) = try await self.cluster(faulty: [])
         let shard = try await self.fill(cluster, router)

@@ -19,4 +19,17 @@ import Testing
         #expect(warnings.count == 1)
         #expect(warnings.first?.hasSuffix(reasonAndAdvice[1]) == true)
     }
+
+    @Test(arguments: [false, true])
+    func `a conflict that is being checked again gets no advice yet`(isPending: Bool) throws {
+        let json: String = """
+            {"cluster_id": "c", "epoch": 1, "nodes": [],
+             "shards": [{"id": 3, "term": 1, "replicas": [{"node_id": "a", "role": "voter"}],
+                         "scrub": {"at": "", "result": "conflict"}, "scrub_pending": \(isPending)}]}
+            """
+        let warnings: [String] = try JSONDecoder().decode(ClusterReport.self, from: Data(json.utf8)).integrityWarnings
+        let ending: String = isPending ? "is being scrubbed again." : "in the runbook."
+        #expect(warnings.count == 1)
+        #expect(warnings.first?.hasSuffix(ending) == true)
+    }
 }

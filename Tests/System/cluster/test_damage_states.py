@@ -187,6 +187,18 @@ def test_lost_history_is_given_up_and_the_rest_stays(single: SingleNode) -> None
     check_end(run, lost=NEAR)
 
 
+def test_giving_up_history_ends_the_conflict_of_the_last_scrub(single: SingleNode) -> None:
+    run = single.run(has_backup=False)
+    run.flip("reactions")
+    run.start()
+    run.try_commands()
+    check_state(run, "Lost history")
+    rot.scrub(run.ada, status=1)
+    until(lambda: (rot.shard_status(run.ada, run.shard)["scrub"] or {}).get("result") == "conflict", 60, "the conflict")
+    give_up_by_the_runbook(run)
+    check_state(run, "Whole")
+
+
 def test_a_shard_that_stopped_at_lost_history_keeps_its_acknowledged_writes(single: SingleNode) -> None:
     run = single.run(has_backup=False)
     run.log_commands()

@@ -60,7 +60,10 @@ final class Scrubbing {
         case .begin:
             (replica.wantsScrub, replica.isScrubDue) = (false, false)
             replica.scrub = replica.damage == nil ? ReplicaScrub(index: replica.appliedIndex) : nil
-        case .agree, .conflict: replica.scrub = nil
+        case .agree: replica.scrub = nil
+        case .conflict:
+            replica.scrub = nil
+            replica.isConflictConfirmed = replica.damage == nil && replica.appliedIndex > replica.loadedIndex
         case .repair(let outliers):
             replica.scrub = nil
             guard outliers.contains(self.host.node) else { return }
@@ -184,6 +187,12 @@ extension ReplicationHost {
 
     /// Whether the shard's file was converted, or a follower's state hash differs, since the last scrub began.
     package func wantsScrub(of shard: ShardID) -> Bool { self.replicas[Int(shard.rawValue)]?.wantsScrub ?? false }
+
+    /// Whether the last scrub ended in a conflict whose cause may be gone.
+    package func doubtsConflict(of shard: ShardID) -> Bool {
+        guard let replica = self.replicas[Int(shard.rawValue)], replica.damage == nil else { return false }
+        return !replica.isConflictConfirmed && replica.machine.scrub.last?.result == .conflict
+    }
 
     /// Blocks for a `stat`.
     package func fileBytes(of shard: ShardID) -> UInt64 {

@@ -33,6 +33,9 @@ extension ClusterReport {
                 }
             }
             guard damage.isEmpty, shard.scrub?.result == "conflict" else { return damage }
+            guard shard.scrubPending != true else {
+                return ["shard \(shard.id) had a conflict in its last scrub, and is being scrubbed again."]
+            }
             return [
                 "shard \(shard.id) has replicas that do not agree. See \"A scrub reports a conflict\" in the runbook."
             ]
