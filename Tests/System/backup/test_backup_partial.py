@@ -164,6 +164,9 @@ def test_a_shard_that_gets_no_new_base_does_not_stop_the_others(tmp_path: Path) 
         ctl_backup(ada, "scrub")
         assert seconds(take_partial_point(ada)) > seconds(whole)
         assert f"shard {shard} cannot be copied" in ctl_backup(ada, "status").stdout
+        # Every whole point needs the damaged base.
+        said = archive.run("restore", "--data", tmp_path / "restored", status=1).stderr
+        assert "--allow-partial" in said and "no whole point can be restored" in said and "--at" not in said
 
         obstacle.rmdir()
         until(lambda: status(ada)["state"] == "ok", 90, "a whole point")

@@ -133,16 +133,15 @@ struct PointTask: Sendable {
             }
             if case RestoreFailure.partialPoint = failure {
                 Roost.complain(Self.partialAdvice)
-                let whole: Timestamp? = try await cluster.wholePointTimes().last { $0 <= time ?? $0 }
-                guard let text = whole.map({ CalendarTime($0).text }) else { return }
+                // The shard may have stopped because its base is damaged, and earlier points share that base.
+                guard let text = try await Self.goodPoint(of: cluster, besides: time, after: failure, progress) else {
+                    return Roost.complain("no whole point can be restored; 'roost backup verify' checks this one")
+                }
                 return Roost.complain("the last whole point is \(text); --at \(text) returns all shards to that time")
             }
             guard failure.isArchiveDamage else { return }
             if let shard = (failure as? ShardFailure)?.shard, shard != .directory { Roost.complain(Self.partialAdvice) }
-            let good = try await ProgressLine.showing(progress, as: "Looking for a good point") {
-                try await Verifier(cluster, progress: progress).lastGoodPoint(besides: time, failure: failure)
-            }
-            guard let text = good.map({ CalendarTime($0).text }) else {
+            guard let text = try await Self.goodPoint(of: cluster, besides: time, after: failure, progress) else {
                 return Roost.complain(
                     "no good point was found in the archive. Get the object back from a copy of the archive or from the "
                         + "bucket's older versions; see \"A damaged archive\" in docs/admin/backup.md")
@@ -151,5 +150,15 @@ struct PointTask: Sendable {
         } catch {
             if !Task.isCancelled { Roost.complain("cannot look for another point: \(error)") }
         }
+    }
+
+    /// The time of a whole point that has been verified, for `--at`.
+    private static func goodPoint(
+        of cluster: ClusterArchive, besides time: Timestamp?, after failure: any Error, _ progress: RestoreProgress
+    ) async throws -> String? {
+        let good = try await ProgressLine.showing(progress, as: "Looking for a good point") {
+            try await Verifier(cluster, progress: progress).lastGoodPoint(besides: time, failure: failure)
+        }
+        return good.map { CalendarTime($0).text }
     }
 }
