@@ -112,5 +112,7 @@ extension ReplicationHost {
         await self.readerPool.shutdown()
         await self.entryPool.shutdown()
         await self.searchPool.shutdown()
+        let files: [ShardProjection]? = try? await loop.submit { self.shardFiles }.get()
+        for file in files ?? [] { self.salvageIfDisplaced(file) }
     }
 }

@@ -85,6 +85,7 @@ extension ReplicationHost {
             if replica.awaitsState || replica.damage != nil { self.tickRepair(of: replica) }
         }
         self.stopIfSyncFailed()
+        self.checkFiles()
         self.convertNextFile()
         self.tickPaging()
         self.snapshots.endLogHolds()

@@ -71,6 +71,8 @@ package final class ReplicationHost: @unchecked Sendable {
     let makesChecksums = Atomic<Bool>(false)
     /// The shard whose file is being given checksums.
     var converting: ShardID?
+    /// See `checkFiles`.
+    var isCheckingFiles: Bool = false
     let transactions = TransactionWatch()
     /// While a backup takes a cut, proposals stay in their queues.
     var holdsProposals = false

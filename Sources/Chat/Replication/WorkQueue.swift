@@ -7,6 +7,8 @@ package enum WorkStrand: Hashable, Sendable {
     case file(ShardID)
     /// Reads this shard's entries from the log.
     case log(ShardID)
+    /// Looks up the names of all shards' files.
+    case folder
 }
 
 /// Decides which work of a pool runs next, so that one slow file delays only its own strand. Pure.

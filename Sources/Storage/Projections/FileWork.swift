@@ -83,7 +83,13 @@ enum FileWork {
 
     /// A copy must not take the space that the log needs.
     static func requireRoom(forCopyOf path: String) throws(ProjectionError) {
-        guard try Self.freeBytes(on: path) > Self.length(path) * 3 / 2 + (4 << 20) else { throw .diskFull(path: path) }
+        let bytes: UInt64 = try Self.length(path)
+        try Self.requireRoom(forCopyOf: path, bytes: bytes)
+    }
+
+    static func requireRoom(forCopyOf path: String, bytes: UInt64) throws(ProjectionError) {
+        let free: UInt64 = try Self.freeBytes(on: FileIO.parent(of: path))
+        guard free > bytes * 3 / 2 + (4 << 20) else { throw .diskFull(path: path) }
     }
 
     static func names(in folder: String) throws(ProjectionError) -> [String] {

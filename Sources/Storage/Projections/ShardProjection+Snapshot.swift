@@ -94,10 +94,7 @@ extension ShardProjection {
             defer { try? queue.close() }  // Nothing was written through it.
             return try queue.read { db in
                 try db.blamingReadErrors { () throws -> LogIndex in
-                    guard try db.tableExists("mark") else {
-                        throw ProjectionError.corrupt(path: path, detail: "tables are missing")
-                    }
-                    return try Self.readMark(db, path).1
+                    try Self.readMark(db, path).1
                 }
             }
         } catch {
@@ -106,6 +103,10 @@ extension ShardProjection {
     }
 
     static func readMark(_ db: Database, _ path: String) throws -> (ShardID, LogIndex, UInt64) {
+        // To SQLite, a file that was truncated to nothing is a sound database. GRDB's cache would hide that.
+        guard try Row.fetchOne(db, sql: "SELECT 1 FROM sqlite_master WHERE name = 'mark'") != nil else {
+            throw ProjectionError.corrupt(path: path, detail: "tables are missing")
+        }
         guard let row = try Row.fetchOne(db, sql: "SELECT shard, applied_index, state_hash FROM mark") else {
             throw ProjectionError.corrupt(path: path, detail: "no applied-index record")
         }

@@ -56,7 +56,9 @@ extension ShardProjection {
             guard try db.emptyWAL(), try SearchTodo.has(.logHoldsErased, db) else { return }
             // Cached pages keep the stale copies that the file is rid of, and would bring them into the WAL again.
             try db.execute(sql: "PRAGMA shrink_memory")
-            if try !SearchTodo.has(.indexHoldsErased, db) { try SearchTodo.remove(.logHoldsErased, db) }
+            guard try !SearchTodo.has(.indexHoldsErased, db) else { return }
+            try WALBase.stamp(self.appliedIndex, db)
+            try SearchTodo.remove(.logHoldsErased, db)
         }
     }
 }

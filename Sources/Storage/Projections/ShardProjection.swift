@@ -24,6 +24,8 @@ package final class ShardProjection: Sendable {
     let state: Mutex<State>
     /// Not in `state`, which event loops read.
     private let journal: Mutex<ChangeJournal>
+    /// Nor is this, because a check blocks. Nil while `replaceFile` renames.
+    private let openFiles: Mutex<OpenFiles?>
     let postingsSweep = PostingsSweep()
 
     struct State {
@@ -47,6 +49,7 @@ package final class ShardProjection: Sendable {
         /// Set while the file is converted.
         var backlog: ConversionBacklog?
         var syncFailure: ProjectionError?
+        var displacement: ProjectionError?
     }
 
     /// How long a connection waits for another one's lock.
@@ -56,6 +59,7 @@ package final class ShardProjection: Sendable {
         self.shard = shard
         self.path = path
         self.writer = Mutex(writer)
+        self.openFiles = Mutex<OpenFiles?>(OpenFiles(at: path))
         let (index, hash): (LogIndex, UInt64) = (state.appliedIndex, state.stateHash)
         self.journal = Mutex(ChangeJournal(after: index, stateHash: hash))
         self.state = Mutex(state)
@@ -88,15 +92,19 @@ package final class ShardProjection: Sendable {
     }
 
     /// SQLite silently drops its WAL from the first damaged frame on. If later frames were already checkpointed, the older
-    /// ones would then hide some of the file's newer pages, each with a valid checksum.
+    /// ones would then hide some of the file's newer pages, each with a valid checksum. Nor does it notice a file that is
+    /// older than the WAL assumes. In both cases the log continues the file alone.
     private static func dropStaleWAL(of path: String) throws {
         guard FileWork.exists(path + "-wal"), try FileWork.length(path + "-wal") > 0 else { return }
         try FileWork.dropCache(of: path + "-wal")
         let withoutWAL = "file:" + path.utf8.map { String(format: "%%%02X", $0) }.joined() + "?immutable=1"
         // The file alone is unreadable after a crash in the middle of a checkpoint. The WAL repairs that.
         guard let alone = try? Self.appliedIndex(ofFileAt: withoutWAL) else { return }
+        let base: LogIndex = try WALBase.read(fromWAL: path + "-wal")
         do throws(ProjectionError) {
-            guard try Self.appliedIndex(ofFileAt: path) < alone else { return }
+            if alone >= base {
+                guard try Self.appliedIndex(ofFileAt: path) < alone else { return }
+            }
         } catch {
             // Old and new pages may not even fit together.
             guard case .corrupt = error else { throw error }
@@ -177,9 +185,33 @@ package final class ShardProjection: Sendable {
     /// Zero if the file is gone.
     package var fileBytes: UInt64 { (try? FileWork.length(self.path)) ?? 0 }
 
+    /// Set until the projection is closed, once another program has deleted, replaced or truncated one of its files.
+    /// Writes and new connections fail with it. Does not block.
+    package var displacement: ProjectionError? { self.state.withLock { $0.isClosed ? nil : $0.displacement } }
+    /// The size of the file that the writer has open.
+    var openFileBytes: UInt64 { self.openFiles.withLock { $0?.bytes } ?? 0 }
+
+    /// Compares the open files with those that have their names now.
+    ///
+    /// - Returns: `displacement`.
+    package func checkFiles() -> ProjectionError? {
+        if let known = self.displacement { return known }
+        let found: String? = self.openFiles.withLock { $0?.interference() }
+        guard let detail = found else { return nil }
+        let failure = ProjectionError.corrupt(path: self.path, detail: detail)
+        self.state.withLock { $0.displacement = failure }
+        return self.displacement
+    }
+
+    /// Comes before every write, and before every new connection to the path.
+    func requireInPlace() throws(ProjectionError) {
+        if let failure = self.checkFiles() { throw failure }
+        guard !self.isClosed else { throw .closed(path: self.path) }
+    }
+
     /// A file with gaps is never copied or compared.
     func requireWhole() throws(ProjectionError) {
-        guard !self.isClosed else { throw .closed(path: self.path) }
+        try self.requireInPlace()
         let gaps: FileGaps = self.gaps
         guard gaps.isEmpty else { throw .corrupt(path: self.path, detail: gaps.summary) }
     }
@@ -211,6 +243,7 @@ package final class ShardProjection: Sendable {
                     try batch.write(rows, to: db)
                     if batch.wantsIndexing { self.noteIndexing(rows: batch.rowsToIndex) }
                     try Self.writeMark(appliedIndex, stateHash, db)
+                    try WALBase.stamp(current, db)
                     return batch.hasNewChannels ? batch.channelNumbers : nil
                 }
                 self.noteUnstoredPages(of: rows)
@@ -251,6 +284,7 @@ package final class ShardProjection: Sendable {
             if let failure = self.syncFailure { throw failure }
             // The file itself has to be found again.
             if self.state.withLock({ $0.durableIndex }) == .zero { try FileWork.syncFolder(of: self.path) }
+            try self.requireInPlace()
             Failpoints.hit(.projectionCheckpointAfter)
             return self.state.withLock {
                 if isComplete { $0.durableIndex = max($0.durableIndex, applied) }
@@ -293,13 +327,15 @@ package final class ShardProjection: Sendable {
     func replaceFile(with other: String, _ finish: () throws -> Void) throws {
         try self.pausingReads {
             try self.writer.withLock { writer in
-                guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
-                defer { self.noteFailedSync(on: writer) }
+                try self.beginWriting()
+                defer { self.endWriting(on: writer) }
                 // The old file must be complete without its WAL, in case of a crash before the rename.
                 guard try writer.writeWithoutTransaction({ try $0.emptyWAL() }) else {
                     throw ProjectionError.storage(path: self.path, detail: "another reader has the file open")
                 }
                 try finish()
+                self.openFiles.withLock { $0 = nil }
+                defer { self.openFiles.withLock { $0 = OpenFiles(at: self.path) } }
                 try writer.close()
                 let renamed = Result {
                     for suffix in ["-wal", "-shm"] { try FileWork.remove(self.path + suffix) }
@@ -390,7 +426,12 @@ package final class ShardProjection: Sendable {
     /// Runs on the writer connection, in one transaction.
     func change<Value>(_ body: (Database) throws -> Value) throws(ProjectionError) -> Value {
         do {
-            return try self.withWriter { try $0.write(body) }
+            return try self.withWriter { (writer: DatabaseQueue) throws -> Value in
+                try writer.write { (db: Database) throws -> Value in
+                    try WALBase.stamp(self.appliedIndex, db)
+                    return try body(db)
+                }
+            }
         } catch {
             throw ProjectionError(error, path: self.path)
         }
@@ -434,6 +475,7 @@ package final class ShardProjection: Sendable {
     ) throws -> Unlocked<Value> {
         // The path may be another file's by now.
         guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+        if queue == nil { try self.requireInPlace() }
         let reader = try queue ?? DatabaseQueue(path: self.path, configuration: Self.configuration(isReader: true))
         queue = reader
         return Unlocked(value: try reader.read(body))
@@ -449,15 +491,37 @@ package final class ShardProjection: Sendable {
     }
 
     private func withWriter<Value>(_ body: (DatabaseQueue) throws -> Value) throws -> Value {
-        try self.writer.withLock { writer in
-            guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
-            defer { self.noteFailedSync(on: writer) }
+        // Before the lock, which `readDisplaced` may hold for minutes.
+        if let failure = self.displacement { throw failure }
+        return try self.writer.withLock { writer in
+            try self.beginWriting()
+            defer { self.endWriting(on: writer) }
             return Unlocked(value: try body(writer))
         }.value
     }
 
-    /// A transaction succeeds even if the automatic checkpoint after it fails.
-    private func noteFailedSync(on writer: DatabaseQueue) {
+    /// Runs on the writer connection, the only one that is sure to reach a displaced file. `body` may leave a read
+    /// transaction open.
+    func readDisplaced<Value>(_ body: (Database) throws -> Value) throws -> Value {
+        try self.writer.withLock { writer in
+            guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+            let value: Value = try writer.inDatabase { (db: Database) throws -> Value in
+                let result: Result<Value, any Error> = Result { try body(db) }
+                try db.rollback()
+                return try result.get()
+            }
+            return Unlocked(value: value)
+        }.value
+    }
+
+    private func beginWriting() throws(ProjectionError) {
+        try self.requireInPlace()
+        self.openFiles.withLock { $0?.beginWriting() }
+    }
+
+    private func endWriting(on writer: DatabaseQueue) {
+        self.openFiles.withLock { $0?.endWriting() }
+        // A transaction succeeds even if the automatic checkpoint after it fails.
         let code: CInt = writer.inDatabase { $0.syncError }
         guard code != 0 else { return }
         let failure = ProjectionError.storage(path: self.path, detail: "fsync: \(String(cString: strerror(code)))")

@@ -17,7 +17,7 @@ extension ReplicationHost {
     private func lenders(of replica: ShardReplica) -> [Replica] {
         // The directory's own file may be the one that cannot be loaded.
         let isKnownToAll: Bool = self.hasSixthVersion || self.replicas.contains { $0?.machine.hasTickets == true }
-        guard isKnownToAll, self.shardFolder != nil else { return [] }
+        guard isKnownToAll, self.shardFolder != nil, !replica.hasDisplacedFile else { return [] }
         return replica.raft.configuration.members.filter { $0.node != self.node && self.isDamaged($0.id, of: replica) }
     }
 
@@ -77,7 +77,8 @@ extension ReplicationHost {
     /// Stays silent while it cannot read, because the request is repeated.
     func lendRows(_ span: RowSpan, of incarnation: GroupIncarnation, to message: HostMessage) {
         guard let folder = self.shardFolder, let replica = self.replicas[Int(message.shard.rawValue)],
-            replica.raft.id == message.to.id, !replica.isLeaving, !replica.isSwitchingState, !replica.fileWatch.isSlow
+            replica.raft.id == message.to.id, !replica.isLeaving, !replica.isSwitchingState, !replica.fileWatch.isSlow,
+            !replica.hasDisplacedFile
         else { return }
         let (shard, generation): (ShardID, UInt64) = (replica.shard, replica.generation)
         guard replica.raft.incarnation == incarnation, replica.damage?.note.isDiverged != true else {

@@ -26,6 +26,8 @@ extension ReplicationHost {
     func repair(_ replica: ShardReplica, from source: RepairSource, _ done: @escaping (RepairOutcome) -> Void) {
         let now: UInt64 = self.milliseconds
         replica.repairs.removeAll { now - $0.at > 3_600_000 }
+        // Another program is the cause, not what an earlier repair gave.
+        if replica.hasDisplacedFile { replica.repairs = [] }
         let tries: Int = replica.repairs.count(where: { $0.source == source })
         guard tries < Self.repairsMax || replica.damage?.givenUpAt != nil else { return done(.useless()) }
         switch source {
@@ -159,6 +161,8 @@ extension ShardReplica {
             unwritten = SalvagePlan.UnwrittenRows(
                 dropped + [self.pendingRows], after: self.projectedIndex, through: self.appliedIndex)
         }
-        return SalvagePlan(live: self.machine, unwritten: unwritten, givesUp: self.damage?.givenUpAt != nil)
+        return SalvagePlan(
+            live: self.machine, unwritten: unwritten, givesUp: self.damage?.givenUpAt != nil,
+            projection: self.projection as? ShardProjection)
     }
 }

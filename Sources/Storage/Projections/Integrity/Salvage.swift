@@ -14,12 +14,22 @@ struct Salvage {
     private var gaps: FileGaps = FileGaps()
     private var wasOvertaken: Bool = false
 
+    /// - Parameter displaced: is read instead of what has the path now.
     static func run(
-        _ shard: ShardID, from path: String, to copyPath: String, _ plan: SalvagePlan
+        _ shard: ShardID, from path: String, through displaced: ShardProjection? = nil, to copyPath: String,
+        _ plan: SalvagePlan
     ) throws(ProjectionError) -> SalvageResult {
         do {
-            try FileWork.requireRoom(forCopyOf: path)
-            let result: SalvageResult = try ShardCopy.make(of: path, at: copyPath) { (copy: ShardCopy) in
+            if let displaced {
+                try FileWork.requireRoom(forCopyOf: path, bytes: displaced.openFileBytes)
+            } else {
+                guard FileWork.exists(path) else {
+                    throw ProjectionError.corrupt(path: path, detail: "its file is missing")
+                }
+                try FileWork.requireRoom(forCopyOf: path)
+            }
+            let result: SalvageResult = try ShardCopy.make(of: path, through: displaced, at: copyPath) {
+                (copy: ShardCopy) in
                 var salvage: Salvage = Salvage(copy: copy, path: path, plan: plan)
                 // Only a file with checksums knows where its channels end, and which rows are sound.
                 if copy.source.hasChecksums {

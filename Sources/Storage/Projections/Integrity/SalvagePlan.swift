@@ -19,9 +19,15 @@ package struct SalvagePlan: Sendable {
     let unwritten: UnwrittenRows?
     /// An operator has given up what is unreadable, so the copy is closed over it and counts as whole.
     let givesUp: Bool
+    /// The running projection. It still has the file open if that was deleted or replaced.
+    let projection: ShardProjection?
 
-    package init(live: ShardMachine? = nil, unwritten: UnwrittenRows? = nil, givesUp: Bool = false) {
+    package init(
+        live: ShardMachine? = nil, unwritten: UnwrittenRows? = nil, givesUp: Bool = false,
+        projection: ShardProjection? = nil
+    ) {
         (self.live, self.unwritten, self.givesUp) = (live, unwritten, givesUp)
+        self.projection = projection
     }
 }
 

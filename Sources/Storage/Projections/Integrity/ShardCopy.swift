@@ -14,16 +14,16 @@ struct ShardCopy {
 
     /// Blocks, but the source's writer goes on. The new file is not synced, and is removed after a failure.
     ///
-    /// - Parameter addingChecksums: otherwise the copy has checksums only if the source has them.
+    /// - Parameters:
+    ///   - displaced: is read instead of what has the path now.
+    ///   - addingChecksums: otherwise the copy has checksums only if the source has them.
     static func make<Value>(
-        of path: String, at copyPath: String, addingChecksums: Bool = false, _ fill: (ShardCopy) throws -> Value
+        of path: String, through displaced: ShardProjection? = nil, at copyPath: String, addingChecksums: Bool = false,
+        _ fill: (ShardCopy) throws -> Value
     ) throws -> Value {
         try FileWork.removeDatabase(copyPath)
         do {
-            var reading: Configuration = ShardProjection.configuration(isReader: true)
-            reading.allowsUnsafeTransactions = true
-            // The transaction ends with its connection. SQLite refuses to commit one that has met damage.
-            return try DatabaseQueue(path: path, configuration: reading).inDatabase { source in
+            return try Self.read(path, through: displaced) { (source: Database) throws -> Value in
                 try source.blamingReadErrors { () throws -> Value in
                     source.readAroundErrors()
                     try source.beginTransaction(.deferred)
@@ -35,6 +35,16 @@ struct ShardCopy {
             try FileWork.removeDatabase(copyPath)
             throw error
         }
+    }
+
+    private static func read<Value>(
+        _ path: String, through displaced: ShardProjection?, _ body: (Database) throws -> Value
+    ) throws -> Value {
+        if let displaced { return try displaced.readDisplaced(body) }
+        var reading: Configuration = ShardProjection.configuration(isReader: true)
+        reading.allowsUnsafeTransactions = true
+        // The transaction ends with its connection. SQLite refuses to commit one that has met damage.
+        return try DatabaseQueue(path: path, configuration: reading).inDatabase(body)
     }
 
     private static func write<Value>(

@@ -24,6 +24,8 @@ extension ShardFolder {
             try FileWork.removeDatabase(self.path(shard, "damaged"))
             return try FileWork.remove(path)
         }
+        // The damage may be that the whole folder was deleted.
+        if !FileWork.exists(self.directory) { try self.create() }
         let text: String = (note.isDiverged ? Self.divergedPrefix : "") + note.detail
         try FileWork.withFile(path, O_WRONLY | O_CREAT | O_TRUNC) { descriptor throws(ProjectionError) in
             try FileWork.write(Array(text.utf8), path, descriptor, at: 0)
@@ -46,7 +48,9 @@ extension ShardFolder {
     /// Copies what is readable of the shard's file, for `switchToSalvaged`.
     package func salvage(_ shard: ShardID, _ plan: SalvagePlan = SalvagePlan()) throws(ProjectionError) -> SalvageResult
     {
-        try Salvage.run(shard, from: self.projection(of: shard), to: self.path(shard, "salvaged"), plan)
+        let displaced: ShardProjection? = plan.projection?.checkFiles() == nil ? nil : plan.projection
+        return try Salvage.run(
+            shard, from: self.projection(of: shard), through: displaced, to: self.path(shard, "salvaged"), plan)
     }
 
     package func removeSalvaged(_ shard: ShardID) throws(ProjectionError) {

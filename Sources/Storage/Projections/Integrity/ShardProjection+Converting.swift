@@ -31,7 +31,7 @@ extension ShardProjection {
         guard !self.hasChecksums else { return }
         let copyPath: String = self.path + ".converting"
         do {
-            guard !self.isClosed else { throw ProjectionError.closed(path: self.path) }
+            try self.requireInPlace()
             try FileWork.requireRoom(forCopyOf: self.path)
             _ = self.takeBacklog()
             defer { self.state.withLock { $0.backlog = nil } }
