@@ -88,8 +88,8 @@ extension ReplicationHost {
             throw .projection(
                 """
                 shard \(shard) has applied index \(disk.appliedIndex), but the log ends at \(last): the log was \
-                replaced or truncated and lacks writes that this node acknowledged; empty the data directory so \
-                that the node joins as a new node and copies the data from its peers
+                replaced or truncated and lacks writes that this node acknowledged. Keep the data directory: on \
+                a single node it is the newest copy. See "Log files are missing" in the runbook
                 """)
         }
         disk.lastIndex = last

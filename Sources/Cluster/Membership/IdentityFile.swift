@@ -34,8 +34,8 @@ package enum IdentityError: Error, Equatable, CustomStringConvertible {
         switch self {
         case .damaged(let path, let reason):
             """
-            the identity file \(path) is corrupt (\(reason)); empty the data directory so that the node joins as a \
-            new node
+            the identity file \(path) is corrupt (\(reason)); if other nodes have the data, empty the data directory \
+            so that the node joins as a new node. On a single node, keep the directory and restore a backup to another
             """
         case .io(let path, let reason): "cannot read or write the identity file \(path): \(reason)"
         }
