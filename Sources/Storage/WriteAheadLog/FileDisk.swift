@@ -103,6 +103,17 @@ final class FileDisk: LogDisk {
         try OpenSegment(self.path(number), number)
     }
 
+    /// A write succeeds even if another program has deleted or replaced the file, but no start would find it.
+    func requireInPlace(_ descriptor: Int32, _ segment: SegmentNumber?) throws(DiskFailure) {
+        var open = stat()
+        guard let segment, fstat(descriptor, &open) == 0, open.st_nlink == 0 else { return }
+        // Some file systems count no links.
+        var named = stat()
+        guard stat(self.path(segment), &named) == 0, named.st_ino == open.st_ino else {
+            throw DiskFailure(.write, segment: segment, errorNumber: ESTALE)
+        }
+    }
+
     // MARK: Helpers
 
     /// An allocation that fails holds all free space for a moment, and one that barely fits leaves none. Either would make

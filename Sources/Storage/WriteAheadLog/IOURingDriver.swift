@@ -116,5 +116,6 @@ final class IOURingDriver: BlockDriver {
         guard result == Int32(bytes) else {
             throw DiskFailure(.write, segment: self.segment, errorNumber: result < 0 ? -result : 0)
         }
+        try self.disk.requireInPlace(self.descriptor, self.segment)
     }
 }

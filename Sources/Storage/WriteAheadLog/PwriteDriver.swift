@@ -46,5 +46,6 @@ final class PwriteDriver: BlockDriver {
         guard fdatasync(self.descriptor) == 0 else {
             throw DiskFailure(.sync, segment: self.segment, errorNumber: errno)
         }
+        try self.disk.requireInPlace(self.descriptor, self.segment)
     }
 }

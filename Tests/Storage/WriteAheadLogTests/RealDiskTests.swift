@@ -193,6 +193,21 @@ private final class Listener: Sendable {
         #expect(listener.syncedCount == 1 && listener.fatalCount == 1)
     }
 
+    @Test(arguments: [WALSettings.Driver.pwrite, .automatic])
+    func `nothing is acknowledged into a segment that was deleted`(driver: WALSettings.Driver) throws {
+        let directory = try TemporaryDirectory()
+        let listener = Listener()
+        let (log, _) = try Self.open(directory.path, Self.settings(driver), listener)
+        log.submit([append(general, nil, entries(1...1))])
+        _ = try #require(listener.waitForSynced(1))
+        #expect(unlink(directory.path + "/0000000001.wal") == 0)
+        log.submit([append(general, nil, entries(2...2))])
+        #expect(listener.waitForFatal() == .disk(DiskFailure(.write, segment: SegmentNumber(1), errorNumber: ESTALE)))
+        log.close()
+        #expect(listener.syncedCount == 1)
+        withExtendedLifetime(directory) {}
+    }
+
     @Test func `more waiting than the bound is fatal by name`() throws {
         let directory = try TemporaryDirectory()
         let listener = Listener()
