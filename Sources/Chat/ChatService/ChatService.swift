@@ -139,11 +139,13 @@ package struct DirectorySnapshot: Sendable {
     package let userGroups: [UserGroup]
     /// nil unless the cluster was restored from a backup.
     package let restoration: Restoration?
+    package let edits: RecentDirectoryEdits
 
     package init(
         secrets: ClusterSecrets?, registration: Registration, revokedSessions: RevokedSessions, registry: NodeRegistry,
         accounts: AccountTable = .empty, workspace: WorkspaceSettings = .initial, emoji: [EmojiRecord] = [],
-        userGroups: [UserGroup] = [], restoration: Restoration? = nil, keyring: Keyring = Keyring()
+        userGroups: [UserGroup] = [], restoration: Restoration? = nil, keyring: Keyring = Keyring(),
+        edits: RecentDirectoryEdits = RecentDirectoryEdits()
     ) {
         self.secrets = secrets
         self.keyring = keyring
@@ -155,6 +157,7 @@ package struct DirectorySnapshot: Sendable {
         self.emoji = emoji
         self.userGroups = userGroups
         self.restoration = restoration
+        self.edits = edits
     }
 }
 

@@ -192,14 +192,14 @@ package final class ReplicationHost: @unchecked Sendable {
     /// Any of it may have changed: this state took another one's place.
     func directoryMachineChanged() {
         if self.hasFifthVersion { self.makesChecksums.store(true, ordering: .relaxed) }
-        self.observer?.directoryChanged(accounts: true)
+        self.observer?.directoryChanged(accounts: true, edits: [])
         self.reconciling.wake(after: 10)
     }
     func directoryApplied(_ effects: ApplyEffects) {
         if effects.registryChanged, self.hasFifthVersion { self.makesChecksums.store(true, ordering: .relaxed) }
         let isPlaced = effects.registryChanged || effects.directoryChanged
         guard isPlaced || effects.accountsChanged else { return }
-        self.observer?.directoryChanged(accounts: effects.accountsChanged)
+        self.observer?.directoryChanged(accounts: effects.accountsChanged, edits: effects.directoryEdits)
         if isPlaced { self.reconciling.wake(after: 10) }
     }
 }
@@ -215,7 +215,7 @@ package protocol ReplicationObserver: AnyObject {
     /// Only on the leader of the user's shard.
     func deliveryWaits(_ kind: DeliveryKind, for user: UserID, in shard: ShardID)
     /// - Parameter accounts: whether accounts or the workspace's settings are among it.
-    func directoryChanged(accounts: Bool)
+    func directoryChanged(accounts: Bool, edits: [DirectoryEdit])
     /// Another node has applied the directory's log up to this position.
     func directoryReported(at position: DirectoryPosition, by node: NodeID)
     /// - Parameter ticks: how many have passed; more than one only after everybody was at rest.

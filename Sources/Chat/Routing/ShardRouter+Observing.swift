@@ -37,7 +37,8 @@ extension ShardRouter: ReplicationObserver {
     package func deliveryWaits(_ kind: DeliveryKind, for user: UserID, in shard: ShardID) {
         self.duties.hasDeliveries(kind, for: user, in: shard, router: self)
     }
-    package func directoryChanged(accounts: Bool) {
+    package func directoryChanged(accounts: Bool, edits: [DirectoryEdit]) {
+        self.directoryEdits.append(edits)
         self.isDirectoryStale = true
         if accounts { self.areAccountsStale = true }
     }
@@ -133,7 +134,7 @@ extension ShardRouter: ReplicationObserver {
                     version: machine.lastApplied.rawValue)
                 : self.directory.accounts,
             workspace: machine.workspace, emoji: machine.emoji, userGroups: machine.userGroups,
-            restoration: machine.restoration, keyring: machine.keyring)
+            restoration: machine.restoration, keyring: machine.keyring, edits: self.directoryEdits)
         self.areAccountsStale = false
         self.activeVersion = machine.registry.activeVersion
         let isRegistryNew = machine.registry != self.directory.registry

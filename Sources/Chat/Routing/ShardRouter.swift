@@ -59,6 +59,7 @@ package final class ShardRouter: @unchecked Sendable {
     var start = StartPhase.joining
     var isDirectoryStale = true
     var areAccountsStale = true
+    var directoryEdits = RecentDirectoryEdits()
     var ticks: UInt64 = 0
     /// With the last call.
     var ticksPassed: UInt64 = 1

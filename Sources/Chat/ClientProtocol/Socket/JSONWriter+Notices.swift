@@ -126,15 +126,21 @@ extension ServerFrame {
     // MARK: Emoji
 
     /// One frame for each emoji that is new or gone. A name that shows something else now is new.
-    package static func emojiChanges(from before: [EmojiRecord], to after: [EmojiRecord]) -> [[UInt8]] {
+    ///
+    /// - Parameter edited: Names that get a frame even if both lists agree on them.
+    package static func emojiChanges(
+        from before: [EmojiRecord], to after: [EmojiRecord], edited: Set<String>
+    ) -> [[UInt8]] {
+        guard before != after || !edited.isEmpty else { return [] }
         let (known, left) = (Set(before), Set(after.map(\.name)))
-        let removed = before.filter { !left.contains($0.name) }.map { emoji in
+        let gone: Set<String> = edited.union(before.map(\.name)).subtracting(left)
+        let removed = gone.sorted().map { name in
             JSONWriter.object { writer in
                 writer.field("type", "emoji.removed")
-                writer.field("name", emoji.name)
+                writer.field("name", name)
             }
         }
-        let added = after.filter { !known.contains($0) }.map { emoji in
+        let added = after.filter { !known.contains($0) || edited.contains($0.name) }.map { emoji in
             JSONWriter.object { writer in
                 writer.field("type", "emoji.added")
                 writer.key("emoji")

@@ -32,6 +32,7 @@ extension ShardMachine {
         self.registration = new.registration
         self.record(.put(kind: .workspace, key: [], value: state.encoded), &effects)
         effects.directoryChanged = true
+        effects.directoryEdits.append(.workspace(self.workspace))
         effects.accountsChanged = true
         self.audit("workspace.update", "workspace", old.differences(from: new), by: actor.user, &effects)
         self.tellShards(of: state, unless: old, &effects)
@@ -54,6 +55,7 @@ extension ShardMachine {
         writer.write(self.directory.workspaceOptions)
         self.record(.put(kind: .workspaceOptions, key: [], value: writer.bytes), &effects)
         effects.directoryChanged = true
+        effects.directoryEdits.append(.workspace(self.workspace))
         effects.accountsChanged = true
         for start in stride(from: 0, to: details.count, by: FormLimits.auditDetailsMax) {
             let part = Array(details[start...].prefix(FormLimits.auditDetailsMax))

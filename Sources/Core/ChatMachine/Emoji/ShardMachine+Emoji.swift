@@ -26,6 +26,7 @@ extension ShardMachine {
         self.showPicture(emoji.picture, insteadOf: nil, &effects)
         self.record(.put(kind: .emoji, key: Array(emoji.name.utf8), value: emoji.encoded), &effects)
         effects.directoryChanged = true
+        effects.directoryEdits.append(.emoji(emoji.name))
         if shadows { self.sendEmojiNames(&effects) }
         self.audit("emoji.put", emoji.name, [("alias", emoji.alias)], by: actor.user, &effects)
         return emoji
@@ -45,6 +46,7 @@ extension ShardMachine {
         self.showPicture(nil, insteadOf: emoji.picture, &effects)
         self.record(.delete(kind: .emoji, key: Array(name.utf8)), &effects)
         effects.directoryChanged = true
+        effects.directoryEdits.append(.emoji(name))
         if EmojiNames.shadows(name: emoji.name, alias: emoji.alias) { self.sendEmojiNames(&effects) }
         self.audit("emoji.remove", name, by: actor.user, &effects)
     }

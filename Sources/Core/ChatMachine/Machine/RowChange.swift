@@ -228,6 +228,8 @@ package struct ApplyEffects: Sendable {
     package var registryChanged = false
     /// Secrets, registration, revoked sessions or emoji changed.
     package var directoryChanged = false
+    /// Empty unless `directoryChanged` is set.
+    package var directoryEdits: [DirectoryEdit] = []
     /// The directory's accounts or the workspace's settings changed.
     package var accountsChanged = false
     /// The step of a scrub that the replica must carry out.
@@ -247,6 +249,7 @@ package struct ApplyEffects: Sendable {
         self.hasHookNews = false
         self.deliveries.removeAll(keepingCapacity: keepingCapacity)
         self.registryChanged = false
+        if self.directoryChanged { self.directoryEdits = [] }
         self.directoryChanged = false
         self.accountsChanged = false
         self.scrub = nil

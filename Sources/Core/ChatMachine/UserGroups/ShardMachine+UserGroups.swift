@@ -61,6 +61,7 @@ extension ShardMachine {
         let group = self.directory.userGroups.remove(at: place)
         self.record(.delete(kind: .userGroup, key: RecordKey.of(id)), &effects)
         effects.directoryChanged = true
+        effects.directoryEdits.append(.userGroup(id))
         if !group.members.isEmpty { self.sendMembers([], of: id, &effects) }
         self.audit("user_group.delete", id.description, [("handle", group.handle)], by: actor, &effects)
     }
@@ -114,6 +115,7 @@ extension ShardMachine {
         self.directory.userGroups.replaceSubrange(place..<place + (isPresent ? 1 : 0), with: [group])
         self.record(.put(kind: .userGroup, key: RecordKey.of(group.id), value: group.encoded), &effects)
         effects.directoryChanged = true
+        if group != old { effects.directoryEdits.append(.userGroup(group.id)) }
         self.moveAliases(ofGroup: old.handle, to: group.handle, &effects)
         guard group.members != old.members else { return }
         self.sendMembers(group.members, of: group.id, &effects)

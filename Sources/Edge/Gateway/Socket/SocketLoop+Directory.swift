@@ -1,4 +1,4 @@
-// Changes of user groups and of the workspace's settings. Each node finds them in its own copy of the directory.
+// Changes of user groups, emoji and the workspace's settings. Each node finds them in its own copy of the directory.
 
 import ChatMachine
 import ChatModel
@@ -10,11 +10,15 @@ import ClusterModel
 struct AnnouncedDirectory: Sendable, Equatable {
     /// The snapshot's own array, which makes a comparison one of two pointers while nothing changes.
     let groups: [UserGroup]
+    let emoji: [EmojiRecord]
     let workspace: WorkspaceSummary
+    let editsTotal: Int
 
     init(_ directory: DirectorySnapshot) {
         self.groups = directory.userGroups
+        self.emoji = directory.emoji
         self.workspace = WorkspaceSummary(directory)
+        self.editsTotal = directory.edits.total
     }
 }
 
@@ -43,20 +47,36 @@ extension SocketLoop {
         }
     }
 
+    /// Covers what differs, and also what was edited and is the same again: a client may have read the state in between.
     private static func announcement(
         from before: AnnouncedDirectory, to directory: DirectorySnapshot
     ) -> (ClientSocket) -> Void {
         let now = AnnouncedDirectory(directory)
-        let workspace = now.workspace == before.workspace ? nil : ServerFrame.workspaceUpdated(now.workspace)
+        var editedGroups: Set<UserGroupID> = []
+        var editedEmoji: Set<String> = []
+        var hasWorkspaceChanged: Bool = now.workspace != before.workspace
+        for edit in directory.edits.since(before.editsTotal) {
+            switch edit {
+            case .userGroup(let id): editedGroups.insert(id)
+            case .emoji(let name): editedEmoji.insert(name)
+            case .workspace(let settings):
+                let summary = WorkspaceSummary(
+                    settings, settings.registration, version: directory.registry.activeVersion)
+                if summary != now.workspace { hasWorkspaceChanged = true }
+            }
+        }
+        let emoji: [[UInt8]] = ServerFrame.emojiChanges(from: before.emoji, to: now.emoji, edited: editedEmoji)
+        let workspace: [UInt8]? = hasWorkspaceChanged ? ServerFrame.workspaceUpdated(now.workspace) : nil
         let old = Dictionary(uniqueKeysWithValues: before.groups.map { ($0.id, $0) })
-        let removals = Set(old.keys).subtracting(now.groups.map(\.id)).map(ServerFrame.groupRemoved)
-        let updates = now.groups.filter { old[$0.id] != $0 }.map { group in
+        let removals = editedGroups.union(old.keys).subtracting(now.groups.map(\.id)).map(ServerFrame.groupRemoved)
+        let updates = now.groups.filter { old[$0.id] != $0 || editedGroups.contains($0.id) }.map { group in
             (
                 group: group, inside: ServerFrame.groupUpdated(group.summary(isMember: true)),
                 outside: ServerFrame.groupUpdated(group.summary(isMember: false))
             )
         }
         return { socket in
+            for frame in emoji { socket.step(.news(frame)) }
             if let workspace, socket.lists.contains(.workspace) { socket.step(.news(workspace)) }
             guard directory.showsUserGroups(to: socket.user) else { return }
             for frame in removals { socket.step(.news(frame)) }

@@ -45,8 +45,6 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
     var users: [UserID: UserEntry] = [:]
     /// Which accounts the sockets were held against last.
     private var accountsVersion: UInt64?
-    /// What the sockets were told of last; nil before the directory is known.
-    var emojiTold: [EmojiRecord]?
     /// Nil before the first tick.
     var announcedDirectory: AnnouncedDirectory?
     /// When an operator last forced these shards, in milliseconds of uptime.
@@ -330,7 +328,6 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
         self.turn = (self.turn + 1) % self.turns
         for id in self.buckets[self.turn] { if let socket = self.sockets[id] { self.impatient[id] = socket } }
         self.followAccounts()
-        self.followEmoji()
         self.announceDirectoryChanges()
         // Ticking may close sockets, which leave both tables.
         for (id, socket) in Array(self.impatient) where !socket.tick() { self.impatient[id] = nil }
