@@ -67,7 +67,8 @@ class Office:
     async def open(self, admin_name: str, receiver_url: str) -> None:
         body = {"username": admin_name, "password": PASSWORD}
         self.admin = Session(needed(await self.call("sign in", None, "POST /auth/login", body)))
-        people = [Session(needed(each)) for each in await self.several(WORKERS + READERS + NEWCOMERS, self.sign_up)]
+        # One at a time: with real password hashes, a burst outlasts the client's time-out on a busy machine.
+        people = [Session(needed(await self.sign_up())) for _ in range(WORKERS + READERS + NEWCOMERS)]
         self.workers, self.readers, self.newcomers = people[:WORKERS], people[WORKERS:-NEWCOMERS], people[-NEWCOMERS:]
         self.candidates = list(self.readers)
         owner = self.workers[0]
