@@ -82,7 +82,7 @@ extension ReplicationHost {
                 return try self.stateAfterLoss(disk, last, configurations)
             }
         } catch {
-            throw .projection("shard \(shard): \(error)")
+            throw ReplicationFailure(error, of: shard)
         }
         guard disk.appliedIndex <= last else {
             throw .projection(
@@ -241,6 +241,13 @@ extension ReplicationHost {
             next = last.index.next()
         }
         return entries
+    }
+}
+
+extension ReplicationFailure {
+    init(_ error: ProjectionError, of shard: ShardID) {
+        let reason: String = "shard \(shard): \(error)"
+        if case .diskFull = error { self = .diskFull(reason) } else { self = .projection(reason) }
     }
 }
 

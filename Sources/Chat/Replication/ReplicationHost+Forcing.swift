@@ -69,7 +69,7 @@ extension ReplicationHost {
                 do throws(ProjectionError) {
                     try store.removeAll(of: shard)
                 } catch {
-                    throw .projection("shard \(shard): \(error)")
+                    throw ReplicationFailure(error, of: shard)
                 }
                 let disk = try self.readDisk(of: shard, nil, [], log)
                 self.loop.execute {
@@ -81,7 +81,7 @@ extension ReplicationHost {
                         metadata: ["shard": "\(shard)", "raft.incarnation": "\(incarnation)"])
                 }
             } catch {
-                self.stop(error)
+                self.failedToOpen(shard, error)
             }
         }
     }

@@ -254,7 +254,22 @@ extension ReplicationHost {
                     self.logger.debug("Replica added", metadata: ["shard": "\(shard)", "raft.replica": "\(id)"])
                 }
             } catch {
-                self.stop(error)
+                self.failedToOpen(shard, error) { self.dormant[shard] = recovered }
+            }
+        }
+    }
+
+    /// Any thread. A full disk does not stop the node: after a second, whoever asked for the replica may ask again.
+    ///
+    /// - Parameter undo: runs on the loop, and restores what the next attempt needs.
+    func failedToOpen(_ shard: ShardID, _ failure: ReplicationFailure, undo: @escaping @Sendable () -> Void = {}) {
+        guard case .diskFull = failure else { return self.stop(failure) }
+        self.loop.execute {
+            guard !self.isStopped else { return }
+            self.disk.projectionFoundNoRoom(at: self.milliseconds)
+            self.loop.scheduleTask(in: .seconds(1)) {
+                self.opening.remove(shard)
+                undo()
             }
         }
     }
@@ -284,7 +299,8 @@ extension ReplicationHost {
                     self.scheduleFlush()
                 }
             } catch {
-                self.stop(error)
+                let reason: String = "the disk is full; free space, then accept the loss again"
+                self.failedToOpen(shard, error) { self.refuse(shard, recovered, reason) }
             }
         }
     }

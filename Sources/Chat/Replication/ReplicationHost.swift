@@ -265,6 +265,8 @@ package struct ReplicationStatistics: Sendable {
 package enum ReplicationFailure: Error, CustomStringConvertible {
     case log(WALError)
     case projection(String)
+    /// A shard's file cannot be opened for lack of space. This ends only a start: a running node waits for space.
+    case diskFull(String)
     /// A committed entry that this version does not know: a newer node wrote it. Never skipped.
     case unknownCommand(shard: ShardID, index: LogIndex, WireError)
     /// The log holds a shard that the cluster does not have.
@@ -275,7 +277,7 @@ package enum ReplicationFailure: Error, CustomStringConvertible {
     package var description: String {
         switch self {
         case .log(let error): "write-ahead log: \(error)"
-        case .projection(let reason): "projection: \(reason)"
+        case .projection(let reason), .diskFull(let reason): "projection: \(reason)"
         case .unknownCommand(let shard, let index, let error):
             """
             shard \(shard) has a command at index \(index) that this version does not support (\(error)); run the \

@@ -46,6 +46,15 @@ package enum ProjectionError: Error, Equatable, Sendable {
         default: self = .storage(path: path, detail: "\(error)")
         }
     }
+
+    /// Opening creates files, and SQLite does not say why it could not create one.
+    init(opening path: String, _ error: any Error, hasRoom: (String) -> Bool = FileWork.hasRoom(beside:)) {
+        if let failure = error as? DatabaseError, failure.resultCode == .SQLITE_CANTOPEN, !hasRoom(path) {
+            self = .diskFull(path: path)
+        } else {
+            self = ProjectionError(error, path: path, hasRoom: hasRoom)
+        }
+    }
 }
 
 extension DatabaseError {

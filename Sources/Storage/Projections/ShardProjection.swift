@@ -87,7 +87,7 @@ package final class ShardProjection: Sendable {
             let state = try writer.write { try Self.readState($0, shard, path) }
             return ShardProjection(shard: shard, path: path, writer: writer, state: state)
         } catch {
-            throw ProjectionError(error, path: path)
+            throw ProjectionError(opening: path, error)
         }
     }
 

@@ -2,6 +2,7 @@ import ChatMachine
 import ChatModel
 import ChatService
 import ClusterModel
+import NIOCore
 import Placement
 import Projections
 import Replication
@@ -69,6 +70,34 @@ import Testing
             })
         try await cluster.finish()
     }
+
+    @Test(.timeLimit(.minutes(3)))
+    func `a full node that is given replicas stays up, and takes them once there is space`() async throws {
+        let cluster = try InProcessCluster()
+        cluster.failures.withLock { $0 = [] }
+        let groupCount: Int = Array(cluster.shardMap.shardsAndDirectory).count
+        let first = try await cluster.start(1, founding: true)
+        #expect(await cluster.eventually { first.host.loopLeaderCount() == cluster.shardMap.shardCount + 1 })
+        try await cluster.start(2)
+        let disk = Disk()
+        disk.isFull = true
+        let full: ReplicationHost = try await cluster.start(3, on: FullDiskPlatform(cluster.folder(3), disk)).host
+        for number in 1...3 {
+            #expect(try await first.router.result(RegisterNode(cluster.record(number))) == .done)
+            #expect(try await first.router.result(ActivateNodes([InProcessCluster.id(number)])) == .done)
+        }
+        let hasRetriedAndSteppedBack: Bool = await cluster.eventually(30) {
+            let isFull: Bool? = try? await full.loop.submit { full.diskState == .full }.get()
+            return isFull == true && disk.refusals > groupCount
+        }
+        #expect(hasRetriedAndSteppedBack)
+
+        disk.isFull = false
+        #expect(await cluster.eventually(60) { await cluster.isAlike(3) })
+        let failures: [String]? = cluster.failures.withLock { $0 }
+        #expect(failures == [])
+        try await cluster.finish()
+    }
 }
 
 private final class Disk: Sendable {
@@ -98,7 +127,9 @@ private struct FullDiskPlatform: ForwardingPlatform {
     }
 
     func openProjection(of shard: ShardID, checksums: Bool) throws(ProjectionError) -> any ReplicaProjection {
-        FullDiskProjection(try self.base.openProjection(of: shard, checksums: checksums), "shard \(shard)", self.disk)
+        let path: String = "shard \(shard)"
+        try self.disk.demandRoom(path)
+        return FullDiskProjection(try self.base.openProjection(of: shard, checksums: checksums), path, self.disk)
     }
 }
 

@@ -22,6 +22,14 @@ import Testing
         #expect("\(self.error(.SQLITE_FULL, hasRoom: true))" == "cannot write x: No space left on device")
     }
 
+    @Test func `a file that cannot be created for lack of space is a full disk`() {
+        let failure = DatabaseError(resultCode: .SQLITE_CANTOPEN)
+        let onFullDisk = ProjectionError(opening: "x", failure, hasRoom: { _ in false })
+        let withSpace = ProjectionError(opening: "x", failure, hasRoom: { _ in true })
+        #expect(onFullDisk == .diskFull(path: "x"))
+        #expect(withSpace != .diskFull(path: "x"))
+    }
+
     @Test func `the probe leaves nothing behind and takes a folder that is gone for no lack of room`() throws {
         let folder = try Folder()
         #expect(FileWork.hasRoom(beside: folder.path + "/shard"))
