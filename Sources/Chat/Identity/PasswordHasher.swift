@@ -5,7 +5,7 @@ import Synchronization
 
 /// Why a password was neither hashed nor checked.
 package enum PasswordError: Error, Sendable, Hashable {
-    /// Too many wait already: 503, nothing was done.
+    /// Too many wait already, or the wait was too long: 503, nothing was done.
     case overloaded
     /// Longer than a password may be; said before any hashing.
     case tooLong
@@ -22,23 +22,28 @@ package protocol PasswordHashing: Sendable {
 /// Hashes and checks passwords on threads of its own, one fewer than there are cores, so that a rush of
 /// sign-ins leaves the event loops and the cooperative pool alone.
 package final class PasswordHasher: PasswordHashing {
-    /// At 150 ms each, the last in the queue waits as long as a client is patient.
     package static let waitingMaxDefault = 128
+    /// Below the web client's time-out. A request goes on after its client has left, so with a longer queue the threads
+    /// would hash only for clients that have given up, whose retries would keep the queue that long.
+    package static let waitMaxDefault: Duration = .seconds(10)
     static let passwordBytesMax = 1_024
 
     private let pool: NIOThreadPool
     private let cost: ScryptCost
     private let waitingMax: Int
+    private let waitMax: Duration
     private let waiting = Atomic<Int>(0)
     /// What the password of nobody is checked against, at the same cost.
     private let nobody: PasswordText?
 
     package init(
-        threadCount: Int, cost: ScryptCost = .standard, waitingMax: Int = PasswordHasher.waitingMaxDefault
+        threadCount: Int, cost: ScryptCost = .standard, waitingMax: Int = PasswordHasher.waitingMaxDefault,
+        waitMax: Duration = PasswordHasher.waitMaxDefault
     ) {
         self.pool = NIOThreadPool(numberOfThreads: max(threadCount, 1))
         self.cost = cost
         self.waitingMax = waitingMax
+        self.waitMax = waitMax
         let zeros = Base64.encode([UInt8](repeating: 0, count: PasswordText.hashBytes), .standard)
         let salt = Base64.encode([UInt8](repeating: 0, count: PasswordText.saltBytes), .standard)
         self.nobody = PasswordText(
@@ -87,10 +92,14 @@ package final class PasswordHasher: PasswordHashing {
         let before = self.waiting.wrappingAdd(1, ordering: .relaxed).oldValue
         defer { self.waiting.wrappingSubtract(1, ordering: .relaxed) }
         guard before < self.waitingMax else { throw .overloaded }
+        let deadline: ContinuousClock.Instant = ContinuousClock.now + self.waitMax
         do {
-            return try await self.pool.runIfActive { work() }
+            return try await self.pool.runIfActive { () throws -> Value in
+                guard ContinuousClock.now < deadline else { throw PasswordError.overloaded }
+                return work()
+            }
         } catch {
-            throw .overloaded  // The pool is going down, or who waited has gone.
+            throw .overloaded  // Also if the pool is shutting down, or the task was cancelled.
         }
     }
 }

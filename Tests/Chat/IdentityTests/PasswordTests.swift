@@ -67,6 +67,13 @@ import Testing
         await hasher.shutDown()
     }
 
+    @Test func `a password that has waited too long is not hashed`() async {
+        let hasher = PasswordHasher(threadCount: 1, cost: Self.cheap, waitMax: .zero)
+        await #expect(throws: PasswordError.overloaded) { try await hasher.hash("12345678") }
+        await #expect(throws: PasswordError.overloaded) { try await hasher.verify("12345678", against: nil) }
+        await hasher.shutDown()
+    }
+
     @Test func `who comes to a full queue is told so at once`() async throws {
         let hasher = PasswordHasher(
             threadCount: 1, cost: ScryptCost(logRounds: 12, blockSize: 8, parallelism: 1), waitingMax: 2)
