@@ -173,7 +173,9 @@ class ProductLoad:
         repeated = [pair for pair in client.abandoned[::2] if not (pair[1].session and pair[1].session.is_ending)]
         for operation, _ in repeated:
             operation.must_succeed = True
-        await asyncio.gather(*[client.send(*pair, None, TIMEOUT_SECONDS, 3 * RETRY_SECONDS) for pair in repeated])
+        # Repeating a sign-up that was applied takes two password hashes instead of one.
+        timeout = 2 * TIMEOUT_SECONDS
+        await asyncio.gather(*[client.send(*pair, None, timeout, 3 * RETRY_SECONDS) for pair in repeated])
         await asyncio.gather(*[scenarios.read_role(office, person) for person in office.candidates])
         due = max((operation.due or 0 for operation in client.operations), default=0)
         await asyncio.sleep(max(0, due + 1 - time.monotonic()))
