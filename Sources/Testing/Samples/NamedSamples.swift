@@ -10,12 +10,12 @@ extension ValueGenerator {
         let person: UserID = UserID(high: 0x0202_0202_0202_0202, low: 0x0202_0202_0202_0202)
         let erasure: ErasureOrder = ErasureOrder(person, messages: .delete, wasImported: true)
         let channel: ChannelID = ChannelID(high: 0x0101_0101_0101_0101, low: 0x0101_0101_0101_0101)
+        // This sets both of its tagged fields.
+        var timers: TimersDue = TimersDue()
+        timers.spared.addDeletions(in: channel)
         let values: [Sample] = [
-            self.sample("spared") { _ -> TimersDue in
-                var command: TimersDue = TimersDue()
-                command.spared.addDeletions(in: channel)
-                return command
-            },
+            Sample("spared.postponed", AnyCommand(timers), type: "TimersDue"),
+            Sample("spared.skipped", AnyCommand(timers), type: "TimersDue"),
             self.sample("isBlocked") { _ -> ApplyEffect in
                 let entry: OutboxEntry = OutboxEntry(
                     source: .directory, position: .zero, target: .channel(channel),

@@ -10,7 +10,10 @@ import Testing
     /// tagged field or a new number instead. The order of the lines does not matter.
     @Test func `no number and no layout has changed`() {
         var values = ValueGenerator(seed: 2024)
-        let now = values.samples().map { "\($0.name) \(Self.hexadecimal($0.bytes))" }
+        // The samples' module cannot see this record.
+        let channel = ChannelID(high: 0x0101_0101_0101_0101, low: 0x0101_0101_0101_0101)
+        let erasure = Sample("incomplete", PersonErasure(messages: .delete, incomplete: [channel]))
+        let now = (values.samples() + [erasure]).map { "\($0.name) \(Self.hexadecimal($0.bytes))" }
         let golden = Golden.table.split(separator: "\n").map(String.init)
         for line in Set(golden).subtracting(now).sorted() {
             Issue.record("No sample has these bytes any more: \(line)")
