@@ -18,6 +18,7 @@ APPS = ".channel .composer [aria-haspopup=menu]:not(.send-later)"
 ANEW = Keys.CONTROL + "a" + Keys.NULL  # What a field has already is written over.
 ROW_MENU = (".sidebar [href$='{tides}']", Keys.SHIFT + Keys.F10)
 MOVE = (".menu [aria-haspopup]:has(+ hr)", Keys.ARROW_RIGHT)
+CHANGE_SCHEDULED = ".scheduled .rows:not(.drafts) button"
 SUBMENU = ":is(.popover .popover .menu, .menu:has(.menu-back))"
 
 SHOW_FORMATTING = object()  # A wide composer shows its formatting buttons already.
@@ -79,8 +80,8 @@ VIEWS = {
     "completion-commands": ("c/{notes}", (FIELD, ANEW + "/")),
     "emphasis-hint": ("c/{notes}", (FIELD, ANEW + "A *word*")),
     "scheduled": ("scheduled",),
-    "scheduled-change": ("scheduled", ".scheduled .rows button"),
-    "scheduled-discard-edit": ("scheduled", ".scheduled .rows button", ("dialog textarea", "x" + Keys.ESCAPE)),
+    "scheduled-change": ("scheduled", CHANGE_SCHEDULED),
+    "scheduled-discard-edit": ("scheduled", CHANGE_SCHEDULED, ("dialog textarea", "x" + Keys.ESCAPE)),
     "reminder-new": ("scheduled", ".plain .head .primary"),
     "message-menu": (CHANNEL, LAST, MORE),
     "message-remind": (CHANNEL, LAST, MORE, ".menu [aria-haspopup]"),
@@ -120,7 +121,8 @@ VIEWS = {
     "search": ("search?q=the",),
     "search-files": ("search?q=e&for=files",),
     "search-start": ("search",),
-    "search-filters": ("search", ".search-bar > .filter"),
+    "search-filters": ("search", ".search-bar > .filter:not(.type-filter)"),
+    "search-types": ("search?q=e&for=files", ".search-bar > .type-filter"),
     "search-completion": ("search", ("[name=q]", ANEW + "from:")),
     "search-refused": ("search", ("[name=q]", ANEW + "is:unread\n")),
     "search-nothing": ("search?q=nobodysaidthis",),

@@ -5,6 +5,7 @@ from roostkit.accessibility import AXE, violations
 from roostkit.bringing import drop, paste, png, uploaded
 from roostkit.team import furnished
 from roostkit.views import VIEWS, Tour
+from selenium.common.exceptions import TimeoutException
 
 pytestmark = [pytest.mark.usefixtures("chromium"),
               pytest.mark.skipif(not AXE, reason="needs axe_playwright_python, which scripts/setup --tests installs")]
@@ -26,8 +27,11 @@ def tour(team, look, views):
         found = {view: violations(page) for view in page.doors()}
         page.enter("ada")
         for view in views:
-            page.visit(view)
-            found[view] = violations(page)
+            try:
+                page.visit(view)
+                found[view] = violations(page)
+            except TimeoutException as error:  # A tour takes minutes, so it reports every view that it cannot reach.
+                found[view] = [error.msg]
     return {view: each for view, each in found.items() if each}
 
 
