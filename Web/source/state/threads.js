@@ -39,6 +39,8 @@ export const threads = {
   unread: new Set(),
   /** Settles when the markers that were sent have their responses. */
   sending: null,
+  /** How many times a node has confirmed Follow or Unfollow. */
+  followChanges: 0,
 
   begin(ids = []) {
     this.unread = new Set(ids)
@@ -200,6 +202,8 @@ outbox.define("follow", {
   done({ message_id, isOn }) {
     if (!isOn) threads.count(message_id, 0)
     threads.noteFollowing(message_id, isOn)
+    threads.followChanges += 1
+    changed(threads)
   },
   late: () => changed(threads),
   dropped: () => changed(threads),

@@ -101,7 +101,8 @@ export function threadsPage() {
 
   // Replies in threads that are neither listed nor unread cause no request.
   const stateOf = (id) => [threadActivity.of(id), channels.has(id.split(".")[0])]
-  const state = () => [connection.state, ...threads.unread, ...[...previews.keys()].map(stateOf)].join()
+  const state = () =>
+    [connection.state, threads.followChanges, ...threads.unread, ...[...previews.keys()].map(stateOf)].join()
   let known = state()
   watch([threads, threadActivity, channels, connection], list.element, () => {
     readAll.hidden = threads.unread.size === 0
