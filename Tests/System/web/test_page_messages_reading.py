@@ -447,7 +447,7 @@ def test_a_text_file_is_shown_as_text(team, page, room):
 
 @pytest.mark.long
 def test_a_search_result_names_the_file_that_matched(team, page, room):
-    attach(team, room, "tides.txt", b"<b>High</b> water at the breakwater\n")
+    attach(team, room, "tides.txt", b"Today: <b>High</b> water at the breakwater\n")
     page.until(lambda: team.ben.get("/v1/search/messages", params={"q": "breakwater"}).json()["items"])
     page.go("#/search?q=breakwater")
     page.sees("tides.txt", ".results .found-in-file .quiet")
