@@ -173,7 +173,8 @@ def test_text_of_people_never_becomes_markup(cluster):
             page.go(place)
             page.find(shown)
             assert not page.all("img, script:not([src]), iframe, body [onerror], body [onload], body [onmouseover]"), place
-            assert all(link.get_attribute("href").startswith("http") for link in page.all("a[href]")), place
+            links = page.driver.execute_script("return [...document.links].map((link) => link.href)")
+            assert links and all(link.startswith("http") for link in links), place
         assert page.driver.execute_script("return typeof broken") == "undefined"
         assert page.driver.title.endswith("Roost")
         assert page.complaints() == []
