@@ -17,7 +17,7 @@ struct ArchiveListing {
         try await archive.exists()
             ? "\(archive.store) holds no restore point yet"
             : "there is no archive at \(archive.store); --from must be the same folder or prefix as --backup-to. If its objects "
-                + "were deleted from a bucket with versioning, see \"Get objects back\" in docs/admin/backup.md"
+                + "were deleted from a bucket with versioning, see \"Get objects back\" in docs/admin/restore.md"
     }
 
     var json: String {

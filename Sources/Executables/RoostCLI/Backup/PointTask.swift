@@ -144,7 +144,7 @@ struct PointTask: Sendable {
             guard let text = try await Self.goodPoint(of: cluster, besides: time, after: failure, progress) else {
                 return Roost.complain(
                     "no good point was found in the archive. Get the object back from a copy of the archive or from the "
-                        + "bucket's older versions; see \"A damaged archive\" in docs/admin/backup.md")
+                        + "bucket's older versions; see \"A damaged archive\" in docs/admin/backup-reference.md")
             }
             Roost.complain("the last good point is \(text); use it with --at \(text)")
         } catch {

@@ -6,6 +6,7 @@ import ClientProtocol
 import ClusterModel
 import JSON
 import ObjectProtocol
+import RoostNode
 
 /// The output of `roost backup restore`.
 struct RestoreSummary {
@@ -32,22 +33,49 @@ struct RestoreSummary {
 
     func text(dataDirectory: String, bucket: BucketAddress?) -> String {
         let shards: [String] = self.report.incompleteShards.map { $0.text(describing: self.line, and: self.line) }
-        return self.overview(dataDirectory: dataDirectory, bucket: bucket) + shards.joined()
+        let opening: String = "Restored the point \(CalendarTime(self.point).text) as cluster \(self.report.cluster).\n"
+        let start: String = Self.howToStart(dataDirectory: dataDirectory, bucket: bucket)
+        return [opening, start, self.findings, shards.joined(), self.checklist].joined()
     }
 
-    private func overview(dataDirectory: String, bucket: BucketAddress?) -> String {
-        """
-        Restored the point \(CalendarTime(self.point).text) as cluster \(self.report.cluster).
-        Start it with: roost serve --data \(dataDirectory)\(bucket.map { " --files-store \($0)" } ?? "")
-        Add your usual options, including --backup-to and --backup-key-file. For a rehearsal, omit those and --mail-url.
-        The cluster key is not restored. The node uses --cluster-key-file, or else creates a new key in \
-        \(dataDirectory)/cluster.key. Other nodes need the same key to join.
-        The node builds the search index while it serves. 'roost ctl status' shows whether search is still behind.
-        Everyone must sign in again. Outgoing webhooks are paused until their owners resume them. So are apps with a request URL.
-        """
-            + Self.section(
-                "These actions came after the point and are undone. Repeat those that you still need",
-                self.report.undone.map(self.line))
+    private static func howToStart(dataDirectory: String, bucket: BucketAddress?) -> String {
+        let search =
+            "The node builds the search index while it serves. 'roost ctl status' shows whether search is still behind."
+        guard !ServiceEnvironment.isPackaged(dataDirectory: dataDirectory) else {
+            let store: String = bucket.map { "The service's settings must have ROOST_FILES_STORE=\($0).\n" } ?? ""
+            return """
+                \(store)Start it with: sudo systemctl start roost
+                The cluster key is not restored. Other nodes need this machine's key to join.
+                \(search)
+                """
+        }
+        return """
+            Start it with: roost serve --data \(dataDirectory)\(bucket.map { " --files-store \($0)" } ?? "")
+            Add your usual options, including --backup-to and --backup-key-file. For a rehearsal, omit those, --mail-url and --tls-domain.
+            The cluster key is not restored. The node uses --cluster-key-file, or else creates a new key in \
+            \(dataDirectory)/cluster.key. Other nodes need the same key to join.
+            \(search)
+            """
+    }
+
+    /// What every restore leaves to do. The archive cannot tell which of these apply.
+    private var checklist: String {
+        let steps: [String] = [
+            "Repeat the revocations that came after the archive's newest point. They are undone, and cannot be listed.",
+            "Delete messages and files, archive channels and cancel scheduled messages again, if that was done after the point.",
+            "Resume outgoing webhooks and Slack apps with a request URL. They are paused.",
+            "Issue again the invites, script tokens, SCIM token and app secrets that were created or replaced after the point.",
+            "Tell users to sign in and connect their apps again, and that a link to a lost message may lead to another one.",
+            "Add --cluster \(self.report.cluster) to your daily 'roost backup verify'. The archive keeps the old cluster too.",
+        ]
+        return Self.section(
+            "Before you let users back in", steps.enumerated().map { "\($0.offset + 1). \($0.element)" })
+    }
+
+    private var findings: String {
+        Self.section(
+            "These actions came after the point and are undone. Repeat those that you still need",
+            self.report.undone.map(self.line))
             + Self.section(
                 "These bots got a new token after the point, and it may still work. Replace those that you do not trust",
                 self.botsWithLaterTokens)

@@ -44,6 +44,12 @@ package enum ServiceEnvironment {
         try SettingsSource(options)[.data, options.node.data] ?? ServeSettings().dataDirectory
     }
 
+    /// Whether this is the default data directory of the packaged service, and the package is installed.
+    package static func isPackaged(dataDirectory: String) -> Bool {
+        FilePath(dataDirectory).lexicallyNormalized().string == Self.packagedDefaults["ROOST_DATA"]
+            && access(Self.packagedFile, F_OK) == 0
+    }
+
     /// The user of this process, which after `adopt` is the node's.
     package static var userName: String {
         getpwuid(geteuid()).map { String(cString: $0.pointee.pw_name) } ?? "\(geteuid())"
