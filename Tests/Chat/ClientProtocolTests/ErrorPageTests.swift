@@ -3,7 +3,7 @@ import Testing
 
 @testable import ClientProtocol
 
-/// docs/api/errors.md against the tables in the source.
+/// docs/api/errors.md, which scripts/api-reference generates, against the codes in the source.
 @Suite struct ErrorPageTests {
     private let page: String
 
@@ -24,15 +24,21 @@ import Testing
 
     @Test func `the page lists exactly the codes of field errors`() throws {
         let section = try #require(self.page.components(separatedBy: "\n## ").first { $0.hasPrefix("Field errors") })
-        let table = try #require(section.components(separatedBy: "\n| code |").last)
+        let table = try #require(section.components(separatedBy: "\n| Code |").last)
         let listed = table.matches(of: /\n\| `([a-z_]+)` \|/).map { String($0.1) }
         #expect(listed == FieldErrorCode.allCases.map(\.rawValue))
+    }
+
+    @Test func `the page lists exactly the reasons of a conflict`() throws {
+        let section = try #require(self.page.components(separatedBy: "\n## ").first { $0.hasPrefix("Conflicts") })
+        let listed = section.matches(of: /\n\| `([a-z_]+)` \|/).map { String($0.1) }
+        #expect(listed == ConflictReason.allCases.map(\.rawValue))
     }
 
     @Test func `every close code stands on the page with what the client does`() {
         for code in CloseCode.allCases {
             let line = self.page.split(separator: "\n").first { $0.hasPrefix("| \(code.rawValue) |") }
-            #expect(line?.contains("reconnects") == code.mayReconnect, "\(code)")
+            #expect(line?.contains("Reconnect") == code.mayReconnect, "\(code)")
         }
     }
 }

@@ -6,7 +6,7 @@ import Testing
 @testable import ClientProtocol
 @testable import Markdown
 
-/// The table of docs/api/messages.md against the parser.
+/// The table of docs/api/formats.md against the parser.
 @Suite struct MarkdownPageTests {
     /// Text and entity of each row. A cell's first piece of code is its example, `⏎` a line break in it.
     private let rows: [(text: String, entity: String)]
@@ -15,7 +15,7 @@ import Testing
         let root = URL(fileURLWithPath: #filePath)
             .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent()
-        let page = try String(contentsOf: root.appending(path: "docs/api/messages.md"), encoding: .utf8)
+        let page = try String(contentsOf: root.appending(path: "docs/api/formats.md"), encoding: .utf8)
         self.rows = page.split(separator: "\n").compactMap { line in
             let cells = line.split(separator: "|")
             guard cells.count == 2, let text = Self.code(cells[0]), let entity = Self.code(cells[1]),

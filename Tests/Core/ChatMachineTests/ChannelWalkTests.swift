@@ -103,7 +103,7 @@ import Testing
         return found.isEmpty ? ["elsewhere"] : found
     }
 
-    /// What a client that hears every event and its own `read.updated` would count (docs/api/channels.md).
+    /// What a client that hears every event and its own `read.updated` would count (docs/api/rules.md).
     struct Client {
         var marker: UInt64 = 0
         /// Live messages of others beyond the marker that answer no thread, and whether each names the client.

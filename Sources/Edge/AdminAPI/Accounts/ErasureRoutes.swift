@@ -80,15 +80,41 @@ extension RouteDoc {
         ]),
         answers: [.json(202, erasure, "The account is erased. The channels follow in the background.")],
         refusals: [.passwordRequired, .onHold, .conflict, .unsupportedVersion],
-        details: .init(subject: "user", forbidden: "Administrators can erase people. A bot is deleted instead."))
+        details: .init(subject: "user", forbidden: "Administrators can erase people. A bot is deleted instead."),
+        description: """
+            The user keeps their id, with an empty `display_name` and a username that starts with `deleted-`. In \
+            the direct conversations that remain, the id stays among the members. `delete` also deletes the \
+            private conversations in which nobody else wrote.
+
+            Repeat a request that got no response or a 5xx, even if `state` is `done`: its last step deletes the \
+            resolved reports about the messages. Otherwise a repeat changes nothing, except that `delete` after \
+            `keep` deletes the messages.
+
+            The last active administrator gets 409 `conflict`, and a person whom a hold names 409 `on_hold`.
+            """)
 
     fileprivate static let getErasure = RouteDoc(
         "getErasure", .administration, "Get the progress of a person's erasure.", [.user], answers: [.ok(erasure)],
-        details: .init(subject: "erasure"))
+        details: .init(subject: "erasure"),
+        description: """
+            A user who was not erased gets 404. `state` does not wait for what a hold keeps in `held_channels`. \
+            It stays `running` while there are `incomplete_channels`, until their history is repaired or its \
+            loss is accepted.
+            """)
 
     fileprivate static let deleteChannel = RouteDoc(
         "deleteChannel", .administration, "Delete a channel with its messages and files. This cannot be undone.",
         [.channel], body: .confirmation, answers: [.noContent],
         refusals: [.passwordRequired, .onHold, .unsupportedVersion],
-        details: .init(subject: "channel", forbidden: "Administrators can delete channels, but no direct messages."))
+        details: .init(subject: "channel", forbidden: "Administrators can delete channels, but no direct messages."),
+        description: """
+            Its name becomes free, and its members' sockets get `member.left` and `channel.left`. You can delete \
+            a private channel only if you are in it or it has no members.
+
+            Repeat a request that got no response or a 5xx, so that the channel's resolved reports are deleted \
+            too.
+
+            The response is 409 `on_hold` if a hold covers the channel, any hold is pending, or a restore has \
+            paused deleting.
+            """)
 }

@@ -54,5 +54,17 @@ extension Schema {
 extension RouteDoc {
     fileprivate static let getAccountOrigin = RouteDoc(
         "getAccountOrigin", .administration, "Get how a person's or a bot's account was created.", [.user],
-        answers: [.ok(.object([.init("origin", Schema.accountOrigin)]))], details: .init(subject: "user"))
+        answers: [.ok(.object([.init("origin", Schema.accountOrigin)]))], details: .init(subject: "user"),
+        description: """
+            An origin never changes, also when either person is erased. The audit entry of the creation has the \
+            same fields in `details`.
+
+            - `first_account`: The sign-up that made the first administrator.
+            - `open`: A sign-up without an invite.
+            - `invite`: A sign-up with an invite.
+            - `provider`: A first sign-in through OpenID Connect, SAML or LDAP.
+            - `scim`: SCIM. `provider` is that of the token.
+            - `import`: An import.
+            - `bot`: The creation of a bot or an app.
+            """)
 }

@@ -9,13 +9,15 @@ extension RouteDoc {
         "Change a username. The former name still mentions the account, and nobody else can take it.", [.user],
         body: .json([.init("username", TextRule.username.schema)]), answers: [.ok(.ref(.user), "The updated user.")],
         refusals: [.nameTaken, .quota, .userErased, .unsupportedVersion],
-        details: .init(subject: "user"))
+        details: .init(subject: "user"),
+        description: "An account can have 20 former names.")
 
     static let vouchForEmail = RouteDoc(
         "vouchForEmail", .administration, "Set another user's email address and mark it as verified.", [.user],
         body: .json([.init("email", TextRule.emailAddress.schema)]), answers: [.ok(.ref(.user), "The updated user.")],
         refusals: [.emailTaken, .conflict, .unsupportedVersion],
-        details: .init(subject: "user"))
+        details: .init(subject: "user"),
+        description: "The account must be active, and no bot.")
 
     static let listUserIdentities = RouteDoc(
         "listUserIdentities", .administration, "List the identities that sign in to an account.", [.user],
@@ -47,7 +49,11 @@ extension RouteDoc {
             .optional("subject_base64", .described(.text, "Instead of `subject`, for a binary id.")),
         ]),
         answers: [.noContent], refusals: [.identityTaken, .conflict, .quota, .unsupportedVersion],
-        details: .init(subject: "user"))
+        details: .init(subject: "user"),
+        description: """
+            The account must be active, and no bot. `identity_taken` names the account that has the identity. If \
+            this account has another one at the provider, the response is 409 `conflict`.
+            """)
 
     static let unlinkUserIdentity = RouteDoc(
         "unlinkUserIdentity", .administration,

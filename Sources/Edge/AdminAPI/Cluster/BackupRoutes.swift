@@ -119,14 +119,38 @@ extension RouteDoc {
 
     static let getBackup = RouteDoc(
         "getBackup", .cluster, "Get the state of the backup and its last restore point.",
-        answers: [.ok(.object(Self.backupFields))])
+        answers: [.ok(.object(Self.backupFields))],
+        description: """
+            An idle cluster gets no new points, so judge by `lag_seconds`. While the state is `failing`, `point` \
+            may be partial. These are the codes in `problems`:
+
+            - `other_writer`: Failing. Another copy of the cluster writes or wrote to the archive, or this \
+            cluster has lost writes that the archive has.
+            - `archive_lost`: Failing. The archive is missing, or was found empty.
+            - `damaged_objects`: Failing. The last point needs a damaged or missing object. The writer is \
+            repairing it.
+            - `unreadable_shards`: Failing. A shard cannot be copied, so points may be partial.
+            - `damaged_old_objects`: Earlier points need a damaged or missing object that cannot be written \
+            again.
+            - `chunks_missing`: The last point lacks parts of files that no node has.
+            - `future_points`: Points are dated in the future. A clock is or was wrong.
+            - `expiry_failing`: Old points cannot be removed, or the writer is about to delete daily or monthly \
+            points because its options are lower.
+            - `writes_left_behind`: `accept` went on without writes that only earlier points have. The message \
+            gives the last such point, and until when it is kept.
+            - `scrub_overdue`: The archive has not been reread for twice `--backup-keep`.
+            """)
 
     static let backUpNow = RouteDoc(
         "backUpNow", .cluster, "Write a restore point with everything that was acknowledged before this request.",
         answers: [
             .ok(Self.backupResult, "The point is in the archive."),
             .json(202, Self.backupResult, "The backup is still copying after 25 seconds. Repeat the request."),
-        ], refusals: [.conflict, .unsupportedVersion])
+        ], refusals: [.conflict, .unsupportedVersion],
+        description: """
+            The response is 409 if backups are off or wait for an upgrade. It is 503, with the cause, if they \
+            fail or the new point is partial.
+            """)
 
     static let acceptArchive = RouteDoc(
         "acceptBackupArchive", .cluster,
@@ -134,7 +158,8 @@ extension RouteDoc {
         answers: [
             .ok(Self.backupResult, "The point is in the archive."),
             .json(202, Self.backupResult, "The backup is still copying after 25 seconds."),
-        ], refusals: [.conflict, .unsupportedVersion])
+        ], refusals: [.conflict, .unsupportedVersion],
+        description: "It fails while the other copy's writer runs.")
 
     static let scrubArchive = RouteDoc(
         "scrubBackupArchive", .cluster, "Reread the archive now, and repair what is damaged.",

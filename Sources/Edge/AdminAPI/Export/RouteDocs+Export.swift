@@ -22,7 +22,19 @@ extension RouteDoc {
                     .init("user_id", .nullable(.id(UserID.self))), .init("hold_id", .nullable(.id(HoldID.self))),
                     .init("since", .nullable(.time)), .init("until", .nullable(.time)),
                 ]))
-        ], refusals: [.unsupportedVersion, .conflict, .passwordRequired])
+        ], refusals: [.unsupportedVersion, .conflict, .passwordRequired],
+        description: """
+            Send `token` as `export` to the other routes, together with your access token. It works for 24 \
+            hours, only for you, and only while you are an administrator. What is outside the export gets 404. \
+            The ordinary rate limit does not apply. Follow `next_cursor` until it is null, because a page may be \
+            short or empty before the end.
+
+            `hold_id` includes private channels, and excludes `username`. A pending hold gets 409 `conflict`.
+
+            An export for one user withholds what that user cannot see now. Such a channel has only its `id` and \
+            `type`, and its messages have no reactions, pins or reply counts. A deactivated user sees no \
+            channel.
+            """)
 
     static let exportUsers = RouteDoc(
         "exportUsers", .administration, "List all users for an export.", [Self.export, .cursor],
@@ -65,7 +77,11 @@ extension RouteDoc {
                     .sometimes("missing", .described(.array(.count), "The seqs of events that are damaged.")),
                 ]))
         ],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            Reactions list all their users. Damaged history is skipped and listed in `missing`. A message that \
+            is in both `items` and `missing` lacks some of the users who reacted.
+            """)
 
     private static let actingApp = Schema.object([.init("client_name", .text), .init("grant_id", .text)])
 
@@ -87,7 +103,11 @@ extension RouteDoc {
                     .init("missing", .described(.array(.count), "The seqs of events that are damaged.")),
                 ]))
         ],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            Unlike the list of messages, it includes what was deleted, edited or expired under the hold. Joins \
+            and leaves before `since` are included.
+            """)
 
     static let exportFile = RouteDoc(
         "exportFile", .administration, "Download part of an export's file.",

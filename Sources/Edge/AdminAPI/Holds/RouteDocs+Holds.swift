@@ -9,7 +9,11 @@ extension RouteDoc {
         body: .json([.init("name", TextRule.displayName.schema)] + Self.holdScope),
         answers: [.created(Self.holdSchema, "The new hold.")],
         refusals: [.passwordRequired, .quota, .unsupportedVersion],
-        details: .init(quota: "A workspace can have at most \(Hold.countMax) holds. Add to one, or release one."))
+        details: .init(quota: "A workspace can have at most \(Hold.countMax) holds. Add to one, or release one."),
+        description: """
+            Send `user_ids`, `channel_ids` or `everything`. `user_ids` covers the private channels and direct \
+            messages that these people or their bots are or ever were in.
+            """)
 
     static let listHolds = RouteDoc(
         "listHolds", .administration, "List the legal holds, newest first.", [.consistency],
@@ -30,19 +34,25 @@ extension RouteDoc {
 
     static let getHold = RouteDoc(
         "getHold", .administration, "Get a legal hold.", [Self.holdPath, .consistency],
-        answers: [.ok(Self.holdSchema)], refusals: [.unsupportedVersion], details: .init(subject: "hold"))
+        answers: [.ok(Self.holdSchema)], refusals: [.unsupportedVersion], details: .init(subject: "hold"),
+        description: "A hold that has ended gets 404.")
 
     static let changeHold = RouteDoc(
         "changeHold", .administration, "Rename a legal hold, or add to it. Nothing can be taken out.", [Self.holdPath],
         body: .json([.optional("name", TextRule.displayName.schema)] + Self.holdScope),
         answers: [.ok(Self.holdSchema, "The updated hold.")], refusals: [.passwordRequired, .unsupportedVersion],
-        details: .init(subject: "hold"))
+        details: .init(subject: "hold"),
+        description: """
+            An addition undoes a release. Turning off `everything` or `public_channels` gets 422, and so does a \
+            request that changes nothing.
+            """)
 
     static let releaseHold = RouteDoc(
         "releaseHold", .administration, "End a legal hold in seven days, and then erase what only it has kept.",
         [Self.holdPath], body: .confirmation, answers: [.ok(Self.holdSchema, "The updated hold.")],
         refusals: [.passwordRequired, .forbidden, .unsupportedVersion],
-        details: .init(subject: "hold", forbidden: "Only an administrator whom the hold does not name can release it."))
+        details: .init(subject: "hold", forbidden: "Only an administrator whom the hold does not name can release it."),
+        description: "The administrators and the hold's creator are notified.")
 
     static let cancelHoldRelease = RouteDoc(
         "cancelHoldRelease", .administration, "Keep a legal hold that was released.", [Self.holdPath],

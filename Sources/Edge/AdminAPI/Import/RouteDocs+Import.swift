@@ -49,7 +49,23 @@ extension RouteDoc {
             .optional("apply_losses", .described(.bool, "Demote or deactivate the accounts whose `loss` is `due`.")),
         ]),
         answers: [.ok(.object([.init("items", .array(Self.userImportOutcome))]), "One item for each user, in order.")],
-        refusals: [.unsupportedVersion])
+        refusals: [.unsupportedVersion],
+        description: """
+            An active person's address counts as verified. **Send `"email_verified": false` whenever the source \
+            has not verified it.** An unusable display name, address, title or time zone is shortened or \
+            dropped. New active members join the default channels. A key never changes its account.
+
+            - `created`: The account is new. With `email_taken`, its address stays unverified.
+            - `exists`: The key was imported before. The account stays as it is.
+            - `name_taken`: The name is in use, reserved, or looks like another. Send the user again with a \
+            different one.
+            - `invalid`: `detail` says why.
+
+            An item has `loss` if the request lowers the person's role or deactivates them, and the account \
+            still has more. It is `due` if the account is as the imports left it. It is `disputed` if the \
+            account was changed in Roost, is mapped by `user_id`, or is your own. An import never promotes or \
+            reactivates.
+            """)
 
     private static let channelToImport: [Schema.Field] = [
         Self.dryRun, .init("created_at", Self.importTime), .optional("created_by", Self.importedUser),
@@ -83,7 +99,17 @@ extension RouteDoc {
                 .object(Self.directChannelToImport + Self.channelToImport),
             ])),
         answers: [.ok(.object(Self.channelImportOutcome + Self.importProgress))],
-        refusals: [.unsupportedVersion, .conflict])
+        refusals: [.unsupportedVersion, .conflict],
+        description: """
+            `created_at` must not be after the first message. History can go only into a channel that an import \
+            created. The status `in_use` is for a direct channel that its people began in Roost, and `deleted` \
+            for a channel that an administrator has deleted.
+
+            **Before you send `publish`, check that the channel was public at its source.** The cluster cannot \
+            know.
+
+            To page through `members`, send the last `user_id` as `members_after` until a page is empty.
+            """)
 
     private static let microseconds = Schema.Field.optional(
         "microseconds",
@@ -130,7 +156,18 @@ extension RouteDoc {
         ]),
         answers: [.ok(.object(Self.messageImportCounts + Self.importProgress))],
         refusals: [.unsupportedVersion, .quota],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            A message's position is its time `at` and its number `n`. Send messages in ascending order. The \
+            author need not be a member.
+
+            `text` is Markdown, and may be empty only with `files` or `deleted`. It is not searched for \
+            mentions, so list them in `mentions` and `broadcast`. `deleted` leaves a tombstone as the root of \
+            replies. `attachments` and `sender` together can have 32 KiB.
+
+            Each message is counted once in the response. It is `rejected` if a field is wrong, the author has \
+            no account, or the time is in the future. Pins and reactions beyond the usual limits are dropped.
+            """)
 
     private static let memberToImport = Schema.object([
         .init("user_id", Self.importedUser), .optional("owner", .bool), .optional("read_until", Self.importTime),
@@ -153,14 +190,29 @@ extension RouteDoc {
                         .described(.count, "Not added or removed, because the channel is direct or has been used.")),
                 ]))
         ], refusals: [.unsupportedVersion, .quota],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            Send `members` after the messages. These count as read, except those after `read_until`. For a \
+            direct channel, it only sets the read markers.
+
+            Send `remove` before the messages of a later export, so that those people never see them. Once a \
+            channel has been used in Roost, an import adds and removes nobody.
+            """)
 
     static let finishImport = RouteDoc(
         "finishImport", .administration, "Open an imported channel for use.", [.channel],
         body: .json(
             [.optional("archived", .bool), .optional("archived_at", Self.importTime)] + Schema.newChannelRights),
         answers: [.ok(.object(Self.importProgress))], refusals: [.unsupportedVersion, .quota],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            Always send it last, also after a later export. With `archived` or `archived_at`, the channel stays \
+            archived. The rights are ignored for a channel that is in use, and posters who are not members are \
+            left out.
+
+            Members then follow the threads that they wrote in, among the newest 500 in the channel's last \
+            16,384 events.
+            """)
 
     private static let amendment: [Schema.Field] = [
         Self.microseconds,
@@ -188,7 +240,15 @@ extension RouteDoc {
                         .array(.object([.init("status", .choice(MessageAmendment.Outcome.allCases.map(\.rawValue)))])))
                 ]), "One item for each amendment, in order.")
         ], refusals: [.unsupportedVersion, .quota],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            It also works in a channel that is in use. With `note` and `file_id`, it attaches the upload and \
+            removes that line from the text. The line must end with `(file not imported)`. `microseconds` is \
+            needed only where messages share a millisecond.
+
+            The status is `full` if the message has ten files. Clients get `message.edited`, but `edited_at` \
+            stays as it was.
+            """)
 
     private static let slackID = Schema.object([
         .init("slack_id", .text(SlackAlias.length)),
@@ -203,7 +263,20 @@ extension RouteDoc {
         "importSlackIDs", .administration, "Let ids of Slack stand for people, bots, channels and user groups.",
         body: .json([.init("ids", .array(Self.slackID, count: 0...ImportSlackAliases.countMax))]),
         answers: [.ok(.object([.init("taken", .described(.array(.text), "The ids that stand for something else."))]))],
-        refusals: [.unsupportedVersion])
+        refusals: [.unsupportedVersion],
+        description: """
+            The first letter of `slack_id` says what it stands for:
+
+            - `U`, `W`: The account `id`.
+            - `B`, `A`: The `bot_id` and `app_id` of the bot whose account is `id`.
+            - `C`, `D`, `G`: The channel `id`.
+            - `S`: The user group `handle`. The id follows the group when it is renamed.
+            - `T`: The workspace.
+
+            Every caller may use these ids. Apps that are created afterwards also get them in place of Roost's. \
+            `new` is safe for something that no app has seen. If several ids stand for one thing, apps get the \
+            first.
+            """)
 
     private static let firstPasswordLink = Schema.object([
         .init("user_id", Self.importedUser), .init("username", .text), .init("email", .nullable(.text)),
@@ -217,7 +290,14 @@ extension RouteDoc {
             .ok(
                 .object([.init("items", .array(Self.firstPasswordLink))]),
                 "Only active imported people who have neither a password nor a provider.")
-        ], refusals: [.unsupportedVersion])
+        ], refusals: [.unsupportedVersion],
+        description: """
+            The token in `url` goes to `POST /auth/password/reset`. An imported person can also use `POST \
+            /auth/password/forgot`, or sign in through a provider that has verified the same address.
+
+            An account's links end when it gets a password or a provider, is deactivated, or changes its \
+            address. All links end with a restore, and when their creator is no longer an active administrator.
+            """)
 
     static let importFile = RouteDoc(
         "importFile", .administration, "Start the upload of a file for an imported message.",
@@ -225,7 +305,12 @@ extension RouteDoc {
             Self.fileFields + [.init("channel_id", .id(ChannelID.self)), .optional("created_at", Self.importTime)]),
         answers: [.created(Self.begun, "The file and its upload URL.")],
         refusals: [.notFound, .quota, .channelArchived, .tooLarge, .unsupportedVersion],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            Send the bytes to `upload.url`, then call `POST /v1/admin/import/files/{id}/complete`. The file must \
+            be in a message within a day, and then belongs to that message's author. The size limit and the \
+            workspace's quota apply, but not the quota per user. Each request starts another upload.
+            """)
 
     static let completeImportedFile = RouteDoc(
         "completeImportedFile", .administration, "Complete the upload of a file for an imported message.",

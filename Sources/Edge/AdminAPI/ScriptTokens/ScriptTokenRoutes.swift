@@ -92,7 +92,11 @@ extension RouteDoc {
         ]),
         answers: [.created(.object(Self.scriptTokenFields + [.init("token", .described(.text, "Shown only once."))]))],
         refusals: [.conflict, .quota, .unsupportedVersion],
-        details: .init(quota: "A workspace can have at most \(ScriptToken.countMax) script tokens. Revoke one first."))
+        details: .init(quota: "A workspace can have at most \(ScriptToken.countMax) script tokens. Revoke one first."),
+        description: """
+            The token opens a few routes of the cluster and the backup, and gets 403 from all others. Its \
+            requests ignore `Idempotency-Key`.
+            """)
 
     static let revokeScriptToken = RouteDoc(
         "revokeScriptToken", .cluster, "Revoke a script token.",

@@ -110,5 +110,11 @@ extension RouteDoc {
             .init("version", .described(.count, "The version that you have reviewed.")),
         ]),
         answers: [.ok(integration)], refusals: [.conflict, .unsupportedVersion],
-        details: .init(subject: "integration"))
+        details: .init(subject: "integration"),
+        description: """
+            If it has changed since `version`, the response is 409 `conflict`. An app has its bot's id.
+
+            Unless a bot is active, its tokens get 403 `approval_required`, and its sockets close with 4403. A \
+            webhook shows that code as `disabled_reason`, also if its creator is such a bot.
+            """)
 }

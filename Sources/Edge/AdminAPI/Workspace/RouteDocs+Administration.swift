@@ -41,7 +41,17 @@ extension RouteDoc {
         details: .init(
             quota: "A workspace can have at most \(CountLimits.invites) valid invites. Non-administrators can have "
                 + "\(CountLimits.invitesOfOne) each, while there are fewer than \(CountLimits.invitesOfOthers). "
-                + "Revoke one first."))
+                + "Revoke one first."),
+        description: """
+            Anyone who has the code can use it. By default it allows one use. A use is counted when a sign-up \
+            starts, and is returned if the sign-up fails. An invite is revoked when its creator could no longer \
+            create it.
+
+            `url` starts with the setting `public_url` or, without one, with the origin of the request.
+
+            With `email`, `max_uses` must be 1. Each node mails at most 50 invites a day for a user who is no \
+            administrator.
+            """)
 
     static let checkInvite = RouteDoc(
         "checkInvite", .sessions, "Check whether a sign-up with an invite would be accepted. No use is counted.",
@@ -52,7 +62,11 @@ extension RouteDoc {
                     .init("role", .role), .init("expires_at", .time), .init("account_days", .nullable(.accountDays)),
                 ]), "The invite is valid.")
         ],
-        refusals: [.inviteInvalid, .registrationClosed, .unsupportedVersion, .rateLimited, .passwordLoginDisabled])
+        refusals: [.inviteInvalid, .registrationClosed, .unsupportedVersion, .rateLimited, .passwordLoginDisabled],
+        description: """
+            An invite that cannot be used gets the 403 that a sign-up would get. The route shares the rate limit \
+            of sign-ups.
+            """)
 
     static let listInvites = RouteDoc(
         "listInvites", .administration, "List valid invites, newest first. Only administrators see those of others.",
@@ -67,7 +81,11 @@ extension RouteDoc {
     static let setRole = RouteDoc(
         "setRole", .administration, "Set a user's role.", [.user], body: .json([.init("role", .role)]),
         answers: [.ok(.ref(.user), "The updated user.")], refusals: [.conflict, .userErased],
-        details: .init(subject: "user"))
+        details: .init(subject: "user"),
+        description: """
+            The change applies to administrators' routes with the next request, and elsewhere within a second. \
+            The last active administrator cannot be demoted.
+            """)
 
     static let deactivateUser = RouteDoc(
         "deactivateUser", .administration, "Deactivate a user and end all their sessions.", [.user],
@@ -77,18 +95,43 @@ extension RouteDoc {
                 .described(.contentPolicy, "What happens to the user's content. Default: the workspace setting."))
         ]),
         answers: [.noContent], refusals: [.conflict],
-        details: .init(subject: "user"))
+        details: .init(subject: "user"),
+        description: """
+            The user's sockets close with 4403, their tokens get 401, and their scheduled messages are dropped. \
+            Their bots can no longer write. The last active administrator cannot be deactivated.
+
+            - `keep`: Keeps everything.
+            - `anonymise`: Removes the name, email address and status.
+            - `redact`: Removes the same, and deletes the messages in the background. A message that was in \
+            flight is either refused or deleted.
+
+            A 204 means that the change will reach every shard, also one that is stopped. For a user who is \
+            already deactivated, name the policy: the default does not apply. The username and linked identities \
+            stay, unless you erase the person.
+            """)
 
     static let setExpiry = RouteDoc(
         "setExpiry", .administration, "Set or clear the time at which a guest is deactivated.", [.user],
         body: .json([.init("at", .nullable(.time))]),
         answers: [.ok(.object([.init("at", .nullable(.time))]))], refusals: [.conflict, .unsupportedVersion],
-        details: .init(subject: "user"))
+        details: .init(subject: "user"),
+        description: """
+            The guest is deactivated with the policy `keep`. The time must be within 3,660 days. Any other \
+            account gets 409 `conflict`, and a higher role clears the time.
+            """)
 
     static let reactivateUser = RouteDoc(
         "reactivateUser", .administration, "Reactivate a user.", [.user], answers: [.noContent],
         refusals: [.conflict, .userErased],
-        details: .init(subject: "user"))
+        details: .init(subject: "user"),
+        description: """
+            It restores the account with whatever was kept. A redaction that has started runs to completion, and \
+            spares what is written afterwards.
+
+            The response is 503 until the old sessions are revoked and every shard has received the redaction. \
+            If a forced recovery has lost the deactivation in the account's shard, change the account's role to \
+            send it again.
+            """)
 
     static let getVersion = RouteDoc(
         "getVersion", .administration, "Get the release that this node runs.",
@@ -113,7 +156,8 @@ extension RouteDoc {
                 .optional("public_url", .webAddress),
             ] + WorkspaceSetting.inResponseOrder.map(\.requestField)),
         answers: [.ok(.ref(.workspaceSettings), "The updated settings.")],
-        refusals: [.unsupportedVersion, .publicURLMissing])
+        refusals: [.unsupportedVersion, .publicURLMissing],
+        description: "The response describes each setting.")
 
     static let listAudit = RouteDoc(
         "listAudit", .administration, "List audit log entries, newest first.",
@@ -126,13 +170,21 @@ extension RouteDoc {
             .query("since", .time, "Only entries at or after this time."),
             .query("until", .time, "Only entries at or before this time."),
         ] + Parameter.page,
-        answers: [.ok(.list(.auditEntry))])
+        answers: [.ok(.list(.auditEntry))],
+        description: """
+            A request scans at most 10,000 entries, so a page may be short or empty and still have a \
+            `next_cursor`.
+            """)
 
     static let listFlags = RouteDoc(
         "listFlags", .administration, "List reported messages.",
         [.query("state", .choice(["open", "resolved"]), "Only reports in this state. Default: `open`.")]
             + Parameter.page,
-        answers: [.ok(.list(.flag))])
+        answers: [.ok(.list(.flag))],
+        description: """
+            They are in the order of their ids. A report does not name its channel, because the moderator may \
+            not be a member. Above 10,000 open reports, the oldest is dismissed automatically.
+            """)
 
     static let countFlags = RouteDoc(
         "countFlags", .administration, "Count the messages that have an open report.", [.consistency],
@@ -146,7 +198,11 @@ extension RouteDoc {
             .optional("note", .text(bytesMax: FormLimits.noteBytesMax)),
         ]),
         answers: [.noContent], refusals: [.deleteWindowOver, .quota, .channelArchived],
-        details: .init(subject: "report"))
+        details: .init(subject: "report"),
+        description: """
+            `dismissed` keeps the message, and `deleted` deletes it. When the last open report is resolved, the \
+            `report` notifications become read.
+            """)
 
     static let listEmoji = RouteDoc(
         "listEmoji", .administration, "List custom emoji.",
@@ -170,8 +226,12 @@ extension RouteDoc {
         ]),
         answers: [.created(.ref(.emoji))],
         refusals: [.forbidden, .quota, .nameTaken, .scanning, .infected, .unscanned],
-        details: .init(quota: "A workspace can have at most \(CountLimits.customEmoji) custom emoji. Delete one first.")
-    )
+        details: .init(
+            quota: "A workspace can have at most \(CountLimits.customEmoji) custom emoji. Delete one first."),
+        description: """
+            The name then works as `:name:` in messages, and as a reaction. It must differ from the standard \
+            names. The image is a PNG, JPEG, GIF, WebP or AVIF, and is deleted when its last name is removed.
+            """)
 
     static let deleteEmoji = RouteDoc(
         "deleteEmoji", .administration, "Delete a custom emoji. Allowed for its creator and for moderators.",

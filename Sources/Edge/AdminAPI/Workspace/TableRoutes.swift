@@ -154,7 +154,13 @@ extension RouteDoc {
                         .init("origin", Schema.accountOrigin),
                     ]), counts: TableRoutes.personStatuses.names + Role.allCases.map(\.name),
                     about: "What `total` would be with each other `status` or `role`."))
-        ], refusals: [.unsupportedVersion])
+        ], refusals: [.unsupportedVersion],
+        description: """
+            Each request reads all rows, so take large pages.
+
+            `last_active_at` is the last sign-in or refresh of a session, which an open client does every few \
+            minutes. It is null for someone who uses only a provider's access tokens, or whose name was erased.
+            """)
 
     fileprivate static let listChannelTable = RouteDoc(
         "listChannelTable", .administration, "List and count the public channels and your private ones.",
@@ -178,5 +184,9 @@ extension RouteDoc {
                     ]), counts: TableRoutes.channelStatuses.names + ["hidden"],
                     about: "What `total` would be with each other `status`. `hidden` counts the private channels that "
                         + "you are not in, whatever the `query`."))
-        ], refusals: [.unsupportedVersion])
+        ], refusals: [.unsupportedVersion],
+        description: """
+            Each request reads all rows, so take large pages. For abandoned channels, `query` is compared with \
+            the id.
+            """)
 }

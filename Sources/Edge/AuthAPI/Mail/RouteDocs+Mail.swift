@@ -23,7 +23,15 @@ extension RouteDoc {
         ]),
         answers: [
             .json(202, Self.acknowledged, "The mail is queued, unless the address is verified already.")
-        ], refusals: Self.withoutMail + [.conflict, .passwordRequired])
+        ], refusals: Self.withoutMail + [.conflict, .passwordRequired],
+        description: """
+            Set the address first, with `PATCH /v1/users/me`. The link is `{public_url}/#/verify/{token}`, and \
+            works for a day. Send its token to `POST /auth/email/confirm`.
+
+            A wrong password counts as a failed sign-in. The eleventh request in an hour gets 429. An address \
+            with quotes, brackets or an IP literal can be stored, but not verified. Addresses are compared \
+            without regard to the case of ASCII letters.
+            """)
 
     static let confirmEmail = RouteDoc(
         "confirmEmail", .sessions, "Verify an email address with the token from its mail.",
@@ -34,12 +42,21 @@ extension RouteDoc {
         body: .json([.init("login", .described(.text, "A username or a verified email address."))]),
         answers: [
             .json(202, Self.acknowledged, "Accepted. The response does not tell whether the account exists.")
-        ], refusals: Self.withoutMail + [.rateLimited, .notReady])
+        ], refusals: Self.withoutMail + [.rateLimited, .notReady],
+        description: """
+            The link is `{public_url}/#/reset/{token}`, and works for an hour. An account gets at most three \
+            such mails an hour. An account without a password gets none, unless it was imported and never linked \
+            to a provider.
+            """)
 
     static let resetPasswordByLink = RouteDoc(
         "resetPasswordByLink", .sessions, "Set a new password with the token from a reset mail. Ends all sessions.",
         body: .json([.init("token", .text), .init("new_password", TextRule.password.schema)]),
-        answers: [.noContent], refusals: Self.ofLinks)
+        answers: [.noContent], refusals: Self.ofLinks,
+        description: """
+            The response has no tokens: the user signs in as usual, with the second factor if there is one. The \
+            node also lifts the account's lockout for the client's IP address.
+            """)
 
     static let checkLink = RouteDoc(
         "checkLink", .sessions, "Check whether the token from a mail is still valid, without using it up.",
@@ -54,7 +71,9 @@ extension RouteDoc {
     static let unsubscribe = RouteDoc(
         "unsubscribe", .sessions, "Turn off digests without signing in (RFC 8058).", [Self.linkToken],
         body: .jsonOrForm([.init("List-Unsubscribe", .choice(["One-Click"]))]),
-        answers: [.ok(Self.acknowledged)], refusals: Self.ofLinks + [.conflict])
+        answers: [.ok(Self.acknowledged)], refusals: Self.ofLinks + [.conflict],
+        description:
+            "It sets `notifications.mail` to false. Each digest names this URL in its `List-Unsubscribe` header.")
 
     static let openUnsubscribePage = RouteDoc(
         "openUnsubscribePage", .sessions, "Redirect to the page that turns off digests. Changes nothing.",

@@ -60,7 +60,14 @@ extension RouteDoc {
                                 .array(.text(pattern: "^[01]+$")),
                                 "The rows of the URL's QR code, with 1 for dark. Null if the node lacks libqrencode."))),
                 ]))
-        ], refusals: Self.changeRefusals + [.passwordRequired, .conflict])
+        ], refusals: Self.changeRefusals + [.passwordRequired, .conflict],
+        description: """
+            Codes follow RFC 6238 with SHA-1, six digits and steps of 30 seconds. The steps before and after the \
+            current one are accepted too. Using a code, also to confirm, spends it and all older ones. After ten \
+            wrong codes in a row, every code gets 429.
+
+            A recovery code works in place of a code, except to confirm. Spaces, hyphens and case are ignored.
+            """)
 
     static let confirmTOTP = RouteDoc(
         "confirmTOTP", .sessions, "Turn on the authenticator app and its recovery codes with a first code.",
@@ -92,7 +99,13 @@ extension RouteDoc {
                     .init("challenge", .text), .init("timeout", .count), .init("rpId", .text),
                     .init("allowCredentials", .array(.any)), .init("userVerification", .choice(["required"])),
                 ]))
-        ], refusals: [.publicURLMissing, .unsupportedVersion, .notReady])
+        ], refusals: [.publicURLMissing, .unsupportedVersion, .notReady],
+        description: """
+            Pass the response through `PublicKeyCredential.parseRequestOptionsFromJSON` to \
+            `navigator.credentials.get`, and send the result to `POST /auth/login` as `passkey`. The challenge \
+            works once, within five minutes, on any node. The signature counter must increase, unless it is \
+            always 0.
+            """)
 
     static let beginPasskey = RouteDoc(
         "beginPasskey", .sessions, "Get the WebAuthn creation options for a new passkey.", body: .confirmation,
@@ -114,7 +127,14 @@ extension RouteDoc {
                     .init("excludeCredentials", .array(.object([.init("type", .text), .init("id", .text)]))),
                 ]))
         ], refusals: Self.changeRefusals + [.passwordRequired, .publicURLMissing, .quota, .forbidden],
-        details: .init(quota: "You can have at most \(SecondFactors.passkeysMax) passkeys. Remove one first."))
+        details: .init(quota: "You can have at most \(SecondFactors.passkeysMax) passkeys. Remove one first."),
+        description: """
+            Pass the response through `PublicKeyCredential.parseCreationOptionsFromJSON` to \
+            `navigator.credentials.create`, and send the result to `POST /auth/passkeys`. The challenge works \
+            once, within five minutes, on any node, and only in this session.
+
+            The relying party's id is the host name in the setting `public_url`.
+            """)
 
     static let addPasskey = RouteDoc(
         "addPasskey", .sessions, "Add a passkey. Your first second factor comes with recovery codes.",
@@ -123,7 +143,15 @@ extension RouteDoc {
             .init("credential", .credential([.init("attestationObject", .text)])),
         ]), answers: [.created(.object(Component.passkeyFields + [.sometimes("recovery_codes", .recoveryCodes)]))],
         refusals: Self.changeRefusals + [.publicURLMissing, .alreadyExists, .quota],
-        details: .init(quota: "You can have at most \(SecondFactors.passkeysMax) passkeys. Remove one first."))
+        details: .init(quota: "You can have at most \(SecondFactors.passkeysMax) passkeys. Remove one first."),
+        description: """
+            The credential must be discoverable and verify the user. Its key is ES256, EdDSA (Ed25519) or RS256, \
+            and its attestation is `none` or a `packed` self attestation. If it is refused, `detail` gives the \
+            reason.
+
+            An account without a password cannot add or use a passkey, unless it is linked to an LDAP directory. \
+            The passkey would let the person in after the provider has removed them.
+            """)
 
     static let listPasskeys = RouteDoc(
         "listPasskeys", .sessions, "List your passkeys, oldest first.", answers: [.ok(.list(.passkey))])

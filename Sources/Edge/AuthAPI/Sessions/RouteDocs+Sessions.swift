@@ -63,7 +63,14 @@ extension RouteDoc {
             .inviteRequired, .inviteInvalid, .registrationClosed, .nameTaken, .alreadyExists, .aborted, .rateLimited,
             .passwordLoginDisabled, .setupCodeRequired,
             .notReady, .unavailable, .outcomeUnknown, .overloaded, .diskFull,
-        ])
+        ],
+        description: """
+            `GET /auth/options` says whether an invite or the setup code is needed. The setup code is needed \
+            only on a server that has had a workspace before.
+
+            Send a random `Idempotency-Key`. A retry with the same username, invite and password then finishes \
+            the account and returns a new session.
+            """)
 
     static let login = RouteDoc(
         "login", .sessions, "Sign in with a password, a passkey or a ticket, and start a session.",
@@ -93,7 +100,17 @@ extension RouteDoc {
             .unsupportedVersion, .userDeactivated, .rateLimited, .notReady, .unavailable, .outcomeUnknown, .overloaded,
             .diskFull, .passwordLoginDisabled, .signOnInvalid, .signOnRefused, .linkRequired, .identityTaken,
             .providerUnavailable, .conflict, .nameTaken, .aborted, .forbidden, .setupCodeRequired,
-        ])
+        ],
+        description: """
+            The username is matched regardless of case, surrounding spaces and full-width characters. The \
+            password is normalized to NFKC. Otherwise every byte of it counts, including spaces at either end.
+
+            An LDAP user sends the directory's username and password. The name of an account with a Roost \
+            password is tried only at the directories that it is linked to, unless `new` is true. Limits on \
+            wrong passwords and second factors apply as they do to local passwords.
+
+            A passkey needs no code. If it is refused, `detail` gives the reason.
+            """)
 
     static let refresh = RouteDoc(
         "refresh", .sessions, "Exchange a refresh token for new tokens. Each refresh token works once.",
@@ -106,7 +123,11 @@ extension RouteDoc {
 
     static let logout = RouteDoc(
         "logout", .sessions, "Sign out. Also ends the session of the given refresh token, if it is yours.",
-        body: .optional([.optional("refresh_token", .text)]), answers: [.noContent])
+        body: .optional([.optional("refresh_token", .text)]), answers: [.noContent],
+        description: """
+            With a provider's access token, it revokes that token and all others with its `sid`, for one to two \
+            days. So does a back-channel logout for that `sid`.
+            """)
 
     static let introspect = RouteDoc(
         "introspect", .sessions, "Check whether an access token is valid and get its claims (RFC 7662).",

@@ -63,7 +63,12 @@ extension RouteDoc {
             .signOnInvalid, .unsupportedVersion, .providerUnavailable, .notReady, .unavailable, .outcomeUnknown,
             .overloaded, .diskFull,
         ],
-        details: .init(subject: "provider"))
+        details: .init(subject: "provider"),
+        description: """
+            It ends the sessions of the `logout_token`'s `sid`, or else all that its `sub` started through this \
+            provider. A token without `sid` works once, and spares sessions that began more than a minute after \
+            its `iat`. A logout in the 60 seconds before a ticket is redeemed can miss that session.
+            """)
 
     static let getSAMLMetadata = RouteDoc(
         "getSAMLMetadata", .sessions, "Get Roost's SAML metadata. Its URL is Roost's entity id.", [Self.providerName],
@@ -117,12 +122,17 @@ extension RouteDoc {
         refusals: Self.ofFlows + [
             .notFound, .passwordRequired, .signOnRefused, .userDeactivated, .identityTaken, .conflict, .quota,
         ],
-        details: .init(subject: "provider", quota: "An account can have at most \(LinkedIdentity.countMax) identities.")
-    )
+        details: .init(
+            subject: "provider", quota: "An account can have at most \(LinkedIdentity.countMax) identities."),
+        description: """
+            An account has at most one identity at each provider. For OpenID Connect and SAML, open `url` in the \
+            same browser. The flow then ends with a ticket, as a sign-in does.
+            """)
 
     static let unlinkIdentity = RouteDoc(
         "unlinkIdentity", .sessions, "Unlink a provider, and end your other sessions that came through it.",
         [.path("provider", .text, "The provider's name.")], answers: [.noContent],
         refusals: [.lastSignInMethod, .conflict],
-        details: .init(subject: "linked provider"))
+        details: .init(subject: "linked provider"),
+        description: "Another provider or a permitted password must remain. Passkeys do not count.")
 }

@@ -16,7 +16,14 @@ extension RouteDoc {
             .forbidden, .callsOff, .postingRestricted, .quota, .channelArchived, .conflict, .callEnded,
             .unsupportedVersion,
         ],
-        details: .init(subject: "channel", forbidden: "You must be a member of the channel to start a call in it."))
+        details: .init(subject: "channel", forbidden: "You must be a member of the channel to start a call in it."),
+        description: """
+            It posts a message with a plain text and the attachment `{"type":"call"}`, whose thread is the \
+            call's chat. Anybody can post such an attachment, so show the text if the call is not found. A \
+            `link` call needs the setting `meeting_url` (409 `conflict`).
+
+            The channel event `call.updated` follows the start, each join and leave, and the end.
+            """)
 
     static let getCall = RouteDoc(
         "getCall", .calls, "Get a running or ended call.", [Self.call, .consistency], answers: [.ok(.ref(.call))],
@@ -34,7 +41,8 @@ extension RouteDoc {
                             .init("until", .time),
                             .init("remaining_ms", .described(.count, "The time until then, by the server's clock.")),
                         ]))))
-        ])
+        ],
+        description: "`call.ringing` is not repeated after a reconnect, so ask here.")
 
     static let endCall = RouteDoc(
         "endCall", .calls, "End a call for everyone.", [Self.call], answers: [.noContent],
@@ -47,16 +55,33 @@ extension RouteDoc {
         answers: [.noContent], refusals: [.forbidden, .callsOff, .quota, .callEnded, .unsupportedVersion],
         details: .init(
             subject: "call", forbidden: "You must be in the call to ring others.",
-            quota: "At most \(RingCall.rungMax) people can be rung for one call."))
+            quota: "At most \(RingCall.rungMax) people can be rung for one call."),
+        description: """
+            A ring lasts 45 seconds. Direct and group conversations ring by themselves. The starter of a `link` \
+            call can ring without a seat.
+
+            Each ring creates a `call` notification, which is pushed at once. Joining or declining removes it, \
+            so one that stays is a missed call. During quiet hours and `dnd` there is only the missed call. A \
+            muted channel and the level `none` give neither.
+            """)
 
     static let declineCall = RouteDoc(
         "declineCall", .calls, "Stop a call's ring on all your devices.", [Self.call], answers: [.noContent],
-        refusals: [.forbidden, .unsupportedVersion], details: .init(subject: "call"))
+        refusals: [.forbidden, .unsupportedVersion], details: .init(subject: "call"),
+        description: """
+            Those with a seat get `call.declined`, and the call goes on. To accept a `link` call, open its `url` \
+            and decline it.
+            """)
 
     static let getCallICE = RouteDoc(
         "getCallICE", .calls, "Get the STUN and TURN servers for your seat in a call.", [Self.call],
         answers: [.ok(Self.ice)], refusals: [.forbidden, .callsOff, .callEnded, .unsupportedVersion],
-        details: .seatInCall)
+        details: .seatInCall,
+        description: """
+            Pass `ice_servers` and `ice_transport_policy` to `RTCPeerConnection`. The credentials last an hour, \
+            so fetch them again before an ICE restart. `credential` is the HMAC-SHA1 of `username` under the \
+            relay's secret, in Base64.
+            """)
 
     static let getTestICE = RouteDoc(
         "getTestICE", .administration, "Get the STUN and TURN servers without a call, to test them.",

@@ -15,7 +15,11 @@ extension RouteDoc {
             ] + Schema.newChannelRights),
         answers: [.created(.ref(.channel))],
         refusals: [.forbidden, .nameTaken, .alreadyExists, .aborted, .unsupportedVersion],
-        details: .init(forbidden: "Guests cannot create channels."))
+        details: .init(forbidden: "Guests cannot create channels."),
+        description: """
+            The settings `public_channel_right` and `private_channel_right` say who may create one. An archived \
+            channel keeps its name until it is renamed.
+            """)
 
     static let listChannels = RouteDoc(
         "listChannels", .channels, "List public channels, sorted by name.",
@@ -48,7 +52,8 @@ extension RouteDoc {
                     .init("can_pin", .bool), .init("can_add_members", .bool),
                 ]))
         ],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: "A client can use it to hide the rest. In an archived channel, only `can_manage` can be true.")
 
     static let changeChannel = RouteDoc(
         "changeChannel", .channels,
@@ -68,7 +73,18 @@ extension RouteDoc {
         details: .init(
             subject: "channel",
             forbidden: "Members other than guests can change the topic. Only the channel's owners and moderators can "
-                + "change anything else, and direct conversations have only a topic."))
+                + "change anything else, and direct conversations have only a topic."),
+        description: """
+            The name is changed first. If it is taken, nothing else changes. The name produces one \
+            `channel.updated` event, and the other fields together produce another.
+
+            **A private channel that becomes public exposes its whole history.** A public channel that becomes \
+            private keeps its members, except bots whose owner is not in it.
+
+            For an announcement channel, set `post_right` to `owners`. It also governs `also_in_channel`. Others \
+            then get 403 `posting_restricted`. `poster_ids` replaces the list, and must name members. When a \
+            poster leaves, a `channel.updated` without them precedes the `member.left`.
+            """)
 
     static let archiveChannel = RouteDoc(
         "archiveChannel", .channels, "Archive a channel, making it read-only.", [.channel], answers: [.noContent],
@@ -76,7 +92,11 @@ extension RouteDoc {
         details: .init(
             subject: "channel",
             forbidden: "Only the channel's owners and moderators can archive it. Direct conversations cannot be "
-                + "archived."))
+                + "archived."),
+        description: """
+            It can still be read, marked as read and renamed, and moderators can delete its messages. Every \
+            other write gets 409 `channel_archived`.
+            """)
 
     static let unarchiveChannel = RouteDoc(
         "unarchiveChannel", .channels, "Unarchive a channel.", [.channel], answers: [.noContent],
@@ -94,7 +114,13 @@ extension RouteDoc {
         ]),
         answers: [.ok(.ref(.channel), "The conversation already existed."), .created(.ref(.channel))],
         refusals: [.notFound, .forbidden, .userDeactivated, .alreadyExists, .aborted],
-        details: .init(subject: "user", forbidden: "Guests cannot start direct conversations."))
+        details: .init(subject: "user", forbidden: "Guests cannot start direct conversations."),
+        description: """
+            With no other user, it is your own notes. With one, its type is `direct`, and with two to eight \
+            `group`. Its members never change, and it cannot be renamed or archived.
+
+            An existing conversation with a deactivated user opens as before, but a new one cannot be created.
+            """)
 
     static let readChannel = RouteDoc(
         "readChannel", .channels,
@@ -108,7 +134,12 @@ extension RouteDoc {
         body: .json([.init("seq", .integer(1...Int64.max))]),
         answers: [.ok(.ref(.readState), "Your updated read state.")],
         refusals: [.forbidden, .unsupportedVersion],
-        details: .init(subject: "channel", forbidden: "You must be a member of the channel to mark it as unread."))
+        details: .init(subject: "channel", forbidden: "You must be a member of the channel to mark it as unread."),
+        description: """
+            Mentions in the first 5,000 of them count again, and so do notifications that were not marked as \
+            read themselves. Your other devices get `read.updated`. A client that shows the channel should then \
+            not mark it as read until the user opens it again.
+            """)
 
     // MARK: Members
 
@@ -122,7 +153,11 @@ extension RouteDoc {
     static let leaveChannel = RouteDoc(
         "leaveChannel", .channels, "Leave a channel.", [.channel], answers: [.noContent],
         refusals: [.forbidden, .quota, .channelArchived, .lastOwner],
-        details: .init(subject: "channel", forbidden: "You cannot leave a direct conversation."))
+        details: .init(subject: "channel", forbidden: "You cannot leave a direct conversation."),
+        description: """
+            It ends your follows of the channel's threads. The last owner cannot leave a private channel that \
+            has other members.
+            """)
 
     static let listMembers = RouteDoc(
         "listMembers", .channels, "List a channel's members.", [.channel] + Parameter.page,
@@ -141,7 +176,8 @@ extension RouteDoc {
         details: .init(
             subject: "channel or user",
             forbidden: "Members other than guests can add users, unless the channel leaves that to its owners. Only "
-                + "its owners and moderators can change roles. The members of a direct conversation cannot be changed.")
+                + "its owners and moderators can change roles. The members of a direct conversation cannot be changed."),
+        description: "A request for a role that you may not assign adds nobody. The last owner cannot give up the role."
     )
 
     static let removeMember = RouteDoc(

@@ -19,13 +19,19 @@ extension RouteDoc {
                     .init("changes", Self.changes),
                 ]))
         ],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: "Read it again after `channel.updated`, and after a guest joins or leaves.")
 
     static let listChannelChanges = RouteDoc(
         "listChannelChanges", .channels,
         "List changes of a channel's name, topic, members and bookmarks, newest first.",
         [.channel, .query("before", .seq, "Only changes before this sequence number."), .limit, .consistency],
-        answers: [.ok(Self.changes)], details: .init(subject: "channel"))
+        answers: [.ok(Self.changes)], details: .init(subject: "channel"),
+        description: """
+            People who join or leave a public channel by themselves are not listed, nor is imported history. \
+            Changes never count as unread, and retention removes them like messages. A page has one item more \
+            than `limit` if its last event changed two things.
+            """)
 
     static let putBookmark = RouteDoc(
         "putBookmark", .channels, "Add a bookmark to a channel, or replace one.", [.channel, Self.bookmarkID],
@@ -34,7 +40,11 @@ extension RouteDoc {
         refusals: [.forbidden, .channelArchived, .postingRestricted, .quota, .unsupportedVersion],
         details: .init(
             subject: "channel", forbidden: Self.bookmarkRight,
-            quota: "A channel can have at most \(Bookmark.countMax) bookmarks. Remove one first."))
+            quota: "A channel can have at most \(Bookmark.countMax) bookmarks. Remove one first."),
+        description: """
+            You choose the id. The URL must have no user name or password. Each change produces a \
+            `channel.updated` event. Retention does not remove bookmarks, and exports do not contain them.
+            """)
 
     static let removeBookmark = RouteDoc(
         "removeBookmark", .channels, "Remove a bookmark from a channel.", [.channel, Self.bookmarkID],
@@ -49,12 +59,17 @@ extension RouteDoc {
         answers: [
             .ok(.object(Component.listFields(.object([.init("user_id", .id(UserID.self)), .init("read_seq", .seq)]))))
         ],
-        refusals: [.forbidden], details: .init(subject: "channel"))
+        refusals: [.forbidden], details: .init(subject: "channel"),
+        description: """
+            A marker is shown as it is now, even if it was moved while the preference was off. Other types of \
+            channel get 403.
+            """)
 
     static let announceSeen = RouteDoc(
         "announceSeen", .channels,
         "Send your read marker of a direct conversation as `seen.updated` to those who may see it.", [.channel],
-        answers: [.noContent], refusals: [.forbidden, .userDeactivated], details: .init(subject: "channel"))
+        answers: [.noContent], refusals: [.forbidden, .userDeactivated], details: .init(subject: "channel"),
+        description: "Call it after you have moved the marker.")
 
     private static let bookmarkRight = "Only members who are not guests can change a channel's bookmarks."
     private static let bookmarkID = Parameter.path(

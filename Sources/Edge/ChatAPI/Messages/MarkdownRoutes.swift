@@ -40,5 +40,6 @@ extension RouteDoc {
         "parseMarkdown", .messages, "Parse a message's text without posting it, for a preview.",
         body: .json([.init("channel_id", .id(ChannelID.self)), .init("text", TextRule.postedText.schema)]),
         answers: [.ok(.object([.init("text", .text), .init("parsed", .ref(.parsedText))]))], refusals: [.notFound],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: "It does not check whether the mentioned users are members.")
 }

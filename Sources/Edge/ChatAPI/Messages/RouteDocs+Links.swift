@@ -25,7 +25,12 @@ extension RouteDoc {
                 summary: "No preview: the page has no metadata or cannot be fetched, or previews are disabled.",
                 schema: nil,
                 contentType: ""),
-        ])
+        ],
+        description: """
+            The node fetches the page, so the reader's browser does not contact the site. It reads the first 2 \
+            MiB, follows up to 8 redirects within 5 seconds, runs no scripts, and caches the result for an hour. \
+            It fetches no private address except those in `--preview-allow`, and none for a guest.
+            """)
 
     static let getLinkImage = RouteDoc(
         "getLinkImage", .messages, "Get a URL on the node for an image on another site.", [Self.linkedURL],
@@ -37,7 +42,11 @@ extension RouteDoc {
             .init(
                 status: 204, summary: "No image: it cannot be fetched or decoded, or previews are disabled.",
                 schema: nil, contentType: ""),
-        ])
+        ],
+        description: """
+            The node fetches images of up to 10 MiB, and serves a thumbnail that it has encoded itself. SVG is \
+            not supported. The URL ends with the session that asked for it.
+            """)
 
     static let downloadLinkImage = RouteDoc(
         "downloadLinkImage", .messages, "Download the node's copy of an image on another site. This is `image_url`.",

@@ -38,7 +38,11 @@ extension RouteDoc {
                 .optional("thread_id", .described(.messageID, "The top-level message in this channel to reply to."))
             ]),
         answers: [.accepted(.ref(.message))], refusals: Self.postRefusals,
-        details: .init(subject: "channel or thread", forbidden: "You must be a member of the channel to post in it."))
+        details: .init(subject: "channel or thread", forbidden: "You must be a member of the channel to post in it."),
+        description: """
+            A retry with the same `client_id` returns the original `id`, `seq`, `created_at` and text, even if \
+            the message has since been edited or deleted. A text without visible characters gets 422.
+            """)
 
     private static let postRefusals: [ProblemCode] = [
         .notFound, .forbidden, .quota, .channelArchived, .postingRestricted, .unsupportedVersion,
@@ -77,7 +81,11 @@ extension RouteDoc {
                                     .seq, "The sequence number of the last channel event that this page reflects."))
                         ]))
         ], refusals: [.notFound, .unsupportedVersion],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            There is no cursor: to page, pass a message's `seq` as `before` or `after`. With `limit=1`, `at` \
+            returns the first message since that time.
+            """)
 
     static let getMessage = RouteDoc(
         "getMessage", .messages, "Get a message.", [.message, .consistency], answers: [.ok(.ref(.message))],
@@ -95,28 +103,51 @@ extension RouteDoc {
             .forbidden, .quota, .editWindowOver, .channelArchived, .postingRestricted, .conflict, .invalid,
             .unsupportedVersion,
         ],
-        details: .editMessage)
+        details: .editMessage,
+        description: """
+            An edit notifies newly mentioned members, and withdraws the mentions that it removes. Sending the \
+            same text changes nothing.
+
+            A bot can edit without limit. When its message has 1,000 edits, the oldest 500 leave the history, \
+            and their `message.edited` events lose their text.
+            """)
 
     static let deleteMessage = RouteDoc(
         "deleteMessage", .messages, "Delete a message, leaving a tombstone.", [.message], answers: [.noContent],
         refusals: [.forbidden, .deleteWindowOver, .quota, .channelArchived],
-        details: .deleteMessage)
+        details: .deleteMessage,
+        description: """
+            It erases the text, earlier versions, events, reactions, pin and files on every replica. After the \
+            workspace's `delete_window_seconds`, the author gets 403 `delete_window_over` on every route, \
+            whatever their role. So does any bot or app.
+
+            The audit log records each deletion of another user's message.
+            """)
 
     static let deleteMessageAsModerator = RouteDoc(
         "deleteMessageAsModerator", .administration, "Delete a message in any channel.", [.message],
         answers: [.noContent], refusals: [.deleteWindowOver, .quota, .channelArchived],
-        details: .init(subject: "message"))
+        details: .init(subject: "message"),
+        description: "It also works in channels that you cannot see. The audit log records it.")
 
     static let listEdits = RouteDoc(
         "listEdits", .messages, "List a message's edit history, oldest first.", [.message] + Parameter.page,
         answers: [.ok(.list(.edit))],
-        details: .init(subject: "message"))
+        details: .init(subject: "message"),
+        description: "The first item is the original text, under the message's own `seq`.")
 
     static let flagMessage = RouteDoc(
         "flagMessage", .messages, "Report a message to the moderators.", [.message],
         body: .json([.init("reason", .text(1...FormLimits.reasonBytesMax))]),
         answers: [.created(.object([.init("id", .id(FlagID.self))]), "The report.")],
-        details: .init(subject: "message"))
+        details: .init(subject: "message"),
+        description: """
+            Anyone who can see the message can report it. A second report by the same user returns the first.
+
+            Moderators and administrators get a `report` notification, unless they are the reporter or the \
+            author. There is none if the message already has an open report, or if the reporter has an open one \
+            from the last ten minutes.
+            """)
 
     // MARK: Reactions and pins
 
@@ -127,7 +158,16 @@ extension RouteDoc {
         "addReaction", .messages, "Add a reaction to a message.", [.message, Self.emoji],
         answers: [.ok(.object([.init("items", .array(.ref(.reaction)))]), "All reactions to the message.")],
         refusals: [.forbidden, .quota, .channelArchived],
-        details: .addReaction)
+        details: .addReaction,
+        description: """
+            `emoji` is a percent-encoded character, or a name made of letters, digits and `_ - + . : # *`. \
+            Anything else gets 404. A name that matches no emoji is stored as text.
+
+            All spellings of an emoji are the same reaction, such as `👍`, `+1` and `:thumbsup:`. Different skin \
+            tones are different reactions, and a name can have one from 2 to 6, as in `+1::skin-tone-3`. \
+            Responses and events contain the character. Repeating the request changes nothing and sends no \
+            event.
+            """)
 
     static let removeReaction = RouteDoc(
         "removeReaction", .messages, "Remove your reaction from a message.", [.message, Self.emoji],
@@ -138,7 +178,8 @@ extension RouteDoc {
         "listReactions", .messages, "List a message's reactions and the users who reacted.",
         [.message] + Parameter.page,
         answers: [.ok(.list(.reaction))],
-        details: .init(subject: "message"))
+        details: .init(subject: "message"),
+        description: "They are in the order in which each emoji was first used.")
 
     static let pinMessage = RouteDoc(
         "pinMessage", .messages, "Pin a message.", [.message],
@@ -170,7 +211,14 @@ extension RouteDoc {
     static let postReply = RouteDoc(
         "postReply", .threads, "Reply to a top-level message.", [Self.root],
         body: .json(Self.replyFields), answers: [.accepted(.ref(.message))], refusals: Self.postRefusals,
-        details: .init(subject: "thread", forbidden: "You must be a member of the channel to post in it."))
+        details: .init(subject: "thread", forbidden: "You must be a member of the channel to post in it."),
+        description: """
+            The root's author, everyone who replies, and everyone who is mentioned in a reply follow the thread \
+            automatically. So do members who are mentioned by name in the root or by an edit. A user's own \
+            choice to follow or unfollow overrides this. Replying to a reply gets 422.
+
+            With `also_in_channel`, it is one message that appears, and counts as unread, in both places.
+            """)
 
     static let getThread = RouteDoc(
         "getThread", .threads, "Get a message and its replies, oldest first.",
@@ -184,7 +232,14 @@ extension RouteDoc {
                 "The first replies after this sequence number. Cannot be combined with `before` or `cursor`."),
         ] + Parameter.page,
         answers: [.ok(.ref(.thread))], refusals: [.unsupportedVersion],
-        details: .init(subject: "thread"))
+        details: .init(subject: "thread"),
+        description: """
+            The id of a reply works too. Deleted replies stay in the list as tombstones, and do not count in \
+            `reply_count`.
+
+            To get the unread replies, pass `read_seq` as `after`. To get the newest, pass a very large number \
+            as `before`.
+            """)
 
     static let listThreads = RouteDoc(
         "listThreads", .threads, "List the threads that you follow, most recently active first.",
@@ -198,7 +253,11 @@ extension RouteDoc {
                                 "unread",
                                 .described(.count, "The number of threads with unread replies, across all pages."))
                         ]))
-        ], refusals: [.unsupportedVersion])
+        ], refusals: [.unsupportedVersion],
+        description: """
+            Threads are ordered by their newest reply that is not deleted. Those whose root was deleted by \
+            retention are omitted.
+            """)
 
     static let followThread = RouteDoc(
         "followThread", .threads, "Follow a thread to be notified of replies.", [Self.root],
@@ -206,7 +265,11 @@ extension RouteDoc {
         refusals: [.forbidden],
         details: .init(
             subject: "thread", forbidden: "You must be a member of the channel to follow its threads.",
-            quota: "A thread can have at most \(CountLimits.followersPerThread) followers."))
+            quota: "A thread can have at most \(CountLimits.followersPerThread) followers."),
+        description: """
+            Only followers have unread replies. You can follow 1,000 threads in each channel. Beyond that, the \
+            least active of the 32 oldest is dropped.
+            """)
 
     static let unfollowThread = RouteDoc(
         "unfollowThread", .threads, "Unfollow a thread.", [Self.root], answers: [.noContent],
@@ -222,8 +285,13 @@ extension RouteDoc {
     static let readThread = RouteDoc(
         "readThread", .threads, "Advance your read marker in a thread. It never moves back.", [Self.root],
         body: .json([.init("seq", .seq)]), answers: [.ok(.ref(.threadState))], refusals: [.forbidden],
-        details: .init(subject: "thread", forbidden: "You must be a member of the channel to mark its threads as read.")
-    )
+        details: .init(
+            subject: "thread", forbidden: "You must be a member of the channel to mark its threads as read."),
+        description: """
+            If the replies span more than 16,000 old events of the channel, `unread` may be too low here and in \
+            `thread.read`. So may `reply_count` in events, once retention has deleted the root. `GET \
+            /v1/threads/{id}` counts all replies.
+            """)
 
     // MARK: Searching
 

@@ -31,7 +31,18 @@ extension RouteDoc {
                 ]),
             ])),
         answers: [.created(.ref(.device))], refusals: [.quota, .unsupportedVersion],
-        details: .init(quota: "You can have at most \(CountLimits.devicesPerUser) push devices. Remove one first."))
+        details: .init(quota: "You can have at most \(CountLimits.devicesPerUser) push devices. Remove one first."),
+        description: """
+            Register at each start of the app. The device moves to the current session, and gets the \
+            notifications that arrive from then on until that session ends. An endpoint or token belongs to one \
+            person, so registering it removes anyone else's device with it.
+
+            Invalid keys get 422, and so does an endpoint that webhooks may not reach either. A platform for \
+            which the server has no credentials is accepted, and the device's `last_error` says so.
+
+            `app_url` has no credentials, and its origin must be one that may open a WebSocket. Registering \
+            again replaces or clears it.
+            """)
 
     static let removeDevice = RouteDoc(
         "removeDevice", .own, "Remove a push device.", [Self.device], answers: [.noContent],
@@ -46,7 +57,8 @@ extension RouteDoc {
                     .init("error", .nullable(.text)),
                 ]))
         ],
-        details: .init(subject: "device"))
+        details: .init(subject: "device"),
+        description: "The payload has the type `test`. You can send 30 a minute.")
 
     static let replyToPush = RouteDoc(
         "replyToPush", .own, "Reply to a pushed message with the push's ticket, and mark its notification as read.",
@@ -56,7 +68,14 @@ extension RouteDoc {
         ]),
         answers: [.accepted(.ref(.message))],
         refusals: Self.ticketRefusals + Self.replyRefusals,
-        details: .init(subject: "channel or thread", forbidden: "You must be a member of the channel to post in it."))
+        details: .init(subject: "channel or thread", forbidden: "You must be a member of the channel to post in it."),
+        description: """
+            It posts in the message's thread, or else in its channel. The person's current rights, rate limit \
+            and required second factor apply.
+
+            A ticket lasts 24 hours, and ends with its session and its device. It posts one message: retry with \
+            the same `client_id`, here or at `POST /v1/messages`. Another `client_id` gets 409 `conflict`.
+            """)
 
     static let readPush = RouteDoc(
         "readPush", .own, "Mark a notification as read with its push's ticket.", body: .json([Self.ticket]),

@@ -77,7 +77,15 @@ extension RouteDoc {
                 .object(
                     Component.partialListFields(.ref(.notification))
                         + [.init("unread", .described(.count, "The number of unread notifications of all types."))]))
-        ])
+        ],
+        description: """
+            A message creates at most one notification for each user, usually before its sender gets the \
+            response. Sockets get `notification.created`, except during quiet hours and `dnd`. Reminders are \
+            delivered even then.
+
+            The list has the newest 1,000. Entries of the types `keyword` and `message` do not displace other \
+            unread entries, so it can grow to 2,000.
+            """)
 
     static let readNotifications = RouteDoc(
         "readNotifications", .own, "Mark notifications as read, either by id or all up to a given one.",
@@ -92,7 +100,11 @@ extension RouteDoc {
                     .init("through", .notificationID),
                 ]),
             ])),
-        answers: [.ok(.object([.init("unread", .count)]), "The number of notifications that are still unread.")])
+        answers: [.ok(.object([.init("unread", .count)]), "The number of notifications that are still unread.")],
+        description: """
+            Except for a reminder or a call, a notification also counts as read while its message is read or \
+            deleted, or you cannot see it.
+            """)
 
     private static let notificationIDs = Schema.array(.notificationID, count: 0...FormLimits.notificationsReadMax)
 
@@ -114,7 +126,11 @@ extension RouteDoc {
         refusals: [.quota, .userDeactivated],
         details: .init(
             subject: "channel",
-            quota: "You can have at most \(CountLimits.draftsPerUser) drafts. Send or delete one first."))
+            quota: "You can have at most \(CountLimits.draftsPerUser) drafts. Send or delete one first."),
+        description: """
+            There is one draft for each channel and each thread. Posting a message does not remove it. Drafts in \
+            channels that you cannot see are not listed.
+            """)
 
     static let deleteDraft = RouteDoc(
         "deleteDraft", .own, "Delete a draft, if it exists.", Self.draftPlace, answers: [.noContent],
@@ -140,7 +156,15 @@ extension RouteDoc {
         ],
         details: .init(
             subject: "channel or thread", forbidden: "You must be a member of the channel to schedule a message in it.",
-            quota: "You can have at most \(CountLimits.scheduledPerUser) scheduled messages. Cancel one first."))
+            quota: "You can have at most \(CountLimits.scheduledPerUser) scheduled messages. Cancel one first."),
+        description: """
+            It is refused at once if it could not be posted now. It is posted once, normally within two seconds \
+            of its time, with the rights that you have then. If they are not enough, you get a \
+            `scheduled_failed` notification.
+
+            Names in mentions are resolved now, and a group's members when it is posted. `@here` stays plain \
+            text. A retry after `send_at` may get 422, although the first attempt's message was posted.
+            """)
 
     static let changeScheduled = RouteDoc(
         "changeScheduled", .own, "Update a scheduled message's text or time. Omitted fields are unchanged.",
@@ -158,7 +182,8 @@ extension RouteDoc {
     static let cancelScheduled = RouteDoc(
         "cancelScheduled", .own, "Cancel a scheduled message.",
         [.path("id", .id(ScheduledID.self), "The scheduled message.")], answers: [.noContent],
-        details: .init(subject: "scheduled message"))
+        details: .init(subject: "scheduled message"),
+        description: "Its files are deleted too. Once its time has passed, the response is 404.")
 
     // MARK: Reminders
 
@@ -200,5 +225,6 @@ extension RouteDoc {
     static let cancelReminder = RouteDoc(
         "cancelReminder", .own, "Cancel a reminder.", [.path("id", .id(ReminderID.self), "The reminder.")],
         answers: [.noContent],
-        details: .init(subject: "reminder"))
+        details: .init(subject: "reminder"),
+        description: "Once its time has passed, the response is 404.")
 }

@@ -26,7 +26,11 @@ extension RouteDoc {
                 .described(.id(FileID.self), "An image that you uploaded with `purpose: \"avatar\"`.")),
         ]),
         answers: [.ok(.ref(.user), "The updated user.")],
-        refusals: [.userDeactivated, .nameTaken, .unsupportedVersion, .scanning, .unscanned])
+        refusals: [.userDeactivated, .nameTaken, .unsupportedVersion, .scanning, .unscanned],
+        description: """
+            A changed `email` is no longer verified. An avatar that cannot be shown gets 422, and the old one \
+            stays. A HEIC or BMP image gets 409 `scanning` until its thumbnail exists.
+            """)
 
     private static func line(lengthMax: Int) -> Schema {
         guard case .string(var form) = TextRule.topic.schema else { return TextRule.topic.schema }
@@ -52,7 +56,12 @@ extension RouteDoc {
         ]
             + Parameter.page,
         answers: [.ok(.list(.user))], refusals: [.forbidden],
-        details: .init(forbidden: "Only administrators can list deactivated users."))
+        details: .init(forbidden: "Only administrators can list deactivated users."),
+        description: """
+            Guests find only themselves and the members of their channels. If more than 5,000 words of display \
+            names share the prefix, only the first 5,000 are considered. Matches on usernames are always \
+            complete.
+            """)
 
     static let searchUsers = RouteDoc(
         "searchUsers", .search, "Search users by name, sorted by username.",
@@ -73,7 +82,11 @@ extension RouteDoc {
                     .init("status", .choice(PresenceStatus.allCases.filter { $0 != .dnd }.map(\.name)))
                 ]),
             ])),
-        answers: [.ok(.ref(.presence), "Your updated presence.")], refusals: [.userDeactivated])
+        answers: [.ok(.ref(.presence), "Your updated presence.")], refusals: [.userDeactivated],
+        description: """
+            Choosing `online` clears an earlier choice. `dnd` and `offline` persist when all devices disconnect. \
+            `online` and `away` last only a minute for a user without a WebSocket.
+            """)
 
     static let listPresence = RouteDoc(
         "listPresence", .people, "Get the presence of users. Unknown and hidden users are omitted.",
@@ -81,5 +94,6 @@ extension RouteDoc {
             .required(
                 "user_ids", .text, "A comma-separated list of at most \(PresenceRoutes.presenceMax) user ids.")
         ],
-        answers: [.ok(.list(.presence))])
+        answers: [.ok(.list(.presence))],
+        description: "The URL is limited to 4 KiB, which is about 130 ids.")
 }

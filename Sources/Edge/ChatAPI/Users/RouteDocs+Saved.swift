@@ -24,7 +24,11 @@ extension RouteDoc {
         "saveMessage", .own, "Save a message for later.", [.message], answers: [.noContent],
         refusals: [.quota, .userDeactivated, .unsupportedVersion],
         details: .init(
-            subject: "message", quota: "You can save at most \(CountLimits.savedPerUser) messages. Remove one first."))
+            subject: "message", quota: "You can save at most \(CountLimits.savedPerUser) messages. Remove one first."),
+        description: """
+            Only the id is stored, and the entry stays until you remove it or your account is deactivated. Your \
+            sockets get `saved.updated`.
+            """)
 
     static let unsaveMessage = RouteDoc(
         "unsaveMessage", .own, "Remove a message from your saved messages, if it is there.", [.message],

@@ -31,5 +31,10 @@ extension RouteDoc {
         refusals: [.quota, .userDeactivated, .unsupportedVersion],
         details: .init(
             quota: "You can have at most \(SidebarLayout.sectionsMax) sections, and at most "
-                + "\(SidebarLayout.entriesMax) channels that are in a section or closed."))
+                + "\(SidebarLayout.entriesMax) channels that are in a section or closed."),
+        description: """
+            The patch is atomic, so devices that change different entries do not undo each other. It can have \
+            1,000 entries in `channels`. You choose the ids of sections. A `section` that does not exist becomes \
+            null, and each change drops the entries of channels that you have left.
+            """)
 }

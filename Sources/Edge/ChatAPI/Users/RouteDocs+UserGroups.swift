@@ -26,7 +26,12 @@ extension RouteDoc {
         answers: [.created(.ref(.userGroup))], refusals: [.nameTaken, .quota, .notFound, .unsupportedVersion],
         details: .init(
             subject: "user group",
-            quota: "A workspace can have at most \(UserGroup.countMax) user groups. Delete one first."))
+            quota: "A workspace can have at most \(UserGroup.countMax) user groups. Delete one first."),
+        description: """
+            The handle follows the rules for usernames. A member who becomes a guest or is deactivated leaves \
+            all groups, and does not return to them automatically. Sockets get `group.updated` and \
+            `group.removed` when groups change.
+            """)
 
     static let changeGroup = RouteDoc(
         "changeGroup", .people, "Rename a user group, or add and remove members. Omitted fields are unchanged.",

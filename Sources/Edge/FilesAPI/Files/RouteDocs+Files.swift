@@ -37,17 +37,35 @@ extension RouteDoc {
             .notFound, .forbidden, .quota, .channelArchived, .userDeactivated, .alreadyExists, .tooLarge,
             .unsupportedVersion,
         ],
-        details: .init(subject: "channel"))
+        details: .init(subject: "channel"),
+        description: """
+            Anyone who may read the channel may download its files. For an image that everyone can see, send a \
+            `purpose` in place of `channel_id`: an `avatar` can have 10 MiB, and an `emoji` 512 KiB.
+
+            A file that is larger than `--file-size-max` gets 413, and one that would exceed a storage quota 403 \
+            `quota`. You can have 100 incomplete uploads per shard. A file that no message or profile uses is \
+            deleted after 24 hours.
+            """)
 
     static let resumeFile = RouteDoc(
         "resumeFile", .files, "Get a new upload URL to resume an upload, on any node.", [Self.file],
         answers: [.ok(Self.begun, "The file and the upload URL for the remaining bytes.")], refusals: [.conflict],
-        details: .init(subject: "file", forbidden: "Only the user who started an upload can resume it."))
+        details: .init(subject: "file", forbidden: "Only the user who started an upload can resume it."),
+        description: """
+            Send the rest from the offset `file.received`, with a header such as `Content-Range: bytes \
+            16777216-48234495/48234496`. A range starts at a multiple of 8 MiB, no later than `received`. It \
+            ends at such a multiple or at the end of the file. The node closes a connection that sends nothing \
+            for a minute.
+            """)
 
     package static let completeFile = RouteDoc(
         "completeFile", .files, "Complete an upload. The file can then be attached to a message.",
         [Self.file], answers: [.ok(.ref(.file), "The file. It is scanned next.")], refusals: [.invalid],
-        details: .init(subject: "file", forbidden: "Only the user who started an upload can complete it."))
+        details: .init(subject: "file", forbidden: "Only the user who started an upload can complete it."),
+        description: """
+            It checks the bytes against `size` and `sha256`, and returns 422 with the actual values if they \
+            differ. It sets `content_type`, `width` and `height` from the content. It is safe to retry.
+            """)
 
     static let getFile = RouteDoc(
         "getFile", .files, "Get a file's metadata.", [Self.file, .consistency], answers: [.ok(.ref(.file))],
@@ -56,7 +74,10 @@ extension RouteDoc {
     static let deleteFile = RouteDoc(
         "deleteFile", .files, "Delete a file permanently. Allowed for its uploader and for moderators.", [Self.file],
         answers: [.noContent], refusals: [.deleteWindowOver],
-        details: .init(subject: "file", forbidden: "Only the uploader and moderators can delete a file."))
+        details: .init(subject: "file", forbidden: "Only the uploader and moderators can delete a file."),
+        description: """
+            Its message keeps an entry with `"deleted": true`, and the channel gets `message.edited`.
+            """)
 
     static let rescanFile = RouteDoc(
         "rescanFile", .files, "Rescan a file that the virus scanner could not scan.", [Self.file],
@@ -79,7 +100,19 @@ extension RouteDoc {
         "downloadFile", .files, "Download a file.", Self.addressed,
         answers: [.ok(Self.address, "The download URL, valid for at least an hour."), Self.found],
         refusals: [.scanning, .infected, .unscanned, .conflict],
-        details: .init(subject: "file"))
+        details: .init(subject: "file"),
+        description: """
+            The signed URL is issued to one user. It stops working when that user may no longer see the file or \
+            their session ends, as upload URLs and S3 credentials do. Requests within the same hour get the same \
+            URL, so that browsers can cache images. It supports a single `Range` and conditional headers, and \
+            ignores `Authorization`, so `curl -L` works.
+
+            PNG, JPEG, GIF, WebP, AVIF, PDF, audio and video files are served inline. All other types are served \
+            as `application/octet-stream` attachments.
+
+            Behind a proxy, the URL follows `public_url`. Without that setting, the proxy must forward the \
+            client's `Host` header, because the signature covers it.
+            """)
 
     static let getThumbnail = RouteDoc(
         "getThumbnail", .files, "Download a file's thumbnail.", Self.addressed,
@@ -165,5 +198,6 @@ extension RouteDoc {
         answers: [
             .init(status: 200, summary: "The image.", schema: .text, contentType: "image/*")
         ], refusals: [.scanning, .overloaded, .unavailable, .notReady],
-        details: .init(subject: "image"))
+        details: .init(subject: "image"),
+        description: "An avatar is served as its thumbnail.")
 }

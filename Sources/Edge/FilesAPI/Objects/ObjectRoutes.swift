@@ -11,7 +11,7 @@ import RouteKit
 import UseCases
 
 // The bytes of files in S3's protocol, for browsers with a signed address and for whatever speaks S3. It is Amazon's
-// contract and not ours: docs/api/files.md tells which parts there are.
+// contract and not ours: docs/api/flows.md tells which parts there are.
 
 enum ObjectAnswer {
     static func xml(_ document: String, status: HTTPResponse.Status = .ok) -> Response {

@@ -15,8 +15,22 @@ extension Component {
             "content_type",
             .described(.text, "Detected from the content once the upload is complete. Until then, the declared type.")),
         .init("sha256", .nullable(.digest)),
-        .init("state", .choice { (state: FileState) in state.name }),
-        .init("width", .nullable(.count)),
+        .init(
+            "state",
+            .described(
+                .choice { (state: FileState) in state.name },
+                """
+                Only a `clean` file can be downloaded.
+
+                - `pending`: Bytes are missing.
+                - `scanning`: The file is being checked. A message may already carry it. A bot's download \
+                waits up to 20 seconds for the result.
+                - `clean`: The check passed.
+                - `infected`: A virus was found.
+                - `unscanned`: The scanner could not check it. Upload it again, or ask an administrator to \
+                rescan it.
+                """)),
+        .init("width", .described(.nullable(.count), "Of an image or a video, in pixels, after rotation.")),
         .init("height", .nullable(.count)),
         .init("has_thumbnail", .bool),
         .init(

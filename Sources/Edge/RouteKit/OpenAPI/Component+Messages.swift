@@ -7,10 +7,10 @@ import Markdown
 
 extension Component {
     static let messageSchema = Schema.object([
-        .init("id", .messageID),
+        .init("id", .described(.messageID, "The channel's id, a full stop, and `seq`.")),
         .init("channel_id", .id(ChannelID.self)),
-        .init("seq", .seq),
-        .init("user_id", .id(UserID.self)),
+        .init("seq", .described(.seq, "Its position among the channel's events.")),
+        .init("user_id", .described(.id(UserID.self), "The author.")),
         .sometimes("is_bot", .described(.bool, "True if a bot or a webhook wrote the message. Otherwise absent.")),
         .sometimes("text", .described(.text, "Absent for a deleted message.")),
         .sometimes("parsed", .ref(.parsedText)),
@@ -56,10 +56,21 @@ extension Component {
     ])
 
     static let parsedTextSchema = Schema.object([
-        .init("entities", .array(.ref(.entity))),
-        .init("mentions", .array(.id(UserID.self))),
+        .init(
+            "entities",
+            .described(
+                .array(.ref(.entity)),
+                "Spans of the text, sorted by offset with longer spans first. They are either nested or disjoint.")),
+        .init(
+            "mentions",
+            .described(
+                .array(.id(UserID.self)),
+                """
+                Each user who is mentioned by name, once. It does not list a group's members: use the \
+                group's `is_member`.
+                """)),
         .init("mentions_channel", .bool),
-        .init("here_user_ids", .array(.id(UserID.self))),
+        .init("here_user_ids", .described(.array(.id(UserID.self)), "The users whom `@here` reached.")),
         .init("links", .array(.text)),
         .init("emoji", .array(.text)),
     ])
@@ -75,7 +86,7 @@ extension Component {
                 "table_delimiter",
                 "escape",
             ])),
-        .init("offset", .count),
+        .init("offset", .described(.count, "In UTF-16 code units, as all lengths are.")),
         .init("length", .count),
         .sometimes(
             "open", .described(.count, "The length of the opening markup. Absent for mentions and other names.")),

@@ -12,27 +12,33 @@ extension Component {
         .init("type", .described(.text(pattern: "^urn:roost:error:[a-z_]+$"), "A URN that ends with the error code.")),
         .init("title", .text),
         .init("status", .integer(400...599)),
-        .init("code", .choice(ProblemCode.allCases.filter { $0 != .unknownType }.map(\.rawValue))),
+        .init(
+            "code",
+            .described(
+                .choice(ProblemCode.allCases.filter { $0 != .unknownType }.map(\.rawValue)),
+                "What went wrong. Codes are stable.\n\n" + ProblemCode.meanings)),
         .init("detail", .described(.text, "A human-readable explanation. The wording may change.")),
         .init("request_id", .text),
         .optional(
             "reason",
             .described(
                 .choice { (reason: ConflictReason) in reason.rawValue },
-                "With `conflict`: why a bot or an app did not carry out a command or an interaction.")),
+                "With `conflict`: why a bot or an app did not carry out a command or an interaction.\n\n"
+                    + ConflictReason.meanings)),
         .sometimes(
             "errors",
             .described(.array(Self.fieldErrorSchema), "One entry for each invalid field.")),
     ])
 
     private static let fieldErrorSchema = Schema.object([
-        .init("field", .text),
-        .init("detail", .text),
+        .init("field", .described(.text, "The field, parameter or header. Empty for the whole body.")),
+        .init("detail", .described(.text, "English for people, usually written to follow the field's name.")),
         .sometimes(
             "code",
             .described(
                 .choice { (code: FieldErrorCode) in code.rawValue },
-                "What is wrong. Older nodes send none, and newer ones may add codes: show `detail` then.")),
+                "What is wrong. Older nodes send none, and newer ones may add codes: show `detail` then.\n\n"
+                    + FieldErrorCode.meanings)),
         .sometimes("min", .described(Self.limitSchema, "The lowest allowed value or size.")),
         .sometimes("max", .described(Self.limitSchema, "The highest allowed value or size.")),
         .sometimes(

@@ -7,20 +7,49 @@ extension Component {
         .init(
             "notifications",
             .object([
-                .init("level", .notifyLevel),
+                .init(
+                    "level",
+                    .described(
+                        .notifyLevel,
+                        """
+                        What notifies you. Default: `mentions`.
+
+                        - `all`: Every message of others, also of bots and webhooks. Replies count unless you have \
+                        unfollowed their thread.
+                        - `mentions`: Mentions, direct messages, replies in followed threads, and keywords.
+                        - `none`: Nothing but reminders and failed scheduled messages.
+                        """)),
                 .init(
                     "channels",
-                    .map(
-                        .object([.init("level", .nullable(.notifyLevel)), .init("muted", .bool)]),
-                        keys: Schema.pattern(ChannelID.self), countMax: UserSettings.overridesMax)),
-                .init("quiet_hours", .nullable(.object(Self.quietHoursFields))),
-                .init("keywords", .array(.text, count: 0...UserSettings.keywordsMax)),
+                    .described(
+                        .map(
+                            .object([.init("level", .nullable(.notifyLevel)), .init("muted", .bool)]),
+                            keys: Schema.pattern(ChannelID.self), countMax: UserSettings.overridesMax),
+                        "A channel's own level overrides the general one. A muted channel without a level counts as `none`."
+                    )),
+                .init(
+                    "quiet_hours",
+                    .described(
+                        .nullable(.object(Self.quietHoursFields)),
+                        """
+                        If `to` is before `from`, the period ends on the next day, and belongs to the day on which \
+                        it started. If they are equal, it lasts all day.
+                        """)),
+                .init(
+                    "keywords",
+                    .described(
+                        .array(.text, count: 0...UserSettings.keywordsMax),
+                        """
+                        They match whole words in the text and attachments of new messages, ignoring case, accents \
+                        and punctuation. In scripts without spaces, they match anywhere. An overloaded shard skips \
+                        them, and the level `all`.
+                        """)),
                 .init("push", .described(.bool, "Whether notifications are sent to your push devices.")),
                 .init("mail", .described(.bool, "Whether unread notifications are sent by mail.")),
             ])),
         .init("preferences", .object(Self.preferenceFields.map { .init($0.name, $0.schema) })),
         .init("theme", .text),
-        .init("language", .text),
+        .init("language", .described(.text, "Also the language of mail and push notifications.")),
     ])
 
     package static let preferenceFields: [(name: String, schema: Schema)] = [
@@ -40,7 +69,25 @@ extension Component {
 
     static let notificationSchema = Schema.object([
         .init("id", .notificationID),
-        .init("type", .notificationType),
+        .init(
+            "type",
+            .described(
+                .notificationType,
+                """
+                Why you got it.
+
+                - `mention`, `direct`, `thread`, `keyword`, `message`: A message. The first type that \
+                applies is used. `message` is for the level `all`.
+                - `reminder`: A reminder is due.
+                - `scheduled_failed`: A scheduled message could not be posted.
+                - `call`: A call is ringing, or was missed.
+                - `report`: For moderators and administrators: a message was reported.
+                - `approval`: For administrators: an integration waits for approval.
+                - `provisioning_stopped`: For administrators: the SCIM token was lost.
+                - `script_token`: For administrators: the creator of a script token has lost that role.
+                - `hold_released`, `hold_ending`: For administrators and the hold's creator: a legal hold \
+                was released, or ends in a day.
+                """)),
         .init("channel_id", .nullable(.id(ChannelID.self))),
         .init("message_id", .nullable(.messageID)),
         .init("actor_id", .nullable(.id(UserID.self))),
@@ -95,7 +142,7 @@ extension Component {
 
     static let sidebarSchema = Schema.object([
         .init("version", .described(.count, "Rises with each change.")),
-        .init("sort", .sidebarSort),
+        .init("sort", .described(.sidebarSort, "`default` sorts channels by name, and direct messages by activity.")),
         .init(
             "sections",
             .map(.object([.init("name", .text), .init("position", .sectionPosition)]), keys: Schema.sectionPattern)),

@@ -39,7 +39,9 @@ extension Component {
 
     static let userSchema = Schema.object([
         .init("id", .id(UserID.self)),
-        .init("username", TextRule.username.schema),
+        .init(
+            "username",
+            .described(TextRule.username.schema, "An administrator can change it, so identify people by `id`.")),
         .init("display_name", .text),
         .sometimes(
             "has_namesake",
@@ -66,7 +68,19 @@ extension Component {
 
     static let presenceSchema = Schema.object([
         .init("user_id", .id(UserID.self)),
-        .init("status", .presenceStatus),
+        .init(
+            "status",
+            .described(
+                .presenceStatus,
+                """
+                A user can choose each of these.
+
+                - `online`: One of the user's sockets sent a frame other than `ping` in the last five \
+                minutes.
+                - `away`: All of the user's sockets are idle.
+                - `dnd`: Do not disturb. It lasts until `until`, or the next choice.
+                - `offline`: The user has no socket.
+                """)),
         .init("until", .nullable(.time)),
     ])
 }

@@ -81,19 +81,24 @@ extension JSONWriter {
         self.value(doc.tag.rawValue)
         self.endArray()
         self.field("summary", doc.summary)
-        switch operation.access {
-        case .open, .bearer: break
-        case .moderator: self.field("description", "Requires the moderator or administrator role.")
-        case .admin:
-            let scopes = operation.scriptScopes.map { "`\($0.name)`" }.joined(separator: " or ")
-            let script = scopes.isEmpty ? "" : ", or a script token with the scope \(scopes)"
-            self.field("description", "Requires the administrator role\(script).")
-        }
+        let paragraphs = [Self.requiredRole(of: operation), doc.description].compactMap(\.self)
+        if !paragraphs.isEmpty { self.field("description", paragraphs.joined(separator: "\n\n")) }
         self.security(operation.access)
         self.parameters(of: operation)
         if let body = doc.body { self.body(body) }
         self.answers(of: operation)
         self.endObject()
+    }
+
+    private static func requiredRole(of operation: RouteOperation) -> String? {
+        switch operation.access {
+        case .open, .bearer: return nil
+        case .moderator: return "Requires the moderator or administrator role."
+        case .admin:
+            let scopes = operation.scriptScopes.map { "`\($0.name)`" }.joined(separator: " or ")
+            let script = scopes.isEmpty ? "" : ", or a script token with the scope \(scopes)"
+            return "Requires the administrator role\(script)."
+        }
     }
 
     private mutating func security(_ access: RestRoute.Access) {

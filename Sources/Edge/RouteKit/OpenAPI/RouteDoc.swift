@@ -77,10 +77,14 @@ package struct RouteDoc: Sendable, Hashable {
     /// What this route refuses with, beside what its kind refuses with anyway (`RouteOperation.refusals`).
     package let refusals: [ProblemCode]
     package let details: ProblemDetails
+    /// What a caller must know besides the summary and the fields, in Markdown. The manual's reference shows it, and
+    /// makes a table of a list whose items start with code and a colon.
+    package let description: String?
 
     package init(
         _ operation: String, _ tag: Tag, _ summary: String, _ parameters: [Parameter] = [], body: Body? = nil,
-        answers: [Answer], refusals: [ProblemCode] = [], details: ProblemDetails = ProblemDetails()
+        answers: [Answer], refusals: [ProblemCode] = [], details: ProblemDetails = ProblemDetails(),
+        description: String? = nil
     ) {
         self.operation = operation
         self.tag = tag
@@ -90,6 +94,7 @@ package struct RouteDoc: Sendable, Hashable {
         self.answers = answers
         self.refusals = refusals
         self.details = details
+        self.description = description
     }
 }
 
