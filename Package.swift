@@ -142,6 +142,7 @@ let package = Package(
             ["BlockingIO", "ClusterModel", "Failpoints", "CChecksum", "ThreadPools", crypto, log]),
 
         // Cluster: nodes speaking with each other, whatever about.
+        module("Cluster", "Deployment"),
         module("Cluster", "Descriptors", ["Telemetry", nioCore, log]),
         module(
             "Cluster", "PeerTransport",
@@ -259,7 +260,10 @@ let package = Package(
             ]),
         module(
             "Integrations", "OutboundHTTP",
-            ["ClusterModel", "ChatService", "Semaphores", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, crypto, log]),
+            [
+                "ClusterModel", "ChatService", "Deployment", "Semaphores", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL,
+                crypto, log,
+            ]),
         module(
             "Integrations", "ProviderHTTP",
             ["ClusterModel", "OutboundHTTP", httpClient, nioCore, nioPosix, nioHTTP1, nioSSL]),
@@ -355,7 +359,9 @@ let package = Package(
         module(
             "Edge", "AppsAPI",
             routeBasics + ["RouteKit", "FilesAPI", "HookPayloads", "MCP", "SlackAPI", "SlackApps", "SlackFormat"]),
-        module("Edge", "AdminAPI", routeBasics + ["RouteKit", "AuthAPI", "FilesAPI", "SignOn", "SlackFormat"]),
+        module(
+            "Edge", "AdminAPI",
+            routeBasics + ["RouteKit", "AuthAPI", "Deployment", "FilesAPI", "SignOn", "SlackFormat"]),
         module(
             "Edge", "Gateway",
             routeBasics + [
@@ -372,7 +378,8 @@ let package = Package(
             [
                 "ACME", "AdminAPI", "AppsAPI", "AuthAPI", "BackupArchive", "BackupRestore", "BackupWriter", "BotRights",
                 "CAllocator", "ChatAPI", "ChatMachine", "ChatModel", "ChatService", "ClientProtocol", "ClusterActors",
-                "ClusterModel", "Deliveries", "Descriptors", "Failpoints", "FileChunks", "FileInspection", "FileStore",
+                "ClusterModel", "Deliveries", "Deployment", "Descriptors", "Failpoints", "FileChunks", "FileInspection",
+                "FileStore",
                 "FilesAPI", "Founding", "Gateway", "Identity", "JSON", "LDAP", "LinkPreviews", "Mail", "Membership",
                 "OIDC", "ObjectProtocol", "OutboundHTTP", "OutgoingWebhooks", "PeerTransport", "Persistence",
                 "ProviderHTTP",
@@ -384,11 +391,13 @@ let package = Package(
             "Executables", "RoostCLI",
             [
                 "ACME", "AppsAPI", "Archives", "BackupArchive", "BackupRestore", "BackupWriter", "CClock",
-                "ChatMachine", "ChatModel", "ChatService", "ClientProtocol", "ClusterModel", "Descriptors", "Export",
+                "ChatMachine", "ChatModel", "ChatService", "ClientProtocol", "ClusterModel", "Deployment",
+                "Descriptors",
+                "Export",
                 "FileInspection", "FileStore", "Founding", "Gateway", "Identity", "Import", "JSON", "Mail", "Markdown",
                 "OutboundHTTP", "ProviderHTTP",
                 "Membership", "ObjectProtocol", "PeerTransport", "Push", "RoostNode", "RouteKit", "Routing", "SignOn",
-                "UseCases", crypto,
+                "UseCases", crypto, x509, asn1,
                 arguments, httpClient, log, nioCore, nioHTTP1, nioPosix, nioSSL, nioWebSocket, signals, system,
             ]),
         program("roost", ["CBuildInfo", "RoostCLI"]),
@@ -443,6 +452,7 @@ let package = Package(
         tests(
             "Storage", "Projections",
             ["ClusterModel", "ChatModel", "ChatMachine", "MemoryProjection", "Placement", "Failpoints"]),
+        tests("Cluster", "Deployment"),
         tests("Cluster", "Descriptors"),
         tests("Cluster", "PeerTransport", ["ClusterModel", nioCore, nioPosix, nioTestUtils, nioSSL, log]),
         tests("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", nioCore, nioPosix, log]),

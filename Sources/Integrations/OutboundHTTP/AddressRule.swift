@@ -25,7 +25,7 @@ package struct AddressRule: Sendable {
                     ("is", AllowedAddress(address: address, port: origin.port).description)
                 }
             return HookFailure(
-                "\(origin.host) \(verb) \(kind). An operator can allow it with --webhook-allow \(value).")
+                advising: "\(origin.host) \(verb) \(kind). An operator can allow it with --webhook-allow \(value).")
         }
         return self.refusal(ofPublic: origin)
     }
@@ -34,7 +34,7 @@ package struct AddressRule: Sendable {
         guard origin.isEncrypted || self.allowsUnencrypted else { return .unencrypted }
         guard self.ports?.contains(origin.port) == false else { return nil }
         return HookFailure(
-            "Webhooks may not post to port \(origin.port). An operator can allow it with --webhook-ports.")
+            advising: "Webhooks may not post to port \(origin.port). An operator can allow it with --webhook-ports.")
     }
 
     /// What can be said of a URL before anything is looked up; nil where a post may be tried.

@@ -96,7 +96,7 @@ package struct HookDialer: Sendable {
                 where error.isDenial && !origin.isEncrypted && origin.host.isName && proxy?.resolvesNames == false
             {
                 failure = HookFailure(
-                    error.sentence + " For plain HTTP to a name, an operator can set --proxy-resolves on.")
+                    advising: error.sentence + " For plain HTTP to a name, an operator can set --proxy-resolves on.")
             } catch ChannelError.connectTimeout {
                 failure = HookFailure(HookFailure.timeout(self.settings.timeout), from: origin.host, through: proxy)
             } catch {
@@ -184,7 +184,9 @@ package struct HookDialer: Sendable {
         } catch {
             if proxy.resolvesNames { return host.loopbackAddresses ?? [] }
             throw HookFailure(
-                "This server cannot resolve \(host). If only \(proxy) can, an operator can set --proxy-resolves on.")
+                advising:
+                    "This server cannot resolve \(host). If only \(proxy) can, an operator can set --proxy-resolves on."
+            )
         }
     }
 

@@ -1,3 +1,4 @@
+import Deployment
 import Glibc
 import NIOCore
 import NIOHTTP1
@@ -9,9 +10,12 @@ package struct HookFailure: Error, Hashable {
 
     package init(_ sentence: String) { self.sentence = sentence }
 
+    /// For a sentence that names an option of the node.
+    init(advising sentence: String) { self.sentence = Installation.current.fitting(sentence) }
+
     static let malformedSecret = HookFailure("The webhook's secret must be whsec_ followed by Base64.")
     static let unencrypted = HookFailure(
-        "The URL must begin with https://. An operator can allow plain HTTP with --webhook-allow.")
+        advising: "The URL must begin with https://. An operator can allow plain HTTP with --webhook-allow.")
     static let stopping = HookFailure("The server shut down before the response arrived.")
 
     static func timeout(_ time: TimeAmount) -> HookFailure {

@@ -2,6 +2,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import Deployment
 import HTTPTypes
 import JSON
 import RouteKit
@@ -45,7 +46,10 @@ struct BackupRoutes: Sendable {
     private static func problem(_ status: BackupStatus) -> Problem {
         switch status.state {
         case .off:
-            Problem(.conflict, detail: "Backups are off. Start a node with --backup-to and --backup-key-file.")
+            Problem(
+                .conflict,
+                detail: Installation.current.fitting(
+                    "Backups are off. Start a node with --backup-to and --backup-key-file."))
         case .upgradeRequired:
             Problem(.unsupportedVersion, detail: "Backups start after 'roost ctl upgrade finalize'.")
         case .starting, .ok, .failing:
@@ -64,14 +68,14 @@ extension JSONWriter {
         if let lag = status.lagSeconds { self.value(lag) } else { self.null() }
         self.field("node_id", status.node?.description)
         self.field("archive", status.archive)
-        self.field("error", status.error)
+        self.field("error", status.error.map { Installation.current.fitting($0) })
         self.key("problems")
         self.beginArray()
         for problem in status.problems {
             self.beginObject()
             self.field("code", problem.code)
             self.field("failing", problem.isFailure)
-            self.field("message", problem.message)
+            self.field("message", Installation.current.fitting(problem.message))
             self.endObject()
         }
         self.endArray()

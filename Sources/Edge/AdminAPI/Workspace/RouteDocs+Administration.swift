@@ -1,6 +1,7 @@
 import ChatMachine
 import ChatModel
 import ClientProtocol
+import Deployment
 import RouteKit
 
 // What the contract says of the routes of administrators and moderators.
@@ -134,8 +135,19 @@ extension RouteDoc {
             """)
 
     static let getVersion = RouteDoc(
-        "getVersion", .administration, "Get the release that this node runs.",
-        answers: [.ok(.object([.init("version", .text)]))])
+        "getVersion", .administration, "Get the release that this node runs, and how it was installed.",
+        answers: [
+            .ok(
+                .object([
+                    .init("version", .text),
+                    .init(
+                        "installation",
+                        .described(
+                            .choice(Installation.Kind.allCases.map(\.rawValue)),
+                            "Where the node takes its settings from.")),
+                    .init("settings_file", .described(.nullable(.text), "The file that holds them, if there is one.")),
+                ]))
+        ])
 
     static let getWorkspaceSettings = RouteDoc(
         "getWorkspaceSettings", .administration, "Get the workspace settings.", [.consistency],

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import Deployment
 import HTTPTypes
 import Hummingbird
 import JSON
@@ -17,7 +18,13 @@ struct WorkspaceRoutes: Sendable {
     var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/admin/version", .admin(.account), doc: .getVersion) { _ in
-                .json(.ok, JSONWriter.object { $0.field("version", self.version) })
+                let installation = Installation.current
+                let body = JSONWriter.object { writer in
+                    writer.field("version", self.version)
+                    writer.field("installation", installation.kind.rawValue)
+                    writer.field("settings_file", installation.file)
+                }
+                return .json(.ok, body)
             },
             RestRoute(.get, "/v1/admin/settings", .admin(.account), doc: .getWorkspaceSettings) { call in
                 let settings = try await self.actions.answer(GetWorkspace(), call.consistency)

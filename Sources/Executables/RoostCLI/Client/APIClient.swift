@@ -4,6 +4,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import RoostNode
+import Synchronization
 
 /// The REST side of a command line client: one request at a time, to the first server that takes the connection.
 ///
@@ -14,13 +15,24 @@ struct APIClient: Sendable {
     let servers: [ServerURL]
     /// A bound for every request, retries on other servers not counted.
     var timeout: TimeAmount = .seconds(15)
+    /// By the names that they resolve themselves. They live as long as the process.
+    private static let clients = Mutex<[[String: String]: HTTPClient]>([:])
+
     /// Says at once when a connection is refused, where the usual client would dial again until the timeout.
-    private static let http: HTTPClient = {
-        var configuration = HTTPClient.Configuration(timeout: .init(connect: .seconds(5)))
-        configuration.tlsConfiguration = OutgoingTLS.configuration
-        configuration.connectionPool.retryConnectionEstablishment = false
-        return HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
-    }()
+    private static func http(for server: ServerURL?) -> HTTPClient {
+        var addresses: [String: String] = [:]
+        if let server { addresses[server.host] = server.localAddress }
+        return Self.clients.withLock { [addresses] clients in
+            if let client = clients[addresses] { return client }
+            var configuration = HTTPClient.Configuration(timeout: .init(connect: .seconds(5)))
+            configuration.tlsConfiguration = OutgoingTLS.configuration
+            configuration.connectionPool.retryConnectionEstablishment = false
+            configuration.dnsOverride = addresses
+            let client = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
+            clients[addresses] = client
+            return client
+        }
+    }
 
     /// Answers above it are refused; a page of 200 long messages fits.
     static let answerBytesMax = 16 << 20
@@ -102,14 +114,17 @@ struct APIClient: Sendable {
     }
 
     private func answer(to request: HTTPClientRequest, by server: ServerURL) async throws -> Answer {
-        let response = try await Self.http.execute(request, timeout: self.timeout)
+        let response = try await Self.http(for: server).execute(request, timeout: self.timeout)
         let buffer = try await response.body.collect(upTo: Self.answerBytesMax)
         return Answer(status: Int(response.status.code), body: Data(buffer.readableBytesView), server: server)
     }
 
     /// A request with a body of `size` bytes. It is given up when they flow slower than 10 kB a second.
     func upload(_ request: HTTPClientRequest, size: UInt64) async throws {
-        let response = try await Self.http.execute(request, timeout: self.timeout + .seconds(Int64(size / 10_000)))
+        let target = URLComponents(string: request.url)
+        let server: ServerURL? = self.servers.first { $0.host == target?.host && $0.port == target?.port ?? 443 }
+        let response = try await Self.http(for: server).execute(
+            request, timeout: self.timeout + .seconds(Int64(size / 10_000)))
         guard response.status.code >= 400 else { return }
         let body = try await response.body.collect(upTo: 1 << 16)
         throw ClientFailure.refused(

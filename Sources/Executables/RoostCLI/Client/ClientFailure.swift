@@ -5,6 +5,8 @@ import Foundation
 enum ClientFailure: Error, CustomStringConvertible {
     /// No server of the list took the connection.
     case unreachable(servers: [ServerURL], reason: String)
+    /// No server was named, and none was found on this machine.
+    case noServer(String)
     /// The server answered with a problem (RFC 9457).
     case refused(status: Int, code: String, detail: String)
     /// The answer is not what the contract promises.
@@ -22,7 +24,7 @@ enum ClientFailure: Error, CustomStringConvertible {
         switch self {
         case .unreachable: true
         case .refused(let status, _, _): status >= 500 || status == 429 || status == 408
-        case .malformedAnswer, .file, .closed: false
+        case .noServer, .malformedAnswer, .file, .closed: false
         }
     }
 
@@ -32,6 +34,7 @@ enum ClientFailure: Error, CustomStringConvertible {
             "cannot reach \(servers.map(\.description).joined(separator: ", ")): \(reason)"
         case .refused(let status, let code, let detail):
             detail.isEmpty ? "refused: \(code) (\(status))" : "refused: \(code) (\(status)): \(detail)"
+        case .noServer(let reason): reason
         case .malformedAnswer(let what): "malformed response from the server: \(what)"
         case .file(let path, let reason): "\(path): \(reason)"
         case .closed(let code, let reason):

@@ -5,6 +5,15 @@ struct ServerURL: Sendable, Hashable, CustomStringConvertible {
     let isSecure: Bool
     let host: String
     let port: Int
+    /// For the node on this machine: the IP address to connect to. `host` is then only the name in its certificate.
+    private(set) var localAddress: String?
+
+    init(isSecure: Bool, host: String, port: Int, localAddress: String? = nil) {
+        self.isSecure = isSecure
+        self.host = host
+        self.port = port
+        self.localAddress = localAddress
+    }
 
     /// - Returns: nil for anything but an http(s) address without a path, a query or a user.
     init?(_ text: String) {

@@ -13,6 +13,8 @@ struct SessionFile: Sendable {
         let refreshToken: String
         /// The absolute path of the `--ca-file` of `roost login`.
         let caFile: String?
+        /// Whether `roost login` found the server on this machine.
+        let isLocal: Bool?
         /// The idempotency key of a refresh that got no response.
         var refreshKey: String?
 
@@ -20,6 +22,7 @@ struct SessionFile: Sendable {
             case servers
             case refreshToken = "refresh_token"
             case caFile = "ca_file"
+            case isLocal = "local"
             case refreshKey = "refresh_key"
         }
     }
@@ -36,12 +39,23 @@ struct SessionFile: Sendable {
     var exists: Bool { FileManager.default.fileExists(atPath: self.path) }
 
     /// A client for the servers that the user named, or else for those of the session.
-    func client(servers given: [String]) throws -> APIClient {
-        let isNamed = !given.isEmpty || ProcessInfo.processInfo.environment["ROOST_SERVER"] != nil
-        return APIClient(servers: isNamed ? try ServerOption.parse(given) : try self.servers())
+    func client(servers given: [String]) async throws -> APIClient {
+        APIClient(servers: ServerOption.isNamed(given) ? try ServerOption.parse(given) : try await self.servers())
     }
 
-    func servers() throws -> [ServerURL] { try ServerOption.parse(try self.read().servers) }
+    func servers() async throws -> [ServerURL] {
+        let saved = try self.read()
+        guard saved.isLocal == true else { return try ServerOption.parse(saved.servers) }
+        try self.trust(saved.caFile)
+        guard let local = try await LocalServer.find() else { return try ServerOption.parse(saved.servers) }
+        guard saved.servers == [local.description] else {
+            let own = saved.servers.joined(separator: ", ")
+            throw ClientFailure.file(
+                path: self.path,
+                reason: "the session is for \(own), but the node is at \(local); run 'roost login' again")
+        }
+        return [local]
+    }
 
     /// Runs `signIn` only once it is clear that its session can be saved.
     func start(
@@ -59,7 +73,9 @@ struct SessionFile: Sendable {
         let grant = try await signIn()
         try await self.locked {
             try self.write(
-                Content(servers: servers.map(\.description), refreshToken: grant.refreshToken, caFile: caFile))
+                Content(
+                    servers: servers.map(\.description), refreshToken: grant.refreshToken, caFile: caFile,
+                    isLocal: servers.contains { $0.localAddress != nil }))
         }
         return grant
     }
@@ -86,7 +102,10 @@ struct SessionFile: Sendable {
                 throw ClientFailure.refused(
                     status: status, code: "invalid_refresh_token", detail: "The session has ended. Run 'roost login'.")
             }
-            try self.write(Content(servers: saved.servers, refreshToken: grant.refreshToken, caFile: saved.caFile))
+            try self.write(
+                Content(
+                    servers: saved.servers, refreshToken: grant.refreshToken, caFile: saved.caFile,
+                    isLocal: saved.isLocal))
             grant.file = self
             return grant
         }

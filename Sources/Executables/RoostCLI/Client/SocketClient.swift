@@ -85,7 +85,7 @@ struct SocketClient: Sendable {
             result = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
                 .connectTimeout(.seconds(5))
                 .channelOption(.socketOption(.tcp_nodelay), value: 1)
-                .connect(host: server.host, port: server.port) { channel in
+                .connect(host: server.localAddress ?? server.host, port: server.port) { channel in
                     channel.eventLoop.makeCompletedFuture {
                         if let tls {
                             // An IP address is no server name for SNI.

@@ -18,7 +18,7 @@ struct ChatCommand: AsyncParsableCommand {
 
     @Option(
         name: .customLong("server"),
-        help: "A node's URL, http://host:port. Repeat the option for failover. (default: http://127.0.0.1:8080)")
+        help: ServerOption.help)
     var servers: [String] = []
 
     @Option(help: "A PEM file of certificate authorities to trust in addition to the system's.")
@@ -57,10 +57,10 @@ struct ChatCommand: AsyncParsableCommand {
             guard let file = self.login.saved else {
                 throw ValidationError("No credentials: use --user NAME, or run 'roost login'.")
             }
-            let api = try file.client(servers: self.servers)
+            let api = try await file.client(servers: self.servers)
             return (api, try await file.refresh(with: api))
         }
-        let api = APIClient(servers: try ServerOption.parse(self.servers))
+        let api = APIClient(servers: try await ServerOption.resolve(self.servers))
         let password =
             try self.passwordFile.map { try SecretInput.file($0) }
             ?? SecretInput.terminal(prompt: "Password for \(user): ")
@@ -88,6 +88,11 @@ struct ChatCommand: AsyncParsableCommand {
 
 /// `--server`, shared by the client commands; `ROOST_SERVER` stands in for it, comma-separated.
 enum ServerOption {
+    static let help = ArgumentHelp(
+        "A node's URL. Repeat the option for failover. (default: the node on this machine, found as by 'roost doctor', or else \(Self.standard))"
+    )
+    static let standard = ServerURL(isSecure: false, host: "127.0.0.1", port: 8080)
+
     /// `--ca-file`, or else `ROOST_CA_FILE`.
     static func trust(_ caFile: String?) throws {
         do {
@@ -97,9 +102,17 @@ enum ServerOption {
         }
     }
 
+    static func isNamed(_ given: [String]) -> Bool {
+        !given.isEmpty || ProcessInfo.processInfo.environment["ROOST_SERVER"] != nil
+    }
+
+    static func resolve(_ given: [String]) async throws -> [ServerURL] {
+        Self.isNamed(given) ? try Self.parse(given) : [try await LocalServer.find() ?? Self.standard]
+    }
+
     static func parse(_ given: [String]) throws -> [ServerURL] {
         let fromEnvironment = ProcessInfo.processInfo.environment["ROOST_SERVER"]
-        let texts = given.isEmpty ? [fromEnvironment ?? "http://127.0.0.1:8080"] : given
+        let texts = given.isEmpty ? [fromEnvironment ?? Self.standard.description] : given
         return try texts.flatMap { $0.split(separator: ",") }.map { text in
             guard let server = ServerURL(String(text)) else {
                 throw ValidationError("'\(text)' is not a server URL; use http://host:port.")

@@ -9,15 +9,19 @@ struct ConfigCommand: AsyncParsableCommand {
         subcommands: [Check.self, Print.self])
 
     struct Check: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Check that the settings are valid.")
+        static let configuration = CommandConfiguration(
+            abstract: "Check that the settings are valid.",
+            discussion: "It prints 'ok' if there is no warning. The exit status is 2 if a node would not start.")
         @OptionGroup var options: ServeOptions
 
         func run() async throws {
-            for warning in try ServiceEnvironment.adoptPackage(options: self.options) { Roost.complain(warning) }
+            let ignored: [String] = try ServiceEnvironment.adoptPackage(options: self.options)
+            for warning in ignored { Roost.complain(warning) }
             let settings = try ServeSettings.resolve(self.options)
             _ = try Providers.make(settings)
             for warning in settings.warnings { Roost.complain(warning) }
-            print("ok")
+            let count: Int = ignored.count + settings.warnings.count
+            print(count == 0 ? "ok" : "The node can start, but correct the warning\(count == 1 ? "" : "s") above.")
         }
     }
 

@@ -13,7 +13,7 @@ struct LoginCommand: AsyncParsableCommand {
 
     @Option(
         name: .customLong("server"),
-        help: "A node's URL, http://host:port. Repeat the option for failover. (default: http://127.0.0.1:8080)")
+        help: ServerOption.help)
     var servers: [String] = []
 
     @Option(help: "A PEM file of certificate authorities to trust in addition to the system's.")
@@ -43,8 +43,8 @@ struct LoginCommand: AsyncParsableCommand {
 
     func run() async throws {
         try ServerOption.trust(self.caFile)
-        let api = APIClient(servers: try ServerOption.parse(self.servers))
         try await reportingFailures {
+            let api = APIClient(servers: try await ServerOption.resolve(self.servers))
             let grant = try await self.session.file.start(at: api.servers, caFile: self.caFile) {
                 guard let user = self.user else { return try await self.signInWithBrowser(api) }
                 let password =
@@ -111,7 +111,7 @@ struct LogoutCommand: AsyncParsableCommand {
         try ServerOption.trust(self.caFile)
         guard let file = self.session.saved else { return print("Not signed in.") }
         try await reportingFailures {
-            let api = APIClient(servers: try file.servers())
+            let api = APIClient(servers: try await file.servers())
             do {
                 try await api.act("/auth/logout", token: try await file.refresh(with: api).accessToken)
             } catch ClientFailure.refused(let status, let code, _) where status == 401 || code == "user_deactivated" {

@@ -8,6 +8,9 @@ protocol DoctorCheck: Sendable {
     /// One lowercase word. Scripts may rely on it.
     var name: String { get }
 
+    /// What fails and what warns, for the help and the manual.
+    var about: String { get }
+
     /// - Returns: no findings if the subject is not configured.
     /// - Throws: anything, which is reported as a failure.
     func run(_ subject: DoctorSubject) async throws -> [Finding]

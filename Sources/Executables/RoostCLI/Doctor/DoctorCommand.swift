@@ -1,4 +1,5 @@
 import ArgumentParser
+import Deployment
 import Foundation
 import RoostNode
 
@@ -9,6 +10,11 @@ struct DoctorCommand: AsyncParsableCommand {
             Run it on the node's machine with the options of 'roost serve'. Without --data or --config it examines \
             the packaged service, if that is installed. The node may be running or stopped. The exit status is 1 if \
             a check fails, and 2 if the options are invalid.
+
+            The checks:
+            - options: Fails for an invalid setting, or a secret that others can read. Warns of an unknown variable, \
+            or a line of the environment file that systemd ignores.
+            \(Self.checks.map { "- \($0.name): \($0.about)" }.joined(separator: "\n"))
             """)
 
     private static let checks: [any DoctorCheck] = [
@@ -32,6 +38,7 @@ struct DoctorCommand: AsyncParsableCommand {
     @OptionGroup(visibility: .hidden) var options: ServeOptions
 
     func run() async throws {
+        Installation.current = ServiceEnvironment.installation(file: self.envFile, options: self.options)
         var report = DoctorReport()
         let bundle = try self.bundle.map { try SupportBundle(path: $0) }
         let settings: ServeSettings

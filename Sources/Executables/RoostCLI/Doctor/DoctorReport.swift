@@ -1,12 +1,18 @@
 import ClientProtocol
+import Deployment
 import Foundation
 import JSON
+import RoostNode
 
 /// The findings of `roost doctor`, for a terminal or a script.
 struct DoctorReport {
     private var rows: [(check: String, finding: Finding)] = []
 
-    mutating func add(_ check: String, _ findings: [Finding]) { self.rows += findings.map { (check, $0) } }
+    mutating func add(_ check: String, _ findings: [Finding]) {
+        self.rows += findings.map {
+            (check, Finding(status: $0.status, message: Self.fit($0.message), advice: $0.advice.map(Self.fit)))
+        }
+    }
 
     func count(_ status: Finding.Status) -> Int { self.rows.count { $0.finding.status == status } }
 
@@ -26,6 +32,7 @@ struct DoctorReport {
             let count = self.count(status)
             return "\(count) \(status.rawValue)\(count == 1 ? "" : "s")"
         }
+        if self.count(.ok) < self.rows.count { lines += ["", Installation.current.howToChangeSettings] }
         return (lines + ["", totals.joined(separator: ", ")]).joined(separator: "\n")
     }
 
@@ -46,6 +53,14 @@ struct DoctorReport {
             writer.endArray()
         }
         return String(decoding: bytes, as: UTF8.self)
+    }
+
+    /// Checks name options. The operator knows them in the form that the installation takes, unless they were just typed.
+    private static func fit(_ text: String) -> String {
+        Installation.current.fitting(text) { (name: String) -> Bool in
+            let isTyped: Bool = CommandLine.arguments.contains { $0 == "--\(name)" || $0.hasPrefix("--\(name)=") }
+            return !isTyped && (name.hasSuffix("*") || SettingName(rawValue: name) != nil)
+        }
     }
 
     /// A machine with the package has the manual, but no checkout.

@@ -27,12 +27,17 @@ struct ReadyResponse: Sendable {
     var isFromRoost: Bool { self.nodeID != nil || self.body["code"]?.asString == "not_ready" }
 
     /// Asks the node on this machine. Its certificate is for its public name, so it is not verified.
-    static func fetch(from listen: PeerAddress) async -> Result<ReadyResponse, Failure> {
+    static func fetch(ofOwn server: ServerURL) async -> Result<ReadyResponse, Failure> {
         var tls = TLSConfiguration.makeClientConfiguration()
         tls.certificateVerification = .none
-        let plain = await Self.fetch("http://\(listen.dialable)", tls: tls, proxy: nil)
+        return await Self.fetch(server.description, tls: tls, proxy: nil)
+    }
+
+    static func fetch(from listen: PeerAddress) async -> Result<ReadyResponse, Failure> {
+        let (host, port): (String, Int) = (listen.dialable.host, Int(listen.port))
+        let plain = await Self.fetch(ofOwn: ServerURL(isSecure: false, host: host, port: port))
         guard case .failure(let failure) = plain, !failure.isRefused else { return plain }
-        return await Self.fetch("https://\(listen.dialable)", tls: tls, proxy: nil)
+        return await Self.fetch(ofOwn: ServerURL(isSecure: true, host: host, port: port))
     }
 
     static func fetch(

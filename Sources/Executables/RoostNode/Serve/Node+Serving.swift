@@ -1,4 +1,5 @@
 import ACME
+import Deployment
 import Logging
 import UnixSignals
 
@@ -7,6 +8,7 @@ extension Node {
     package static func serve(_ options: ServeOptions) async throws {
         Allocator.keepLargeBuffers()
         let settings = try ServeSettings.resolve(options)
+        Installation.current = ServiceEnvironment.ownInstallation(options)
         settings.bootstrapLogging()
         let logger = Logger(label: "roost")
         for warning in settings.warnings {

@@ -84,8 +84,7 @@ package struct ServeSettings: Sendable {
             settings.workspaceMarker = path
         }
         settings.acme = try ACMESettings.resolve(source, options.acme)
-        if settings.acme != nil { settings.listen = PeerAddress(host: "0.0.0.0", port: 443) }
-        if let text = source[.listen, options.clients.listen] { settings.listen = try ownAddress(text, "listen") }
+        settings.listen = try clientAddress(source[.listen, options.clients.listen], hasDomain: settings.acme != nil)
         if let text = source[.peerListen, options.cluster.peerListen] {
             settings.peerListen = try ownAddress(text, "peer-listen")
         }
@@ -250,6 +249,12 @@ package struct ServeSettings: Sendable {
         }
         if let key = settings.clusterKeyFile { try Self.refuseReadableByOthers(key, "cluster-key-file") }
         return settings
+    }
+
+    /// `--listen`, or its default.
+    static func clientAddress(_ text: String?, hasDomain: Bool) throws -> PeerAddress {
+        if let text { return try Self.ownAddress(text, "listen") }
+        return hasDomain ? PeerAddress(host: "0.0.0.0", port: 443) : ServeSettings().listen
     }
 
     private static func address(_ text: String, _ option: String, anyPort: Bool = true) throws -> PeerAddress {

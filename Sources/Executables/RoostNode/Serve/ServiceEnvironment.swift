@@ -1,10 +1,11 @@
+import Deployment
 import Foundation
 import SystemPackage
 
 /// Gives `roost doctor` and `roost config` the variables and the user of the node, so that they see what the node sees.
 package enum ServiceEnvironment {
+    private static let packagedFile = Installation.packagedFile
     /// As in cluster/roost.service.
-    private static let packagedFile = "/etc/roost/roost.env"
     private static let packagedDefaults = [
         "ROOST_DATA": "/var/lib/roost", "ROOST_CLUSTER_KEY_FILE": "/etc/roost/cluster.key",
         "ROOST_WORKSPACE_MARKER": "/var/lib/roost-machine/workspace",
@@ -39,6 +40,31 @@ package enum ServiceEnvironment {
         return try Self.adopt(file: Self.packagedFile, options: options).warnings
     }
 
+    /// The variables that `adopt` would leave, for a client command. It keeps its own user and environment.
+    static func variables() throws(UsageError) -> [String: String] {
+        let own: [String: String] = ProcessInfo.processInfo.environment
+        guard Self.meansPackagedService(isNamed: false) else { return own }
+        guard access(Self.packagedFile, R_OK) == 0 else {
+            throw UsageError("this user cannot read \(Self.packagedFile); run the command with sudo")
+        }
+        // `roost config check` reports those.
+        var warnings: [String] = []
+        let fromFile: [String: String] = try Self.read(Self.packagedFile, warnings: &warnings)
+        return Self.packagedDefaults.merging(fromFile) { $1 }.merging(own) { $1 }
+    }
+
+    /// How the node that `adopt` finds was installed. Call it first, because `adopt` changes the environment.
+    package static func installation(file: String?, options: ServeOptions) -> Installation {
+        guard let file else { return Self.meansPackagedService(options) ? .packaged : Self.ownInstallation(options) }
+        return file == Self.packagedFile ? .packaged : Installation(.environment, file: file)
+    }
+
+    static func ownInstallation(_ options: ServeOptions) -> Installation {
+        let environment: [String: String] = ProcessInfo.processInfo.environment
+        let file: String? = options.node.config ?? environment["ROOST_CONFIG"]
+        return .detect(environment: environment, configurationFile: file.map { URL(fileURLWithPath: $0).path })
+    }
+
     /// The data directory alone, which is needed even if other settings are invalid.
     package static func dataDirectory(_ options: ServeOptions) throws -> String {
         try SettingsSource(options)[.data, options.node.data] ?? ServeSettings().dataDirectory
@@ -56,9 +82,12 @@ package enum ServiceEnvironment {
     }
 
     private static func meansPackagedService(_ options: ServeOptions) -> Bool {
+        Self.meansPackagedService(isNamed: options.node.data != nil || options.node.config != nil)
+    }
+
+    private static func meansPackagedService(isNamed: Bool) -> Bool {
         let isNamed =
-            [options.node.data, options.node.config].contains { $0 != nil }
-            || ["ROOST_DATA", "ROOST_CONFIG"].contains { ProcessInfo.processInfo.environment[$0] != nil }
+            isNamed || ["ROOST_DATA", "ROOST_CONFIG"].contains { ProcessInfo.processInfo.environment[$0] != nil }
         guard !isNamed, access(ServeSettings().dataDirectory, F_OK) != 0 else { return false }
         return access(Self.packagedFile, F_OK) == 0 || errno == EACCES
     }
@@ -96,14 +125,19 @@ package enum ServiceEnvironment {
             guard let equals = statement.firstIndex(of: "="), name.wholeMatch(of: /[A-Za-z_][A-Za-z0-9_]*/) != nil
             else {
                 // The line is not quoted, because it may hold a password.
-                let reason = name.hasPrefix("export ") ? "systemd does not accept 'export'" : "it is not NAME=VALUE"
-                warnings.append("Line \(index + 1) of \(path) has no effect: \(reason)")
+                warnings.append("Line \(index + 1) of \(path) has no effect: \(Self.fault(ofName: name))")
                 continue
             }
             let value = statement[statement.index(after: equals)...].trimmingCharacters(in: .whitespaces)
             variables[name] = Self.unquoted(value)
         }
         return variables
+    }
+
+    private static func fault(ofName name: String) -> String {
+        if name.hasPrefix("export ") { return "systemd does not accept 'export'" }
+        let word = String(name.drop { $0 == "-" }.prefix { !$0.isWhitespace })
+        return SettingName(rawValue: word).map { "write it as \($0.variable)=VALUE" } ?? "it is not NAME=VALUE"
     }
 
     private static func unquoted(_ value: String) -> String {

@@ -1,3 +1,5 @@
+import Deployment
+
 /// The options of `roost serve` as keys of the configuration file; as variables they are `ROOST_PEER_LISTEN`.
 package enum SettingName: String, CaseIterable {
     case data
@@ -86,7 +88,7 @@ package enum SettingName: String, CaseIterable {
     case deliveryRetrySeconds = "delivery-retry-seconds"
     case featureVersions = "feature-versions"
 
-    package var variable: String { "ROOST_" + self.rawValue.uppercased().replacing("-", with: "_") }
+    package var variable: String { Installation.variable(for: self.rawValue) }
 
     /// What somebody who wrote `word` probably meant, nil where nothing is near.
     static func meant(by word: String) -> SettingName? {

@@ -16,8 +16,10 @@ struct CtlCommand: CtlSubcommand {
             'roost login' first, or authenticate with --token-file, or with --user and either --password-file or the \
             password prompt.
 
+            On a node's machine, it finds the node by itself. With the Debian package, that needs sudo.
+
             Example:
-              roost ctl --server http://127.0.0.1:8080 --user ada status
+              roost ctl --server https://chat.example.com --user ada status
             """,
         subcommands: [
             StatusCommand.self, ListNodesCommand.self, ListShardsCommand.self, DrainCommand.self, UndrainCommand.self,

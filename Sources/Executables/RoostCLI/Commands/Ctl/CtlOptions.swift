@@ -60,7 +60,7 @@ struct CtlSession {
 struct CtlOptions: ParsableArguments {
     @Option(
         name: .customLong("server"),
-        help: "A node's URL, http://host:port. Repeat the option for failover. (default: http://127.0.0.1:8080)"
+        help: ServerOption.help
     )
     var servers: [String] = []
 
@@ -101,19 +101,24 @@ struct CtlOptions: ParsableArguments {
 
     func session() async throws -> CtlSession {
         try ServerOption.trust(self.caFile)
-        let api = APIClient(servers: try ServerOption.parse(self.servers))
+        // A malformed URL is reported before missing credentials are.
+        _ = try ServerOption.parse(self.servers)
         if let user = self.user {
+            let api = APIClient(servers: try await ServerOption.resolve(self.servers))
             let password =
                 try self.passwordFile.map { try SecretInput.file($0) }
                 ?? SecretInput.terminal(prompt: "Password for \(user): ")
             let grant = try await api.signIn(user: user, password: password, code: self.code)
             return CtlSession(api: api, grant: grant, password: password)
         }
-        if let path = self.tokenPath, self.login.sessionFile == nil { return try CtlSession(api: api, tokenFile: path) }
+        if let path = self.tokenPath, self.login.sessionFile == nil {
+            return try CtlSession(
+                api: APIClient(servers: try await ServerOption.resolve(self.servers)), tokenFile: path)
+        }
         guard let file = self.login.saved else {
             throw ValidationError("No credentials: use --token-file FILE or --user NAME, or run 'roost login'.")
         }
-        let saved = try file.client(servers: self.servers)
+        let saved = try await file.client(servers: self.servers)
         return CtlSession(api: saved, grant: try await file.refresh(with: saved))
     }
 

@@ -6,8 +6,8 @@ struct ForceQuorumCommand: AsyncParsableCommand {
         commandName: "force-quorum",
         abstract: "Make this node the only voter of groups that have lost their majority.",
         discussion: """
-            Prefer 'roost node recover', which handles all survivors at once. Use this command if a survivor runs an \
-            older version, or with --damaged or --give-up-history.
+            Prefer 'roost node recover', which handles all survivors at once. Use this command if a survivor does not \
+            support that one, or with --damaged or --give-up-history.
 
             Turn the lost machines off first: if they are only cut off, the cluster splits in two. Then run this on a \
             running survivor's machine. It skips groups whose sound voters still make a majority, replicas that were \

@@ -6,6 +6,10 @@ import RoostNode
 /// Whether the certificate authority is reachable, and has issued a certificate. It orders nothing.
 struct ACMECheck: DoctorCheck {
     let name = "acme"
+    let about = """
+        Fails if the certificate authority is unreachable, or the running node has no certificate yet. Warns if the \
+        authority requires an external account and none is set.
+        """
 
     func run(_ subject: DoctorSubject) async -> [Finding] {
         guard let acme = subject.settings.acme else { return [] }

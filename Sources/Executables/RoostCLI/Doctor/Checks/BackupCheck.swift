@@ -10,6 +10,11 @@ import RoostNode
 /// Whether the archive can be written, holds a restore point for the key, and has no fault that its writer has noted.
 struct BackupCheck: DoctorCheck {
     let name = "backup"
+    let about = """
+        Fails if the archive is not writable, has another key, is lost or is used by another copy of the cluster, or \
+        if its last point is damaged or partial. Warns if this node makes no backups, has no restore point yet, or \
+        if points are damaged or dated in the future.
+        """
 
     func run(_ subject: DoctorSubject) async throws -> [Finding] {
         guard let archive = subject.settings.backup.settings?.archive else {

@@ -1,5 +1,6 @@
 import ClientProtocol
 import ClusterModel
+import Deployment
 import Foundation
 import Gateway
 import JSON
@@ -12,6 +13,11 @@ import RouteKit
 /// The certificate for clients: the one in the files, and the one that the node serves.
 struct CertificateCheck: DoctorCheck {
     let name = "certificate"
+    let about = """
+        Fails if the certificate is expired, not valid yet, or not the key's. Warns if less than 14 days and less \
+        than a quarter of its lifetime are left, if the node serves another one, or of plain HTTP on a public \
+        address.
+        """
 
     private static let warningSeconds = 14 * 86_400
     private static let managedAdvice = "The node's log says why it is not renewed."
@@ -46,7 +52,9 @@ struct CertificateCheck: DoctorCheck {
             let advice = "After an upgrade, run 'roost ctl upgrade finalize'. Otherwise, the node's log says why."
             findings.append(.warning("The node has no certificate from ACME yet.", advice: advice))
         } else if let served, served != leaf {
-            let advice = "Send the node SIGHUP. If it keeps the old certificate, its log says why."
+            let reload =
+                Installation.current.kind == .package ? "Run 'sudo systemctl reload roost'" : "Send the node SIGHUP"
+            let advice = "\(reload). If it keeps the old certificate, its log says why."
             findings.append(.warning("The node serves another certificate than \(files.certificate).", advice: advice))
         }
         return findings

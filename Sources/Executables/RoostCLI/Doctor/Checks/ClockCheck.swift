@@ -4,6 +4,10 @@ import Foundation
 /// Scheduled messages, sign-in codes and S3 signatures depend on the clock.
 struct ClockCheck: DoctorCheck {
     let name = "clock"
+    let about = """
+        Warns if the kernel's clock is not synchronized, or may be wrong by more than 2.5 s. 'roost ctl status' \
+        compares the nodes' clocks.
+        """
 
     /// Leaders tolerate five seconds between their clocks.
     private static let errorMillisecondsMax = 2_500

@@ -6,6 +6,11 @@ import RoostNode
 /// Whether a node can start on the data directory.
 struct DataCheck: DoctorCheck {
     let name = "data"
+    let about = """
+        Fails if the node's user cannot write the data directory, a log or a shard's file, if the cluster has \
+        refused the node, or if a restore did not finish. Warns of a wrong mode, or of other unreadable files among \
+        the first 50,000.
+        """
 
     func run(_ subject: DoctorSubject) throws -> [Finding] {
         let path = subject.settings.dataDirectory

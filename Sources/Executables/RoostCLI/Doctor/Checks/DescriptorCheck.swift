@@ -8,6 +8,9 @@ import RoostNode
 /// Each connection takes a file descriptor.
 struct DescriptorCheck: DoctorCheck {
     let name = "limits"
+    let about = """
+        Fails if no file descriptors are left for clients. Warns if they suffice for fewer than 2,000 connections.
+        """
 
     private static let perShard = 6
     private static let others = 48

@@ -6,6 +6,10 @@ import RoostNode
 /// The volume of the data directory: its kind, its free space, and the fsync that every message waits for.
 struct DiskCheck: DoctorCheck {
     let name = "disk"
+    let about = """
+        Fails below 256 MiB of free space. Warns below 2 GiB or 5%, of a released reserve, of a median fsync above \
+        20 ms or a single one of 1 s, and of tmpfs, overlay or a network file system.
+        """
 
     private static let syncsMax = 50
     private static let measuringTime = Duration.seconds(2)

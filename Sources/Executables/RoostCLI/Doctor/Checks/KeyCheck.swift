@@ -6,6 +6,7 @@ import SystemPackage
 /// The cluster key, and the modes of all key files. A key that others can read has already failed as an option.
 struct KeyCheck: DoctorCheck {
     let name = "keys"
+    let about = "Fails if a key file is missing or unreadable. Warns while a second cluster key is accepted."
 
     func run(_ subject: DoctorSubject) throws -> [Finding] {
         let settings = subject.settings

@@ -4,6 +4,7 @@ import RoostNode
 /// Fetches the OAuth token if there is one, signs in to the mail server, and sends nothing.
 struct MailCheck: DoctorCheck {
     let name = "mail"
+    let about = "Fails if fetching the OAuth token, connecting, TLS or signing in fails."
 
     func run(_ subject: DoctorSubject) async throws -> [Finding] {
         guard let mail = subject.settings.mail else { return [] }

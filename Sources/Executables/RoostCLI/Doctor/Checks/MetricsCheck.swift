@@ -5,6 +5,7 @@ import RoostNode
 /// Whether `--metrics-listen` belongs to the node, which keeps running if it cannot listen there.
 struct MetricsCheck: DoctorCheck {
     let name = "metrics"
+    let about = "Fails if another program has the port for metrics, or the running node does not listen there."
 
     func run(_ subject: DoctorSubject) async -> [Finding] {
         guard let address = subject.settings.metricsListen, address.port != 0 else { return [] }

@@ -1,5 +1,6 @@
 import ClientProtocol
 import ClusterModel
+import Deployment
 import JSON
 import Membership
 import RoostNode
@@ -7,6 +8,11 @@ import RoostNode
 /// Whether the node runs, and what it says about itself.
 struct NodeCheck: DoctorCheck {
     let name = "node"
+    let about = """
+        Fails if the node is not ready, its disk is slow or full, a shard is refused or damaged, or another program \
+        has its port. Warns if it is not running, if replicas are behind or slow, or of trouble with mail, push or \
+        the bucket.
+        """
 
     func run(_ subject: DoctorSubject) -> [Finding] {
         let listen = subject.settings.listen
@@ -15,7 +21,10 @@ struct NodeCheck: DoctorCheck {
         case .success(let found):
             response = found
         case .failure(let failure) where failure.isRefused:
-            let advice = "Start it. If it is starting, check again. If it has exited, the end of its log says why."
+            let advice: String =
+                Installation.current.kind == .package
+                ? "Start it: sudo systemctl start roost. If it exits, 'sudo journalctl -u roost' says why."
+                : "Start it. If it is starting, check again. If it has exited, the end of its log says why."
             return [.warning("No node is running at \(listen).", advice: advice)]
         case .failure where subject.lacksCertificate:
             return []  // `ACMECheck` reports that.

@@ -9,6 +9,10 @@ import RoostNode
 /// Exchanges hellos with the seeds and with the members that the data directory remembers.
 struct PeerCheck: DoctorCheck {
     let name = "peers"
+    let about = """
+        Fails if a member is unreachable, or has another key, cluster or seed list. Warns if a seed that is not a \
+        member is unreachable, or if a peer address leads to loopback.
+        """
 
     func run(_ subject: DoctorSubject) async throws -> [Finding] {
         // The node replaces a damaged history.

@@ -3,6 +3,7 @@ import FileInspection
 /// Looks for the optional packages that previews and the search inside files need.
 struct PreviewCheck: DoctorCheck {
     let name = "previews"
+    let about = "Warns if a package for previews or for the search inside files is missing."
 
     func run(_ subject: DoctorSubject) async -> [Finding] {
         let groups = [

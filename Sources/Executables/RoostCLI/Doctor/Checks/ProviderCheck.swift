@@ -4,6 +4,7 @@ import SignOn
 /// Contacts each sign-on provider, and signs nobody in.
 struct ProviderCheck: DoctorCheck {
     let name = "providers"
+    let about = "Fails if a sign-on provider is unreachable or misconfigured, or its library is missing."
 
     func run(_ subject: DoctorSubject) async throws -> [Finding] {
         let environment = Providers.environment(subject.settings)

@@ -5,6 +5,11 @@ import RoostNode
 /// Whether the outgoing proxy responds and takes the credentials. The checks of the services show what it allows.
 struct ProxyCheck: DoctorCheck {
     let name = "proxy"
+    let about = """
+        Fails if the outgoing proxy is unreachable, refuses the password, or responds with its own page. Warns if it \
+        refuses unknown hosts or port 80, if nothing shows that it is a proxy, or if only HTTPS_PROXY or HTTP_PROXY \
+        is set.
+        """
 
     private static let ignoredVariables = ["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"]
 

@@ -3,6 +3,7 @@ import RoostNode
 /// The way that browsers take: name, proxy and certificate chain.
 struct PublicURLCheck: DoctorCheck {
     let name = "url"
+    let about = "Warns if the public URL does not lead to a ready node."
 
     func run(_ subject: DoctorSubject) async -> [Finding] {
         guard let url = subject.settings.publicURL, subject.running?.nodeID != nil else { return [] }

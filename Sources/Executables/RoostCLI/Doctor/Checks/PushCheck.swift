@@ -6,6 +6,7 @@ import Routing
 /// Presents the credentials to APNs and FCM. Web Push has no service to configure.
 struct PushCheck: DoctorCheck {
     let name = "push"
+    let about = "Fails if APNs or FCM is unreachable or refuses the credentials."
 
     func run(_ subject: DoctorSubject) async -> [Finding] {
         let probes = await subject.settings.push.settings.probeProviders(tls: OutgoingTLS.configuration) { .wallClock }

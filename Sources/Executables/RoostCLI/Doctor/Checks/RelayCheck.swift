@@ -7,6 +7,10 @@ import UseCases
 /// Allocates a relay at each `--turn-url` with the secret, as a browser does, and releases it.
 struct RelayCheck: DoctorCheck {
     let name = "turn"
+    let about = """
+        Fails if a relay for calls is unreachable from this machine, or refuses the secret. Warns if there is no \
+        relay, or if it needs no credentials.
+        """
 
     func run(_ subject: DoctorSubject) async -> [Finding] {
         let turn = subject.settings.turn
@@ -16,7 +20,10 @@ struct RelayCheck: DoctorCheck {
             }
             return await tasks.reduce(into: [(Int, Finding)]()) { $0.append($1) }
         }
-        return findings.sorted { $0.0 < $1.0 }.map(\.1)
+        let noRelay = Finding.warning(
+            "Calls have no relay, so they may fail between different networks.",
+            advice: "Install coturn and set --turn-url, unless all callers share a network. See docs/admin/calls.md.")
+        return findings.sorted { $0.0 < $1.0 }.map(\.1) + (turn.hasRelay ? [] : [noRelay])
     }
 
     private static func check(_ address: TURNAddress, _ turn: TURNSettings) async -> Finding {

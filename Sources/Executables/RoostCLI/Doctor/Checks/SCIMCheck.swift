@@ -4,6 +4,7 @@ import JSON
 /// Whether SCIM still deactivates people who leave, as the running node reports it.
 struct SCIMCheck: DoctorCheck {
     let name = "scim"
+    let about = "Fails if the SCIM token is lost, or the provider presents a revoked one."
 
     func run(_ subject: DoctorSubject) -> [Finding] {
         guard case .success(let response) = subject.response, let state = response.body["scim"]?.asString,

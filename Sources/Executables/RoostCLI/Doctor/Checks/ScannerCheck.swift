@@ -5,6 +5,7 @@ import RoostNode
 /// Has clamd scan a harmless text.
 struct ScannerCheck: DoctorCheck {
     let name = "scanner"
+    let about = "Fails if clamd does not pass a harmless text."
 
     func run(_ subject: DoctorSubject) async -> [Finding] {
         guard let address = subject.settings.scanner else { return [] }

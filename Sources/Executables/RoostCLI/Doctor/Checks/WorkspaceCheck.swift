@@ -3,6 +3,11 @@ import RoostNode
 /// Whether this server has lost a workspace, and who could create the first account of the next one.
 struct WorkspaceCheck: DoctorCheck {
     let name = "workspace"
+    let about = """
+        Fails if the data has lost its identity, or if a single node has no data and its archive holds a workspace \
+        or is unreadable. Warns of other traces of an earlier workspace, and if the first account needs the setup \
+        code.
+        """
 
     private static let advice = "See \"A server has lost its data\" in the runbook."
 

@@ -3,6 +3,7 @@ import Archives
 /// Looks for libzip, which `roost ctl` loads for an import or an export, and a node for the text of office files.
 struct ZipCheck: DoctorCheck {
     let name = "zip"
+    let about = "Warns if libzip is missing, which import, export and the search inside office files need."
 
     func run(_ subject: DoctorSubject) async -> [Finding] {
         guard !Archive.supportsZIP else { return [] }

@@ -1,0 +1,96 @@
+import ClusterModel
+import Foundation
+import Membership
+import NIOCore
+import NIOSSL
+import RoostNode
+import SwiftASN1
+import X509
+
+/// The server of a client command that names none: the node on this machine.
+///
+/// Credentials go only to an address of this machine, and only after `/ready` has shown that the node is there.
+enum LocalServer {
+    /// A node may be starting.
+    private static let timeout = Duration.seconds(15)
+    private static let remedy = "pass --server with a node's URL"
+
+    /// - Returns: nil if the default address is all there is.
+    static func find() async throws -> ServerURL? {
+        let node: LocalNode?
+        do {
+            node = try LocalNode.find()
+        } catch {
+            // Users who cannot read the settings still reach a node at the default address.
+            let response = try? await ReadyResponse.fetch(ofOwn: ServerOption.standard).get()
+            guard response?.isFromRoost == true else {
+                throw ClientFailure.noServer(
+                    "cannot find this machine's node: \(error). Or \(Self.remedy), such as https://chat.example.com")
+            }
+            return nil
+        }
+        guard let node else { return nil }
+        guard node.listen.port != 0, let address = Self.own(node.listen.dialable.host) else {
+            throw ClientFailure.noServer(
+                "the node's settings name \(node.listen), which is not an address of this machine; \(Self.remedy)")
+        }
+        let port = Int(node.listen.port)
+        let server = try node.usesTLS ? Self.secure(node, at: address) : (host: address, address: address)
+        try await Self.identify(node, at: ServerURL(isSecure: node.usesTLS, host: server.address, port: port))
+        return ServerURL(isSecure: node.usesTLS, host: server.host, port: port, localAddress: server.address)
+    }
+
+    /// Trusts the node's authorities, and chooses a name for which its certificate is valid.
+    private static func secure(_ node: LocalNode, at address: String) throws -> (host: String, address: String) {
+        // If a file is unreadable, the handshake fails with advice of its own.
+        let chain: [NIOSSLCertificate] = node.certificateFile.flatMap { try? NIOSSLCertificate.fromPEMFile($0) } ?? []
+        OutgoingTLS.add(chain + (node.caFile.flatMap { try? NIOSSLCertificate.fromPEMFile($0) } ?? []))
+        if let domain = node.domain { return (domain, address) }
+        let leaf: Certificate? = chain.first.flatMap { try? Certificate(derEncoded: $0.toDERBytes()) }
+        let names: [GeneralName] = (try? leaf?.extensions.subjectAlternativeNames).map { Array($0) } ?? []
+        for case .dnsName(let name) in names { return (name.lowercased().replacing("*", with: "roost"), address) }
+        // A certificate for IP addresses is valid only at those.
+        let listensEverywhere: Bool = node.listen.dialable != node.listen
+        for case .ipAddress(let packed) in names where listensEverywhere {
+            let named = try SocketAddress(packedIPAddress: ByteBuffer(bytes: packed.bytes), port: 0)
+            if let own = named.ipAddress.flatMap(Self.own) { return (own, own) }
+        }
+        return (address, address)
+    }
+
+    /// The host's IP address, if this machine has it. Settings that were copied from another machine name a stranger's.
+    private static func own(_ host: String) -> String? {
+        guard let address = try? SocketAddress.makeAddressResolvingHost(host, port: 0) else { return nil }
+        let descriptor: Int32 = socket(address.protocol.rawValue, Int32(SOCK_STREAM.rawValue), 0)
+        guard descriptor >= 0 else { return nil }
+        defer { close(descriptor) }
+        return address.withSockAddr { bind(descriptor, $0, socklen_t($1)) } == 0 ? address.ipAddress : nil
+    }
+
+    private static func identify(_ node: LocalNode, at server: ServerURL) async throws {
+        let response: ReadyResponse = try await Self.waitForResponse(of: server)
+        // A node that is not ready gives no id, and must still answer 'roost ctl status'.
+        let expected: String? = (try? IdentityFile(dataDirectory: node.dataDirectory).load())?.node.description
+        let isOtherNode: Bool = expected != nil && response.nodeID != nil && response.nodeID != expected
+        guard response.isFromRoost, !isOtherNode else {
+            throw ClientFailure.noServer(
+                "\(server) is not the node of \(node.dataDirectory); run 'roost doctor', or \(Self.remedy)")
+        }
+    }
+
+    private static func waitForResponse(of server: ServerURL) async throws -> ReadyResponse {
+        let end = ContinuousClock.now + Self.timeout
+        while true {
+            switch await ReadyResponse.fetch(ofOwn: server) {
+            case .success(let response): return response
+            case .failure(let failure):
+                guard ContinuousClock.now < end else {
+                    throw ClientFailure.noServer(
+                        "cannot reach this machine's node at \(server): \(failure.reason); check that the node is "
+                            + "running with its current settings, run 'roost doctor', or \(Self.remedy)")
+                }
+                try await Task.sleep(for: .milliseconds(200))
+            }
+        }
+    }
+}
