@@ -396,7 +396,8 @@ def test_the_steps_for_mail_push_sign_on_and_certificates_work_under_systemd(deb
             debian.sandbox.run(f"install -m 600 {source} root/srv/{name}")
         urls = f"ROOST_APNS_URL={push['--apns-url']}\nROOST_FCM_URL={push['--fcm-url']}\n"
         for page in ("mail.md", "push.md", "sign-on.md", "tls-and-proxies.md"):
-            steps = commands(page, "With the Debian package")[0].replace("smtp.example.org", "127.0.0.1")
+            heading = "Add a provider" if page == "sign-on.md" else "With the Debian package"
+            steps = commands(page, heading)[0].replace("smtp.example.org", "127.0.0.1")
             pid = debian.service("MainPID")
             debian.run(steps.replace("ROOST_APNS_TOPIC", urls + "ROOST_APNS_TOPIC"))
             Server("http://127.0.0.1:9400").wait_ready()

@@ -1,7 +1,7 @@
 """The table of rights.
 
 It crosses everything that acts or reads for a person (the functions marked `@row`) with every way to lose a right
-(`LOSSES` in rights.py). A feature that acts for a person adds a row here and in docs/admin/security.md.
+(`LOSSES` in rights.py). A feature that acts for a person adds a row here. docs/admin/security.md sums the rows up.
 """
 
 import contextlib

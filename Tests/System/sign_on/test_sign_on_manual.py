@@ -24,8 +24,12 @@ from roostkit.rights import ok
 PAGE = (ROOT / "docs/admin/sign-on.md").read_text()
 FILES = re.findall(r"```json\n(.*?)```", PAGE, re.S)
 EXAMPLES = {name: fields for text in FILES for name, fields in json.loads(text).items()}
-# The table of roles: the example, the group and the role.
-PROMISES = re.findall(r"^\| `(\w+)` \| The [\w ]+ `([^`]+)`.* \| `(\w+)` \|$", PAGE, re.M)
+# What the text above each example promises: the example, the group and the role.
+PROMISES = [
+    (name, group, role)
+    for text, name in re.findall(r'(.*?)```json\n\{\s+"(\w+)"', PAGE, re.S)
+    for group, role in re.findall(r"`([^`]+)` gives (?:the role )?`(\w+)`", " ".join(text.split()))
+]
 MICROSOFT = "http://schemas.xmlsoap.org/ws/2005/05/identity/claims/"
 
 
@@ -135,7 +139,7 @@ def test_every_example_passes_the_configuration_check(tmp_path):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-def test_every_example_is_run_and_every_role_is_in_the_table():
+def test_every_example_is_run_and_every_role_is_in_the_text():
     assert set(EXAMPLES) == {*OIDC, *SAML, "ad", "openldap"}
     for name, fields in EXAMPLES.items():
         assert sorted(promises(name).values()) == sorted(fields.get("roles", {}).values()), name
