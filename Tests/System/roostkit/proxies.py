@@ -23,11 +23,12 @@ def examples(heading):
 
 
 def documented_options():
-    """The options that the page gives a node behind a proxy, without `--listen` and with a free metrics port."""
-    (command,) = examples("Run behind a reverse proxy")
-    words = command.replace(":9090", f":{free_ports(1)[0]}").split()
-    assert words[:4] == ["roost", "serve", "--listen", "127.0.0.1:8080"]
-    return words[4:]
+    """The page's setting for a node behind a proxy, and the package's own metrics port, here a free one."""
+    (steps,) = examples("Run behind a reverse proxy")
+    (proxies,) = re.findall(r"ROOST_TRUSTED_PROXIES=(\S+)", steps)
+    defaults = (ROOT / "cluster/debian/roost.env").read_text().splitlines()
+    assert {"ROOST_LISTEN=127.0.0.1:8080", "ROOST_METRICS_LISTEN=127.0.0.1:9400"} <= set(defaults)
+    return ["--trusted-proxies", proxies, "--metrics-listen", f"127.0.0.1:{free_ports(1)[0]}"]
 
 
 class Proxy:
