@@ -1,6 +1,7 @@
 """The settings that the manual gives for files, mail, push, calls and the outgoing proxy are valid."""
 
 import re
+import shlex
 import subprocess
 import textwrap
 
@@ -16,8 +17,7 @@ def test_the_settings_of_a_page_pass_the_check(page, tmp_path):
     examples = [re.findall(r"^(?:echo )?(ROOST_\w+=[^|\n]+)", block, re.M) for block in blocks if "_FILE=" not in block]
     assert any(examples)
     for lines in filter(None, examples):
-        settings = tmp_path / "roost.env"
-        settings.write_text("\n".join([f"ROOST_DATA={tmp_path}/data", *lines, ""]))
-        command = [binary(), "config", "check", "--env-file", settings]
-        done = subprocess.run(command, env={}, capture_output=True, text=True, timeout=60)
+        settings = dict(word.split("=", 1) for word in shlex.split("\n".join(lines)))
+        command = [binary(), "config", "check", "--data", tmp_path / "data"]
+        done = subprocess.run(command, env=settings, capture_output=True, text=True, timeout=60)
         assert (done.returncode, done.stdout, done.stderr) == (0, "ok\n", ""), lines
