@@ -395,8 +395,12 @@ def test_the_steps_for_mail_push_sign_on_and_certificates_work_under_systemd(deb
         }.items():
             debian.sandbox.run(f"install -m 600 {source} root/srv/{name}")
         urls = f"ROOST_APNS_URL={push['--apns-url']}\nROOST_FCM_URL={push['--fcm-url']}\n"
-        for page in ("mail.md", "push.md", "sign-on.md", "tls-and-proxies.md"):
-            heading = "Add a provider" if page == "sign-on.md" else "With the Debian package"
+        for page, heading in {
+            "mail.md": "Set up mail",
+            "push.md": "Use your own app",
+            "sign-on.md": "Add a provider",
+            "tls-and-proxies.md": "Use certificate files",
+        }.items():
             steps = commands(page, heading)[0].replace("smtp.example.org", "127.0.0.1")
             pid = debian.service("MainPID")
             debian.run(steps.replace("ROOST_APNS_TOPIC", urls + "ROOST_APNS_TOPIC"))
