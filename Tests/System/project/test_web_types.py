@@ -71,7 +71,7 @@ def field_names(text):
 def documented_frames():
     """The fields of each frame in the tables of the socket's page. Frames that share a cell share its fields."""
     page = (ROOT / "docs/api/socket.md").read_text().partition("## Liveness")[0]
-    tables = page + (ROOT / "docs/api/interactions.md").read_text().partition("## Frames")[2].partition("\n## ")[0]
+    tables = page + (ROOT / "docs/api/slack-blocks.md").read_text().partition("## Frames")[2].partition("\n## ")[0]
     frames = {}
     for cell in re.findall(r"^\| (`.*?`) \|", tables, re.M):
         for name, fields in re.findall(r"`([a-z.]+)(?: \{(.*?)\})?`", cell):

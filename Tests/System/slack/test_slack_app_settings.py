@@ -66,6 +66,9 @@ def test_the_five_minute_start(owner, tmp_path):
     manifest, program = (re.search(rf"```{kind}\n(.*?)```", page, re.S)[1] for kind in ("yaml", "python"))
     app = ok(owner.post("/v1/apps", {"manifest": manifest}))
     assert (app["user"]["username"], app["ignored"]) == ("greeter", [])
+    # The page on blocks adds a button to this app.
+    button = re.search(r"```python\n(.*?)```", (ROOT / "docs/api/slack-blocks.md").read_text(), re.S)[1]
+    program = program.replace("SocketModeHandler(app)", button + "SocketModeHandler(app)")
     channel = owner.channel()["id"]
     ok(owner.put(f"/v1/channels/{channel}/members/{app['bot_id']}"))
     (tmp_path / "app.py").write_text(program)
@@ -81,6 +84,13 @@ def test_the_five_minute_start(owner, tmp_path):
             owner.say(channel, "@greeter hi")
             reply = until(lambda: [m for m in owner.history(channel) if m["user_id"] == app["bot_id"]], 60, "the reply")
             assert reply[0]["parsed"]["mentions"] == [owner.id]
+
+            ok(owner.patch(f"/v1/bots/{app['bot_id']}/app", {"commands": [{"name": "deploy"}]}))
+            ok(owner.post("/v1/commands", {"channel_id": channel, "text": "/deploy"}))
+            [asked] = until(lambda: [m for m in owner.history(channel) if m.get("blocks")], 60, "the button")
+            click = {"block_id": asked["blocks"][0]["block_id"], "action_id": "go"}
+            ok(owner.post(f"/v1/messages/{asked['id']}/actions", click))
+            until(lambda: owner.get(f"/v1/messages/{asked['id']}").json()["text"] == "Deploying.", 60, "the response")
         finally:
             process.kill()
 

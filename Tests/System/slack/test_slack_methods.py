@@ -74,7 +74,8 @@ def test_the_page_lists_the_methods_that_exist(app):
         app.api_call("calls.add")
     assert error.value.response["error"] == "unknown_method"
     served = set(re.findall(r"\w+(?:\.\w+)+", error.value.response["response_metadata"]["messages"][0]))
-    table = "".join(line for line in PAGE.read_text().splitlines() if line.startswith("|"))
+    methods = PAGE.read_text().partition("\n## Events")[0]
+    table = "".join(line for line in methods.splitlines() if line.startswith("|"))
     assert set(re.findall(r"`(\w+(?:\.\w+)+)`", table)) == served | {"apps.connections.open"}
 
 
