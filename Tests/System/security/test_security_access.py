@@ -1,5 +1,5 @@
 """Who may not know of a thing learns nothing of it: every route and every frame that names one, asked by those who
-are outside. See docs/internals/security-tests.md.
+are outside.
 
 The tables below have each route that takes an id, except open and privileged ones. A missing route fails the first test.
 """

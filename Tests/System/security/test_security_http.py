@@ -1,4 +1,4 @@
-"""Attacks on HTTP and on bodies; see docs/internals/security-tests.md."""
+"""Attacks on HTTP and on bodies."""
 import base64
 import concurrent.futures
 import json

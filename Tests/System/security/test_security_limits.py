@@ -1,4 +1,4 @@
-"""Floods and long work; see docs/internals/security-tests.md."""
+"""Floods and long work."""
 import concurrent.futures
 import contextlib
 import json

@@ -1,4 +1,4 @@
-"""Attacks on signing in, on sessions and on tokens; see docs/internals/security-tests.md."""
+"""Attacks on signing in, on sessions and on tokens."""
 import concurrent.futures
 import json
 import statistics
