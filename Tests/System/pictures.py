@@ -2,6 +2,7 @@
 """Takes screenshots of the web client.
 
     .venv/bin/python Tests/System/pictures.py [FOLDER]           the one in README.md (docs)
+    .venv/bin/python Tests/System/pictures.py --guide [FOLDER]   those of the user guide (docs, below guide/images)
     .venv/bin/python Tests/System/pictures.py --views FOLDER     every view: wide and narrow, light and dark, each
                                                                      language, and from right to left
 
@@ -9,11 +10,13 @@ Japanese and emoji need fonts, such as Debian's fonts-noto-cjk and fonts-noto-co
 """
 import argparse
 import time
+from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
 
 from roostkit.browser import Browser
 from roostkit.clock import ahead
+from roostkit.guide_pictures import take_pictures
 from roostkit.lived_in import lived_in
 from roostkit.nodes import ROOT, Cluster
 from roostkit.team import furnished
@@ -35,21 +38,36 @@ LOOKS = {
 }
 
 
-def picture_of_readme(folder):
+@contextmanager
+def monday_morning():
+    """The sample workspace, and a function that opens it in a browser whose clock agrees with the node's."""
     hours = round((MONDAY_MORNING.timestamp() - time.time()) / 3600)
     with Cluster(1) as cluster:
         (node,) = cluster.nodes
         node.environment = ahead(cluster.folder, hours)
-        lived_in(cluster.start(), end=time.time() + hours * 3600)
-        with Browser("about:blank", size=(1280, 860)) as page:
+        workspace = lived_in(cluster.start(), end=time.time() + hours * 3600)
+
+        def open_in(page):
             page.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "UTC"})
             page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": SHIFT_DATE % hours})
             page.driver.get(node.http)
-            page.sign_in("ada")
-            page.sees("Northwind", ".channel .message")
-            page.point_at(".channel .head", "")  # The pointer leaves the messages.
-            time.sleep(2)   # until faces, pictures, presence and the caret are where they stay
-            page.picture(folder / "page.png")
+
+        yield workspace, open_in
+
+
+def picture_of_readme(folder):
+    with monday_morning() as (_, open_in), Browser("about:blank", size=(1280, 860)) as page:
+        open_in(page)
+        page.sign_in("ada")
+        page.sees("Northwind", ".channel .message")
+        page.point_at(".channel .head", "")  # The pointer leaves the messages.
+        time.sleep(2)   # until faces, pictures, presence and the caret are where they stay
+        page.picture(folder / "page.png")
+
+
+def pictures_of_guide(folder):
+    with monday_morning() as (workspace, open_in):
+        take_pictures(workspace, open_in, folder / "guide" / "images")
 
 
 def pictures_of_views(folder):
@@ -68,9 +86,11 @@ def pictures_of_views(folder):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("folder", nargs="?", type=Path, default=ROOT / "docs")
-    parser.add_argument("--views", action="store_true")
+    kinds = parser.add_mutually_exclusive_group()
+    kinds.add_argument("--guide", dest="take", action="store_const", const=pictures_of_guide)
+    kinds.add_argument("--views", dest="take", action="store_const", const=pictures_of_views)
     options = parser.parse_args()
-    (pictures_of_views if options.views else picture_of_readme)(options.folder)
+    (options.take or picture_of_readme)(options.folder)
 
 
 if __name__ == "__main__":

@@ -999,6 +999,7 @@ export default {
   listIncomplete: "Einige Kanäle sind nicht verfügbar. Diese Liste ist deshalb unvollständig.",
 
   // Keys
+  help: "Hilfe",
   keys: "Tastenkürzel",
   keyJump: "Gehe zu Kanal, Person oder Suche",
   keyStep: "Nächste oder vorherige Unterhaltung",

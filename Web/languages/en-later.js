@@ -626,6 +626,7 @@ export default {
   firstResults: (number) => count(number, { other: "Showing the first # results" }),
 
   // Keys
+  help: "Help",
   keys: "Keyboard shortcuts",
   keyJump: "Jump to a channel, a person or a search",
   keyStep: "Next or previous conversation",

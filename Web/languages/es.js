@@ -2405,6 +2405,7 @@ const phrases = {
   },
 
   // Keys
+  help: "Ayuda",
   keys: "Atajos de teclado",
   keyJump: "Ir a un canal, una persona o una búsqueda",
   keyStep: "Conversación siguiente o anterior",

@@ -2432,6 +2432,7 @@ const phrases = {
   },
 
   // Keys
+  help: "Aide",
   keys: "Raccourcis clavier",
   keyJump: "Aller à un canal, une personne ou une recherche",
   keyStep: "Conversation suivante ou précédente",

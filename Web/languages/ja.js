@@ -961,6 +961,7 @@ export default {
   listIncomplete: "利用できないチャンネルがあるため、この一覧は不完全です。",
 
   // Keys
+  help: "ヘルプ",
   keys: "キーボードショートカット",
   keyJump: "チャンネル、メンバー、検索へ移動",
   keyStep: "次または前の会話",

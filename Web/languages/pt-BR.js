@@ -2382,6 +2382,7 @@ const phrases = {
   },
 
   // Keys
+  help: "Ajuda",
   keys: "Atalhos de teclado",
   keyJump: "Ir para um canal, uma pessoa ou uma pesquisa",
   keyStep: "Conversa seguinte ou anterior",

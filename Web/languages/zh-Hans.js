@@ -2257,6 +2257,7 @@ const phrases = {
   },
 
   // Keys
+  help: "帮助",
   keys: "键盘快捷键",
   keyJump: "跳转到频道、人员或搜索",
   keyStep: "下一个或上一个对话",

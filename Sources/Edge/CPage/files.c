@@ -186,6 +186,9 @@ static const unsigned char web_source_state_free_place_js[] = {
 static const unsigned char web_source_state_groups_js[] = {
 #embed "../../../Web/source/state/groups.js"
 };
+static const unsigned char web_source_state_guide_pages_js[] = {
+#embed "../../../Web/source/state/guide-pages.js"
+};
 static const unsigned char web_source_state_http_js[] = {
 #embed "../../../Web/source/state/http.js"
 };
@@ -860,6 +863,12 @@ static const unsigned char web_source_ui_files_tiles_js[] = {
 };
 static const unsigned char web_source_ui_files_viewer_js[] = {
 #embed "../../../Web/source/ui/files/viewer.js"
+};
+static const unsigned char web_source_ui_help_help_page_js[] = {
+#embed "../../../Web/source/ui/help/help-page.js"
+};
+static const unsigned char web_source_ui_help_manual_view_js[] = {
+#embed "../../../Web/source/ui/help/manual-view.js"
 };
 static const unsigned char web_source_ui_hooks_channel_name_js[] = {
 #embed "../../../Web/source/ui/hooks/channel-name.js"
@@ -1590,6 +1599,9 @@ static const unsigned char web_style_list_detail_css[] = {
 static const unsigned char web_style_mail_css[] = {
 #embed "../../../Web/style/mail.css"
 };
+static const unsigned char web_style_manual_css[] = {
+#embed "../../../Web/style/manual.css"
+};
 static const unsigned char web_style_messages_css[] = {
 #embed "../../../Web/style/messages.css"
 };
@@ -1653,29 +1665,170 @@ static const unsigned char web_worker_js[] = {
 #embed "../../../Web/worker/share.js" prefix(,)
 #embed "../../../Web/worker/summaries.js" prefix(,)
 };
-static const unsigned char manual_backup[] = {
+static const unsigned char manual_admin_README_md[] = {
+#embed "../../../docs/admin/README.md"
+};
+static const unsigned char manual_admin_backup_md[] = {
 #embed "../../../docs/admin/backup.md"
 };
-static const unsigned char manual_calls[] = {
+static const unsigned char manual_admin_calls_md[] = {
 #embed "../../../docs/admin/calls.md"
 };
-static const unsigned char manual_holds[] = {
+static const unsigned char manual_admin_capacity_md[] = {
+#embed "../../../docs/admin/capacity.md"
+};
+static const unsigned char manual_admin_cluster_md[] = {
+#embed "../../../docs/admin/cluster.md"
+};
+static const unsigned char manual_admin_configuration_md[] = {
+#embed "../../../docs/admin/configuration.md"
+};
+static const unsigned char manual_admin_containers_md[] = {
+#embed "../../../docs/admin/containers.md"
+};
+static const unsigned char manual_admin_copies_md[] = {
+#embed "../../../docs/admin/copies.md"
+};
+static const unsigned char manual_admin_degradation_md[] = {
+#embed "../../../docs/admin/degradation.md"
+};
+static const unsigned char manual_admin_doctor_md[] = {
+#embed "../../../docs/admin/doctor.md"
+};
+static const unsigned char manual_admin_files_md[] = {
+#embed "../../../docs/admin/files.md"
+};
+static const unsigned char manual_admin_holds_md[] = {
 #embed "../../../docs/admin/holds.md"
 };
-static const unsigned char manual_import[] = {
+static const unsigned char manual_admin_import_md[] = {
 #embed "../../../docs/admin/import.md"
 };
-static const unsigned char manual_mail[] = {
+static const unsigned char manual_admin_install_md[] = {
+#embed "../../../docs/admin/install.md"
+};
+static const unsigned char manual_admin_integrity_md[] = {
+#embed "../../../docs/admin/integrity.md"
+};
+static const unsigned char manual_admin_keys_md[] = {
+#embed "../../../docs/admin/keys.md"
+};
+static const unsigned char manual_admin_kubernetes_md[] = {
+#embed "../../../docs/admin/kubernetes.md"
+};
+static const unsigned char manual_admin_mail_md[] = {
 #embed "../../../docs/admin/mail.md"
 };
-static const unsigned char manual_oauth[] = {
+static const unsigned char manual_admin_metrics_md[] = {
+#embed "../../../docs/admin/metrics.md"
+};
+static const unsigned char manual_admin_monitoring_md[] = {
+#embed "../../../docs/admin/monitoring.md"
+};
+static const unsigned char manual_admin_oauth_md[] = {
 #embed "../../../docs/admin/oauth.md"
 };
-static const unsigned char manual_scripts[] = {
+static const unsigned char manual_admin_options_md[] = {
+#embed "../../../docs/admin/options.md"
+};
+static const unsigned char manual_admin_permissions_md[] = {
+#embed "../../../docs/admin/permissions.md"
+};
+static const unsigned char manual_admin_push_md[] = {
+#embed "../../../docs/admin/push.md"
+};
+static const unsigned char manual_admin_restricted_network_md[] = {
+#embed "../../../docs/admin/restricted-network.md"
+};
+static const unsigned char manual_admin_scripts_md[] = {
 #embed "../../../docs/admin/scripts.md"
 };
-static const unsigned char manual_sign_on[] = {
+static const unsigned char manual_admin_security_md[] = {
+#embed "../../../docs/admin/security.md"
+};
+static const unsigned char manual_admin_sign_on_md[] = {
 #embed "../../../docs/admin/sign-on.md"
+};
+static const unsigned char manual_admin_tls_and_proxies_md[] = {
+#embed "../../../docs/admin/tls-and-proxies.md"
+};
+static const unsigned char manual_admin_two_factor_md[] = {
+#embed "../../../docs/admin/two-factor.md"
+};
+static const unsigned char manual_admin_upgrade_md[] = {
+#embed "../../../docs/admin/upgrade.md"
+};
+static const unsigned char manual_admin_workspace_md[] = {
+#embed "../../../docs/admin/workspace.md"
+};
+static const unsigned char manual_guide_README_md[] = {
+#embed "../../../docs/guide/README.md"
+};
+static const unsigned char manual_guide_account_md[] = {
+#embed "../../../docs/guide/account.md"
+};
+static const unsigned char manual_guide_calls_md[] = {
+#embed "../../../docs/guide/calls.md"
+};
+static const unsigned char manual_guide_channels_md[] = {
+#embed "../../../docs/guide/channels.md"
+};
+static const unsigned char manual_guide_devices_md[] = {
+#embed "../../../docs/guide/devices.md"
+};
+static const unsigned char manual_guide_images_browse_png[] = {
+#embed "../../../docs/guide/images/browse.png"
+};
+static const unsigned char manual_guide_images_call_png[] = {
+#embed "../../../docs/guide/images/call.png"
+};
+static const unsigned char manual_guide_images_channel_png[] = {
+#embed "../../../docs/guide/images/channel.png"
+};
+static const unsigned char manual_guide_images_formatting_png[] = {
+#embed "../../../docs/guide/images/formatting.png"
+};
+static const unsigned char manual_guide_images_inbox_png[] = {
+#embed "../../../docs/guide/images/inbox.png"
+};
+static const unsigned char manual_guide_images_mention_png[] = {
+#embed "../../../docs/guide/images/mention.png"
+};
+static const unsigned char manual_guide_images_message_menu_png[] = {
+#embed "../../../docs/guide/images/message-menu.png"
+};
+static const unsigned char manual_guide_images_notifications_png[] = {
+#embed "../../../docs/guide/images/notifications.png"
+};
+static const unsigned char manual_guide_images_overview_png[] = {
+#embed "../../../docs/guide/images/overview.png"
+};
+static const unsigned char manual_guide_images_phone_png[] = {
+#embed "../../../docs/guide/images/phone.png"
+};
+static const unsigned char manual_guide_images_search_png[] = {
+#embed "../../../docs/guide/images/search.png"
+};
+static const unsigned char manual_guide_images_switcher_png[] = {
+#embed "../../../docs/guide/images/switcher.png"
+};
+static const unsigned char manual_guide_images_thread_png[] = {
+#embed "../../../docs/guide/images/thread.png"
+};
+static const unsigned char manual_guide_images_unreads_png[] = {
+#embed "../../../docs/guide/images/unreads.png"
+};
+static const unsigned char manual_guide_images_user_menu_png[] = {
+#embed "../../../docs/guide/images/user-menu.png"
+};
+static const unsigned char manual_guide_messages_md[] = {
+#embed "../../../docs/guide/messages.md"
+};
+static const unsigned char manual_guide_notifications_md[] = {
+#embed "../../../docs/guide/notifications.md"
+};
+static const unsigned char manual_guide_search_md[] = {
+#embed "../../../docs/guide/search.md"
 };
 
 #if !__has_embed("/usr/share/nodejs/prismjs/components/prism-core.min.js")
@@ -1791,6 +1944,7 @@ const struct page_file page_files[] = {
     {"source/state/files.js", BYTES(web_source_state_files_js)},
     {"source/state/free-place.js", BYTES(web_source_state_free_place_js)},
     {"source/state/groups.js", BYTES(web_source_state_groups_js)},
+    {"source/state/guide-pages.js", BYTES(web_source_state_guide_pages_js)},
     {"source/state/http.js", BYTES(web_source_state_http_js)},
     {"source/state/identities.js", BYTES(web_source_state_identities_js)},
     {"source/state/inbox-copy.js", BYTES(web_source_state_inbox_copy_js)},
@@ -2016,6 +2170,8 @@ const struct page_file page_files[] = {
     {"source/ui/files/text-viewer.js", BYTES(web_source_ui_files_text_viewer_js)},
     {"source/ui/files/tiles.js", BYTES(web_source_ui_files_tiles_js)},
     {"source/ui/files/viewer.js", BYTES(web_source_ui_files_viewer_js)},
+    {"source/ui/help/help-page.js", BYTES(web_source_ui_help_help_page_js)},
+    {"source/ui/help/manual-view.js", BYTES(web_source_ui_help_manual_view_js)},
     {"source/ui/hooks/channel-name.js", BYTES(web_source_ui_hooks_channel_name_js)},
     {"source/ui/hooks/deliveries.js", BYTES(web_source_ui_hooks_deliveries_js)},
     {"source/ui/hooks/incoming.js", BYTES(web_source_ui_hooks_incoming_js)},
@@ -2259,6 +2415,7 @@ const struct page_file page_files[] = {
     {"style/links.css", BYTES(web_style_links_css)},
     {"style/list-detail.css", BYTES(web_style_list_detail_css)},
     {"style/mail.css", BYTES(web_style_mail_css)},
+    {"style/manual.css", BYTES(web_style_manual_css)},
     {"style/messages.css", BYTES(web_style_messages_css)},
     {"style/notices.css", BYTES(web_style_notices_css)},
     {"style/notifications.css", BYTES(web_style_notifications_css)},
@@ -2279,14 +2436,61 @@ const struct page_file page_files[] = {
     {"style/whole-window.css", BYTES(web_style_whole_window_css)},
     {"style/writing.css", BYTES(web_style_writing_css)},
     {"worker.js", BYTES(web_worker_js)},
-    {"manual/backup.md", BYTES(manual_backup)},
-    {"manual/calls.md", BYTES(manual_calls)},
-    {"manual/holds.md", BYTES(manual_holds)},
-    {"manual/import.md", BYTES(manual_import)},
-    {"manual/mail.md", BYTES(manual_mail)},
-    {"manual/oauth.md", BYTES(manual_oauth)},
-    {"manual/scripts.md", BYTES(manual_scripts)},
-    {"manual/sign-on.md", BYTES(manual_sign_on)},
+    {"manual/README.md", BYTES(manual_admin_README_md)},
+    {"manual/backup.md", BYTES(manual_admin_backup_md)},
+    {"manual/calls.md", BYTES(manual_admin_calls_md)},
+    {"manual/capacity.md", BYTES(manual_admin_capacity_md)},
+    {"manual/cluster.md", BYTES(manual_admin_cluster_md)},
+    {"manual/configuration.md", BYTES(manual_admin_configuration_md)},
+    {"manual/containers.md", BYTES(manual_admin_containers_md)},
+    {"manual/copies.md", BYTES(manual_admin_copies_md)},
+    {"manual/degradation.md", BYTES(manual_admin_degradation_md)},
+    {"manual/doctor.md", BYTES(manual_admin_doctor_md)},
+    {"manual/files.md", BYTES(manual_admin_files_md)},
+    {"manual/holds.md", BYTES(manual_admin_holds_md)},
+    {"manual/import.md", BYTES(manual_admin_import_md)},
+    {"manual/install.md", BYTES(manual_admin_install_md)},
+    {"manual/integrity.md", BYTES(manual_admin_integrity_md)},
+    {"manual/keys.md", BYTES(manual_admin_keys_md)},
+    {"manual/kubernetes.md", BYTES(manual_admin_kubernetes_md)},
+    {"manual/mail.md", BYTES(manual_admin_mail_md)},
+    {"manual/metrics.md", BYTES(manual_admin_metrics_md)},
+    {"manual/monitoring.md", BYTES(manual_admin_monitoring_md)},
+    {"manual/oauth.md", BYTES(manual_admin_oauth_md)},
+    {"manual/options.md", BYTES(manual_admin_options_md)},
+    {"manual/permissions.md", BYTES(manual_admin_permissions_md)},
+    {"manual/push.md", BYTES(manual_admin_push_md)},
+    {"manual/restricted-network.md", BYTES(manual_admin_restricted_network_md)},
+    {"manual/scripts.md", BYTES(manual_admin_scripts_md)},
+    {"manual/security.md", BYTES(manual_admin_security_md)},
+    {"manual/sign-on.md", BYTES(manual_admin_sign_on_md)},
+    {"manual/tls-and-proxies.md", BYTES(manual_admin_tls_and_proxies_md)},
+    {"manual/two-factor.md", BYTES(manual_admin_two_factor_md)},
+    {"manual/upgrade.md", BYTES(manual_admin_upgrade_md)},
+    {"manual/workspace.md", BYTES(manual_admin_workspace_md)},
+    {"manual/guide/README.md", BYTES(manual_guide_README_md)},
+    {"manual/guide/account.md", BYTES(manual_guide_account_md)},
+    {"manual/guide/calls.md", BYTES(manual_guide_calls_md)},
+    {"manual/guide/channels.md", BYTES(manual_guide_channels_md)},
+    {"manual/guide/devices.md", BYTES(manual_guide_devices_md)},
+    {"manual/guide/images/browse.png", BYTES(manual_guide_images_browse_png)},
+    {"manual/guide/images/call.png", BYTES(manual_guide_images_call_png)},
+    {"manual/guide/images/channel.png", BYTES(manual_guide_images_channel_png)},
+    {"manual/guide/images/formatting.png", BYTES(manual_guide_images_formatting_png)},
+    {"manual/guide/images/inbox.png", BYTES(manual_guide_images_inbox_png)},
+    {"manual/guide/images/mention.png", BYTES(manual_guide_images_mention_png)},
+    {"manual/guide/images/message-menu.png", BYTES(manual_guide_images_message_menu_png)},
+    {"manual/guide/images/notifications.png", BYTES(manual_guide_images_notifications_png)},
+    {"manual/guide/images/overview.png", BYTES(manual_guide_images_overview_png)},
+    {"manual/guide/images/phone.png", BYTES(manual_guide_images_phone_png)},
+    {"manual/guide/images/search.png", BYTES(manual_guide_images_search_png)},
+    {"manual/guide/images/switcher.png", BYTES(manual_guide_images_switcher_png)},
+    {"manual/guide/images/thread.png", BYTES(manual_guide_images_thread_png)},
+    {"manual/guide/images/unreads.png", BYTES(manual_guide_images_unreads_png)},
+    {"manual/guide/images/user-menu.png", BYTES(manual_guide_images_user_menu_png)},
+    {"manual/guide/messages.md", BYTES(manual_guide_messages_md)},
+    {"manual/guide/notifications.md", BYTES(manual_guide_notifications_md)},
+    {"manual/guide/search.md", BYTES(manual_guide_search_md)},
     {"vendor/prism.js", BYTES(prism)},
 };
 const size_t page_file_count = sizeof page_files / sizeof page_files[0];

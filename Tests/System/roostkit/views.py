@@ -157,6 +157,8 @@ VIEWS = {
     "outgoing-again": ("webhooks/{failing}", ".log .one-line .secondary"),
     "outgoing-delivery": ("webhooks/{failing}", DELIVERY_DAY, ".deliveries li:last-child summary"),
     "keys": (CHANNEL, ("body", Keys.CONTROL + "/")),
+    "help": ("help",),
+    "help-section": ("help/messages?section=formatting",),
     "nowhere": ("nowhere",),
     **{f"admin-{part}": (f"admin/{part}",) for part in
        ("overview", "people", "invites", "channels", "integrations", "connected-apps", "emoji", "reports", "sign-on", "script-tokens", "holds", "audit", "settings",

@@ -45,6 +45,7 @@ export function openUserMenu(anchor) {
     { text: phrases.profile, icon: "person", act: () => go("settings/profile") },
     { text: phrases.settings, icon: "gear", act: () => go("settings") },
     ...installation.isPossible ? [{ text: phrases.install.title, icon: "download", act: installApp }] : [],
+    { text: phrases.help, icon: "help", act: () => go("help") },
     "-",
     { text: phrases.signOut, icon: "leave", act: signOut },
   ], { header: header() })

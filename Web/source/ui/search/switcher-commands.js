@@ -3,6 +3,7 @@
 
 import { about } from "../../state/about.js"
 import { channels } from "../../state/channel.js"
+import { guidePages } from "../../state/guide-pages.js"
 import { me } from "../../state/people.js"
 import { knowPermissions, mayCreateChannels, permissions } from "../../state/permissions.js"
 import { isModerator } from "../../state/channel-rights.js"
@@ -15,7 +16,8 @@ import { searchChannel } from "./search-keys.js"
 
 /**
  * `words` find it too. They are English in every language, as in the page's URL.
- * @typedef {{ title: string, icon: string, act: () => unknown, note?: string, words?: string }} Command
+ * One that `isMinor` never comes before another match.
+ * @typedef {{ title: string, icon: string, act: () => unknown, note?: string, words?: string, isMinor?: boolean }} Command
  */
 
 const markAllAsRead = onDemand(() => import("../messages/mark-read.js"), "markAllAsRead")
@@ -31,7 +33,7 @@ const texts = phrases.switcher
 const hour = 3_600_000
 
 /** @type {() => Command[]} */
-export const commands = () => [...pages(), ...settingsPages(), ...adminPages(), ...actions()]
+export const commands = () => [...pages(), ...settingsPages(), ...adminPages(), ...actions(), ...helpPages()]
 
 /** @type {(path: string, title: string, icon: string, words?: string) => Command} */
 const page = (path, title, icon, words = path) => ({ title, icon, words, note: texts.page, act: () => go(path) })
@@ -45,6 +47,7 @@ const pages = () => [
   page("inbox?filter=reactions", phrases.reactionsToYou.title, "smile", "reactions"),
   page("directory", phrases.people, "people", "people directory"),
   page("settings", phrases.settings, "gear", "settings preferences"),
+  page("help", phrases.help, "help", "help user guide manual documentation"),
   ...me.role === "guest" ? [] : [
     page("browse", phrases.allChannels, "compass", "browse channels"),
     page("groups", phrases.userGroups, "people"),
@@ -56,6 +59,13 @@ const settingsPages = () =>
   Object.entries(phrases.settingsParts).map(([part, title]) => ({
     ...page(`settings/${part}`, title, "gear", `${part} ${texts.settingsWords[part]}`),
     note: phrases.settings,
+  }))
+
+const helpPages = () =>
+  guidePages.map(({ name, title, words }) => ({
+    ...page(`help/${name}`, title, "help", `help guide ${words}`),
+    note: phrases.help,
+    isMinor: true,
   }))
 
 function adminPages() {

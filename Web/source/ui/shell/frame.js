@@ -41,6 +41,7 @@ const pages = {
   search: async () => (await import("../search/search-page.js")).searchPage,
   settings: async () => (await import("../settings/settings-page.js")).settingsPage,
   admin: async () => (await import("../admin/admin-page.js")).adminPage,
+  help: async () => (await import("../help/help-page.js")).helpPage,
   setup: async () => (await import("../sign-in/setup-page.js")).setupPage,
   emoji: async () => (await import("../emoji/custom-emoji.js")).emojiPage,
   webhooks: async () => (await import("../hooks/webhooks-page.js")).webhooksPage,

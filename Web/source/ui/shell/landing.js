@@ -14,9 +14,9 @@ export const rememberPlace = (channelId) => localStorage.setItem(place, `c/${cha
 
 const wayBackKey = () => `roost.way-back.${me.id}`
 
-/** Notes where this tab is, unless that is Settings, Administration or a page that they lead to. */
+/** Notes where this tab is, unless that is Settings, Administration, Help or a page that they lead to. */
 export function rememberWayBack() {
-  if (["settings", "admin", "app-settings", "webhooks", "setup", "join"].includes(route.page)) return
+  if (["settings", "admin", "help", "app-settings", "webhooks", "setup", "join"].includes(route.page)) return
   // Without the linked message, a channel opens where it was left.
   sessionStorage.setItem(wayBackKey(), route.seq ? `#/c/${route.channelId}` : location.hash)
 }

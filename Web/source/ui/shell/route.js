@@ -10,7 +10,7 @@
 //   #/c/CHANNEL/t/SEQ/SEQ   a reply in a thread     #/saved   saved messages
 //   #/directory          all people             #/groups         user groups
 //   #/apps/BOT           an app's home tab      #/share   what another app has shared
-//   #/direct             all direct conversations
+//   #/direct             all direct conversations                #/help/PAGE?section=…   the user guide
 //   #/app-settings/BOT   the settings of a Slack app
 //   #/unreads            all unread messages    #/inbox?open=CHANNEL/SEQ   a message or thread beside a list
 
@@ -39,7 +39,7 @@ function read() {
     profile: null,
     ...placeOf(page === "c" ? rest : []),
     open: open && page !== "c" ? { ...placeOf(open.split("/")), path: open } : null,
-    part: ["admin", "settings", "webhooks", "apps", "app-settings"].includes(page) ? first : null,
+    part: ["admin", "settings", "help", "webhooks", "apps", "app-settings"].includes(page) ? first : null,
     invite: page === "join" ? first : null,
     token: first ?? null,
     query: others,

@@ -30,5 +30,6 @@ export async function openWorkspaceMenu(button) {
     "-",
     { text: phrases.markAllRead, icon: "checkAll", keys: "Shift Esc", act: () => markAllAsRead() },
     { text: phrases.keys, icon: "keyboard", keys: "Ctrl /", act: openKeyMap },
+    { text: phrases.help, icon: "help", act: () => go("help") },
   ])
 }
