@@ -1,4 +1,4 @@
-"""The transcripts in docs/api/transcripts, played against three nodes, each next request on the next node.
+"""The transcripts in transcripts/, played against three nodes, each next request on the next node.
 
 They are one day of one workspace, in the order of their names: what one shows, the later ones build on.
 """
@@ -18,11 +18,11 @@ from roostkit.mail import Folder, mail_options
 from roostkit.nodes import Cluster
 from roostkit.transcripts import Mismatch, Names, read
 
-PAGES = sorted((Path(__file__).parents[3] / "docs" / "api" / "transcripts").glob("[0-9]*.md"))
+PAGES = sorted((Path(__file__).parent / "transcripts").glob("[0-9]*.md"))
 # As a workspace is founded; few shards, so that a report on all of them can be shown.
 # Nothing listens at the port that the webhook of the pages leads to.
 OPTIONS = ("--shards", "16", "--webhook-allow", "127.0.0.1:9")
-# What needs a receiver, a bot or a site at work: hooks.md, bots.md and messages.md tell of it.
+# What needs a receiver, a bot or a site at work.
 ELSEWHERE = {
     ("GET", "/v1/webhooks/outgoing/{id}/deliveries/{delivery}"),
     ("POST", "/v1/webhooks/outgoing/{id}/deliveries/{delivery}/redeliver"), ("POST", "/v1/commands/{id}/answer"),
@@ -34,7 +34,7 @@ ELSEWHERE = {
     *(("GET", f"/api/{method}") for method in (
         "auth.test", "chat.postMessage", "chat.update", "chat.delete", "files.getUploadURLExternal",
         "files.completeUploadExternal")),
-    # These need a Slack app; slack-apps.md, slack.md and interactions.md describe them.
+    # These need a Slack app.
     *((method, "/v1/bots/{id}/app") for method in ("GET", "POST", "PATCH", "DELETE")),
     *((method, f"/api/{name}") for method in ("GET", "POST") for name in ("{method}", "apps.connections.open")),
     ("GET", "/v1/apps"), ("GET", "/v1/bots/{id}/app/deliveries"), ("POST", "/api/respond/{token}"),
@@ -44,25 +44,21 @@ ELSEWHERE = {
         "views/{id}/submit")),
     *(("POST", f"/v1/{host}/{{id}}/{part}")
       for host in ("messages", "ephemeral", "views") for part in ("actions", "options")),
-    # These need a provider; sign-on.md and scim.md describe them.
+    # These need a provider.
     ("GET", "/auth/oidc/{name}/start"), ("GET", "/auth/oidc/{name}/callback"), ("POST", "/auth/oidc/{name}/logout"),
     ("GET", "/auth/saml/{name}/start"), ("POST", "/auth/saml/{name}/acs"), ("GET", "/auth/saml/{name}/metadata"),
     ("GET", "/auth/identities"), ("POST", "/auth/identities"), ("DELETE", "/auth/identities/{provider}"),
     ("GET", "/v1/admin/providers"), ("GET", "/v1/admin/users/{id}/identities"),
     *((method, "/v1/admin/users/{id}/identities/{provider}") for method in ("PUT", "DELETE")),
     ("GET", "/v1/admin/scim/token"), ("POST", "/v1/admin/scim/token"), ("DELETE", "/v1/admin/scim/token"),
-    # These are for `roost ctl import`; import.md describes them.
-    *(("POST", f"/v1/admin/import/{path}") for path in (
-        "users", "links", "channels", "channels/{id}/messages", "channels/{id}/members", "channels/{id}/finish",
-        "files", "files/{id}/complete", "slack-ids", "channels/{id}/amendments")),
-    # These are for `roost ctl export`; export.md describes them.
-    ("POST", "/v1/admin/export"), *(("GET", f"/v1/admin/export/{path}") for path in (
-        "users", "channels", "channels/{id}/members", "channels/{id}/messages", "channels/{id}/events", "files/{id}")),
-    # These need a grant, which only /oauth/token starts; oauth.md describes them.
+    # The tests of `roost ctl import` and `roost ctl export` call these.
+    *(("POST", f"/v1/admin/import/{path}") for path in ("files", "files/{id}/complete", "channels/{id}/amendments")),
+    *(("GET", f"/v1/admin/export/{path}") for path in ("users", "channels", "channels/{id}/events", "files/{id}")),
+    # These need a grant, which only /oauth/token starts.
     ("DELETE", "/v1/oauth/grants/{id}"), ("DELETE", "/v1/admin/oauth/grants/{id}"),
-    # These need a push service; push.md describes them.
+    # These need a push service.
     ("POST", "/v1/push/reply"), ("POST", "/v1/push/read"),
-    # These need an archive; administration.md describes them.
+    # These need an archive.
     ("GET", "/v1/admin/backup"), *(("POST", f"/v1/admin/backup/{path}") for path in ("now", "accept", "scrub")),
 }
 # The name that clients know the cluster by; `n2.chat.example` is one node of it.

@@ -1,4 +1,4 @@
-"""The routes of docs/api/import.md, and how imported people get in."""
+"""The routes of docs/api/reference/import.md, and how imported people get in."""
 
 import time
 from concurrent.futures import ThreadPoolExecutor

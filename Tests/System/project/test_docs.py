@@ -3,6 +3,7 @@ import os
 import re
 import subprocess
 
+from roostkit import cleartext
 from roostkit.manual import FENCE, anchors, prose
 from roostkit.nodes import ROOT, binary
 
@@ -103,16 +104,19 @@ def shell_blocks(name):
 
 
 def test_the_first_examples_of_the_api_pages_run(alone, tmp_path):
-    pages = ("people.md", "administration.md", "channels.md", "messages.md", "search.md", "files.md")
+    account = {"username": "grace", "password": 'a "long" passphrase'}
+    cleartext.request("POST", f"{alone.http}/auth/register", json=account).raise_for_status()
     (tmp_path / "plan.pdf").write_bytes(b"%PDF-1.4\n")
     script = "\n".join([
         "set -euo pipefail",
         'curl() { command curl --fail-with-body "$@"; }',
         *shell_blocks("README.md"),
-        *(shell_blocks(name)[0] for name in pages),
+        *(shell_blocks(name)[0] for name in ("search.md", "flows.md")),
     ])
-    done = subprocess.run(["bash", "-c", script], cwd=tmp_path, env={**os.environ, "ROOST_SERVER": alone.http},
+    done = subprocess.run(["bash", "-c", script], cwd=tmp_path, env={**os.environ, "server": alone.http, **account},
                           capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stdout + done.stderr
+    readme = FENCE.findall((ROOT / "docs/api/README.md").read_text())
+    assert done.stdout.startswith("".join(block for language, block in readme if language == "text"))
     assert "Hello, **Roost**" in done.stdout.splitlines()
     assert re.search(r'"files":\s*\[\{[^\]]*"plan\.pdf"', done.stdout), done.stdout

@@ -1,4 +1,4 @@
-"""The audit log as a program outside Roost reads and verifies it, following docs/api/administration.md."""
+"""The audit log as a program outside Roost reads and verifies it, following docs/api/formats.md."""
 
 import hashlib
 from datetime import UTC, datetime, timedelta

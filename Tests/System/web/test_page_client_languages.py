@@ -31,7 +31,7 @@ def table(language, name):
 
 
 def test_every_documented_audit_action_has_a_sentence():
-    section = (ROOT / "docs" / "api" / "administration.md").read_text().split("## Audit log")[1]
+    section = (ROOT / "docs/api/reference/audit.md").read_text().split("| `action` | Meaning |")[1]
     rows = "".join(line for line in section.splitlines() if line.startswith("|"))
     actions = set(re.findall(r"`(\w+\.[\w.]+)`", rows))
     source = "".join(path.read_text() for path in (ROOT / "Sources").rglob("*.swift"))

@@ -45,7 +45,8 @@ def seeded_text(seed, references):
 
 
 def documented_examples():
-    pages = [(DOCS / name).read_text() for name in ("guide/messages.md", "guide/search.md", "api/messages.md")]
+    names = ("guide/messages.md", "guide/search.md", "api/formats.md", "api/rules.md")
+    pages = [(DOCS / name).read_text() for name in names]
     examples = {found[1].strip() for page in pages
                 for found in re.findall(r"(?<!`)(`{1,2})(?!`)(.+?)(?<!`)\1(?!`)", page)}
     paragraphs = {paragraph.strip() for page in pages for paragraph in page.split("\n\n")}
