@@ -1,4 +1,6 @@
-"""Follows docs/admin/backup.md from the first key to a restore, with the page's own commands."""
+"""Follows docs/admin/backup.md and restore.md from the first key to a restore, with the pages' own commands.
+
+The test stands in for sudo and systemd. test_package.py runs the real ones."""
 import contextlib
 import os
 import re
@@ -8,28 +10,33 @@ from datetime import UTC, datetime
 from types import SimpleNamespace
 
 import pytest
-from roostkit.archives import BucketArchive, download, take_point
+from roostkit.archives import Archive, BucketArchive, download, take_point
 from roostkit.load import until
-from roostkit.manual import runs
+from roostkit.manual import FENCE, runs
 from roostkit.nodes import READY_LINE, ROOT, binary, free_ports
 from roostkit.rest import login, register
 from roostkit.rights import ok
-from roostkit.sandbox import TOOLS
+from roostkit.sandbox import TOOLS, commands
 from roostkit.team import upload
 
-PAGE = (ROOT / "docs/admin/backup.md").read_text()
-
-
-def commands_by_heading():
-    found, heading = {}, None
-    for title, block in re.findall(r"^#+ ([^\n]+)$|^ *```sh\n(.*?)^ *```$", PAGE, re.M | re.S):
-        heading = title or heading
-        if block:
-            found.setdefault(heading, []).extend(line.strip() for line in block.replace("\\\n", "").splitlines())
-    return found
-
-
-COMMANDS = commands_by_heading()
+ADMIN = ROOT / "docs/admin"
+COMMANDS = {heading: blocks for page in ("backup.md", "restore.md", "backup-reference.md")
+            for heading in re.findall(r"^#+ (.+)$", (ADMIN / page).read_text(), re.M)
+            if (blocks := commands(page, heading))}
+NEW_KEY, NEW_FOLDER, SETTINGS = COMMANDS["Turn on backups"]
+SET_ASIDE, RESTORE, START = COMMANDS["Restore the workspace"]
+RESTORE_COPY, SERVE_COPY = COMMANDS["Rehearse a restore"][0].splitlines()
+SERVICE = "set -a; . /etc/roost/roost.env; exec roost serve --data /var/lib/roost"
+# Like the real one, it passes credentials on only with -E. `roost config` reads the service's settings.
+SUDO = """#!/bin/bash
+if [ "$1" = -E ]; then shift; else unset "${!ROOST_S3_@}" "${!AWS_@}"; fi
+if [ "$1" = -u ]; then shift 2; fi
+case "$1 $2" in
+    "systemctl "* | "chown "*) exit ;;
+    "roost config") set -a; ROOST_DATA=data; . etc/roost.env ;;
+esac
+exec "$@"
+"""
 
 
 class Shell:
@@ -40,11 +47,14 @@ class Shell:
         for name in ("bin", "etc", "mount"):
             (folder / name).mkdir()
         (folder / "bin/roost").symlink_to(binary())
+        (folder / "bin/sudo").write_text(SUDO)
+        (folder / "bin/sudo").chmod(0o755)
         self.live, self.rehearsal = (
             SimpleNamespace(http=f"http://127.0.0.1:{http}", address=f"127.0.0.1:{http}", peer=f"127.0.0.1:{peer}",
                             folder=folder, tail=(folder / "log").read_text)
             for http, peer in (free_ports(2), free_ports(2)))
         self.places = {"/etc/roost": "etc", "/var/lib/roost": "data", "/mnt/backup": "mount",
+                       "/etc/systemd": "systemd", "/var/tmp/": "", " -o roost -g roost": "",
                        "127.0.0.1:8090": self.rehearsal.address, "127.0.0.1:7490": self.rehearsal.peer}
         self.environment = {
             "PATH": f"{folder}/bin:{os.environ['PATH']}", "ROOST_LISTEN": self.live.address,
@@ -54,6 +64,7 @@ class Shell:
         text = "\n".join(lines)
         for place, replacement in self.places.items():
             text = text.replace(place, replacement)
+        assert not re.search(r"(?<![\w/.])/(etc|var|mnt)/", text), f"{text} would change this machine"
         return ["bash", "-ec", text]
 
     def run(self, *lines, admin=None):
@@ -68,9 +79,9 @@ class Shell:
         return done.stdout
 
     @contextlib.contextmanager
-    def serving(self, *lines):
+    def serving(self, command):
         with open(self.folder / "log", "a") as log, subprocess.Popen(
-                self.script([*lines[:-1], f"exec {lines[-1]}"]), cwd=self.folder, env=self.environment,
+                self.script([command]), cwd=self.folder, env=self.environment,
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, text=True) as node:
             try:
                 assert READY_LINE.match(node.stdout.readline()), (self.folder / "log").read_text()
@@ -83,15 +94,21 @@ def texts(person, channel):
     return [message["text"] for message in person.history(channel)]
 
 
+def shows(output, heading):
+    """Whether the output has each line of the example in restore.md, apart from times and ids."""
+    section = (ADMIN / "restore.md").read_text().split(f"# {heading}\n")[1]
+    example = next(block for language, block in FENCE.findall(section) if language == "text")
+    example, output = (re.sub(r"\d{4}-\S+Z|[0-9a-f]{32}", "", text) for text in (example, output))
+    return all(line.strip(" …") in output for line in example.splitlines())
+
+
 @runs("roost ctl backup status")
 @runs("roost ctl backup now")
 def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
     shell = Shell(tmp_path)
-    new_key, serve = COMMANDS["Turn on backups"]
-    status, now, list_points, verify = COMMANDS["Check the backup"]
-    restore_copy, serve_copy = COMMANDS["Rehearse a restore"]
-    shell.run(new_key)
-    with shell.serving(serve):
+    now, status, list_points, verify = "".join(COMMANDS["Check the backup"]).splitlines()
+    assert shell.run(NEW_KEY, NEW_FOLDER, SETTINGS).endswith("ok\n")
+    with shell.serving(SERVICE):
         ada = register(shell.live, "ada")
         room = ada.channel()["id"]
         file = upload(ada, "plan.txt", b"beans", channel_id=room)
@@ -104,8 +121,8 @@ def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
         assert "can be restored" in shell.run(verify)
         assert "can be restored" in shell.run(*COMMANDS["Verify every day"])
 
-        shell.run(restore_copy)
-        with shell.serving(serve_copy):
+        assert "Start it with: roost serve --data rehearsal" in shell.run(RESTORE_COPY)
+        with shell.serving(f"exec {SERVE_COPY}"):
             copy = login(shell.rehearsal, "ada")
             assert texts(copy, room) == ["the plan"]
             assert download(copy, file) == b"beans"
@@ -116,24 +133,37 @@ def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
         ok(ada.post("/v1/admin/invites"))
         shell.run(now, admin=ada)
 
-    (tmp_path / "data").rename(tmp_path / "data-aside")
-    (tmp_path / "data").mkdir()
-    shell.places.update({"2026-03-01T09:30:00Z": point, "OLD_ID": old_id})
-    assert "invite.create" in shell.run(*COMMANDS["Restore"])
-    with shell.serving(serve):
+    shell.places["OLD_ID"] = old_id
+    output = shell.run(SET_ASIDE, f"{RESTORE.strip()} --at {point}", START)
+    assert "invite.create" in output and shows(output, "After a restore"), output
+    assert len(list(tmp_path.glob("data/before-restore.*/identity"))) == 1
+    with shell.serving(SERVICE):
         ada = login(shell.live, "ada")
         assert texts(ada, room) == ["the plan"]
         shell.run(now, admin=ada)
         new_id = ok(ada.get("/v1/cluster"))["cluster_id"]
+        assert f"Add --cluster {new_id} to" in output
         assert all(each in shell.run(list_points) for each in (old_id, new_id))
         shell.run(*COMMANDS["The archive after a restore"])
         assert old_id not in shell.run(list_points)
         assert new_id in shell.run(verify)
 
-    (tmp_path / "data").rename(tmp_path / "data-restored")
     for piece in tmp_path.glob("mount/roost/*/bases/0001/*-00000000"):
         piece.unlink()
-    assert "Shard 1 is left out" in shell.run(*COMMANDS["Restore without a shard"])
+    assert "Shard 1 is left out" in shell.run(SET_ASIDE, *COMMANDS["Restore without a shard"])
+
+
+@pytest.mark.long
+def test_a_restore_into_the_directory_of_the_package_says_to_start_the_service(tmp_path):
+    archive = Archive(tmp_path)
+    with archive.cluster(1) as cluster:
+        take_point(register(cluster.start().nodes[0], "ada"))
+    script = f"""mount -t tmpfs none /etc; mount -t tmpfs none /var/lib; mkdir /etc/roost; touch /etc/roost/roost.env
+        {binary()} backup restore --from {archive.location} --key-file {archive.key} --data /var/lib/roost 2>&1"""
+    done = subprocess.run(["unshare", "--map-root-user", "--mount", "sh", "-ec", script], capture_output=True,
+                          text=True, timeout=120)
+    assert done.returncode == 0 and f"Start it with: {START}" in done.stdout, done.stdout + done.stderr
+    assert shows(done.stdout, "Restore the workspace") and "roost serve" not in done.stdout, done.stdout
 
 
 def in_bucket(store):
@@ -144,38 +174,39 @@ def in_bucket(store):
 @pytest.mark.long
 def test_in_a_bucket(tmp_path):
     shell = Shell(tmp_path)
-    credentials, serve, list_points = COMMANDS["In a bucket"]
-    shell.run(COMMANDS["Turn on backups"][0])
+    settings, list_points = COMMANDS["In a bucket"]
     with BucketArchive(tmp_path) as store:
         store.s3.create_bucket(Bucket="my-files")
         shell.places.update(in_bucket(store))
-        with shell.serving(credentials, serve):
+        shell.run(NEW_KEY, settings)
+        with shell.serving(SERVICE):
             ada = register(shell.live, "ada")
             cluster_id = ok(ada.get("/v1/cluster"))["cluster_id"]
-            until(lambda: cluster_id in shell.run(credentials, list_points), 60, "the first point")
+            until(lambda: cluster_id in shell.run(list_points), 60, "the first point")
             file = upload(ada, "plan.txt", b"beans", channel_id=ada.channel()["id"])
             take_point(ada)
 
-        (tmp_path / "data").rename(tmp_path / "data-aside")
-        assert "--files-store s3://my-files/roost" in shell.run(credentials, *COMMANDS["Restore files into a bucket"])
-        with shell.serving(credentials, f"{serve} --files-store s3://my-files/roost"):
+        assert "--files-store s3://my-files/roost" in shell.run(SET_ASIDE, *COMMANDS["Restore files into a bucket"])
+        with shell.serving(f"{SERVICE} --files-store s3://my-files/roost"):
             assert download(login(shell.live, "ada"), file) == b"beans"
 
 
 @pytest.mark.long
 def test_at_another_provider_and_with_daily_points(tmp_path):
     shell = Shell(tmp_path)
-    shell.run(COMMANDS["Turn on backups"][0])
     (tmp_path / "files").mkdir()
     with BucketArchive(tmp_path) as store, BucketArchive(tmp_path / "files") as files:
         files.s3.create_bucket(Bucket="my-files")
         shell.places.update(in_bucket(store))
-        shell.environment.update(files.environment, ROOST_S3_ENDPOINT=files.endpoint)
-        with shell.serving(*COMMANDS["At another provider"]):
+        shell.environment.update(files.environment, ROOST_S3_ENDPOINT=files.endpoint,
+                                 ROOST_FILES_STORE="s3://my-files/roost")
+        shell.run(NEW_KEY, *COMMANDS["At another provider"])
+        with shell.serving(SERVICE):
             take_point(register(shell.live, "ada"))
         assert store.keys("roost/") and not files.keys("")
-    with shell.serving(*COMMANDS["Keep daily and monthly points"]):
-        take_point(login(shell.live, "ada"))
+        shell.run(*COMMANDS["Keep daily and monthly points"])
+        with shell.serving(SERVICE):
+            take_point(login(shell.live, "ada"))
 
 
 @pytest.mark.long
@@ -185,12 +216,12 @@ def test_objects_come_back_from_a_versioned_bucket(tmp_path):
         pytest.skip("needs rclone: run scripts/setup --tests")
     shell = Shell(tmp_path)
     (tmp_path / "bin/rclone").symlink_to(rclone)
-    credentials, serve, list_points = COMMANDS["In a bucket"]
-    shell.run(COMMANDS["Turn on backups"][0])
+    settings, list_points = COMMANDS["In a bucket"]
     with BucketArchive(tmp_path) as store:
         store.s3.put_bucket_versioning(Bucket=store.BUCKET, VersioningConfiguration={"Status": "Enabled"})
         shell.places.update(in_bucket(store))
-        with shell.serving(credentials, serve):
+        shell.run(NEW_KEY, settings)
+        with shell.serving(SERVICE):
             ada = register(shell.live, "ada")
             file = upload(ada, "plan.txt", b"beans", channel_id=ada.channel()["id"])
             take_point(ada)
@@ -198,19 +229,22 @@ def test_objects_come_back_from_a_versioned_bucket(tmp_path):
         for key in store.keys("roost/"):
             store.s3.put_object(Bucket=store.BUCKET, Key=key, Body=b"pay the ransom")
             store.s3.delete_object(Bucket=store.BUCKET, Key=key)
-        assert "Get objects back" in shell.run(credentials, f"{list_points} 2>&1")
+        assert "Get objects back" in shell.run(f"{list_points.strip()} 2>&1")
         assert "can be restored" in shell.run(*COMMANDS["Get objects back from a versioned bucket"])
 
-    (tmp_path / "data").rename(tmp_path / "data-aside")
-    shell.run(COMMANDS["Rehearse a restore"][0].replace("/mnt/backup/roost", "/mnt/backup/recovered"))
-    with shell.serving(COMMANDS["Rehearse a restore"][1]):
+    shell.run(RESTORE_COPY.replace("/mnt/backup/roost", "/mnt/backup/recovered"))
+    with shell.serving(f"exec {SERVE_COPY}"):
         assert download(login(shell.rehearsal, "ada"), file) == b"beans"
 
 
-def test_the_page_has_no_other_commands():
-    # test_package.py runs those for the package.
-    general = [heading for heading in COMMANDS if not heading.endswith("with the Debian package")]
-    assert general == ["Turn on backups", "In a bucket", "At another provider", "Keep daily and monthly points",
-                       "Check the backup", "Verify every day", "Rehearse a restore", "Restore",
-                       "Restore without a shard", "Restore files into a bucket", "The archive after a restore",
-                       "Get objects back from a versioned bucket"]
+def test_the_pages_have_no_other_commands():
+    assert list(COMMANDS) == [
+        "Turn on backups", "Check the backup", "Verify every day", "In a bucket", "At another provider",
+        "Keep daily and monthly points", "Restore the workspace", "The archive after a restore", "Rehearse a restore",
+        "Restore files into a bucket", "Restore without a shard", "Get objects back from a versioned bucket"]
+
+
+def test_the_sections_that_the_commands_name_exist():
+    sources = "".join(file.read_text() for file in (ROOT / "Sources/Executables/RoostCLI/Backup").glob("*.swift"))
+    named = re.findall(r'\\"([^"]+)\\" in (docs/[\w/-]+\.md)', sources)
+    assert named and [each for each in named if f"# {each[0]}" not in (ROOT / each[1]).read_text()] == []

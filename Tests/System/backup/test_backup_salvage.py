@@ -374,7 +374,7 @@ def test_files_of_other_points_do_not_count_against_the_disk(old, tmp_path):
 
 @pytest.mark.long
 def test_the_estimate_covers_the_search_index(tmp_path, node):
-    archive, words = Archive(tmp_path), (ROOT / "docs/admin/backup.md").read_text().split()
+    archive, words = Archive(tmp_path), (ROOT / "RUNBOOK.md").read_text().split()
     with archive.cluster(1) as cluster:
         ada = register(cluster.start().nodes[0], "ada")
         room = ada.channel()["id"]

@@ -92,8 +92,8 @@ def restart(run: Run) -> None:
 
 
 def command_of(heading: str, shards: int | str) -> list[str]:
-    """The section's command, without `roost` and `--data`."""
-    command = FENCE.search(section(heading))[2].replace("--data ./roost-data", "").split()[1:]
+    """The section's command, without `sudo roost`."""
+    command = FENCE.search(section(heading))[2].removeprefix("sudo roost ").split()
     return [str(shards) if word == "7" else word for word in command]
 
 

@@ -1,4 +1,4 @@
-"""What still works when something is broken: docs/admin/degradation.md, section by section, on real nodes."""
+"""What still works when something is broken: docs/admin/failures.md, section by section, on real nodes."""
 import contextlib
 import ctypes
 import itertools
@@ -28,7 +28,7 @@ from roostkit.speed import SPEEDS, also_timed
 
 pytestmark = pytest.mark.heavy
 
-PAGE = Path(__file__).parents[3] / "docs" / "admin" / "degradation.md"
+PAGE = Path(__file__).parents[3] / "docs" / "admin" / "failures.md"
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 # The page's bounds, in seconds, and what a machine that does other things beside may add to them.
 WRITE, READ, PAUSE, SLACK = 2.0, 3.0, 5.0, 2.0
@@ -605,7 +605,8 @@ def test_files_wait_for_the_scanner():
 # MARK: The page
 
 def test_every_row_of_the_page_has_its_check():
-    rows = re.findall(r"^## (.+)$", PAGE.read_text(), re.M)
+    section = PAGE.read_text().split("\n## What works during a failure\n")[1].split("\n## ")[0]
+    rows = re.findall(r"^### (.+)$", section, re.M)
     assert rows and len(set(rows)) == len(rows)
     assert set(rows) == set(ROWS) | set(ELSEWHERE)
     for file, name in ELSEWHERE.values():

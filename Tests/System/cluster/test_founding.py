@@ -136,7 +136,7 @@ def test_a_node_without_any_option_serves_on_the_documented_ports(tmp_path):
 
 
 @pytest.mark.long
-@runs("roost node init --data ./roost-data --confirm 0123456789abcdef")
+@runs("roost node init --confirm 0123456789abcdef")
 def test_an_operator_founds_by_hand_where_a_seed_is_gone_for_good():
     """The first seed waits for ever; `roost node init` with the right hash, and only with that, makes it found."""
     with Cluster(2) as cluster:

@@ -44,8 +44,8 @@ def stop(cluster):
 
 
 def tar(command, node):
-    """Runs a command of the runbook on the node's data directory."""
-    assert command in (ROOT / "RUNBOOK.md").read_text()
+    """Runs a command of the manual on the node's data directory."""
+    assert command in (ROOT / "docs/admin/failures.md").read_text()
     subprocess.run(command.replace("/var/lib/roost", str(node.data)).split(), cwd=node.folder.parent, check=True)
 
 

@@ -182,7 +182,7 @@ def test_bad_orders_change_nothing():
 @pytest.mark.long
 def test_nine_nodes_lose_three_and_the_runbook_brings_every_shard_back():
     section = (ROOT / "RUNBOOK.md").read_text().split("\n## Recover from a lost majority\n")[1].split("\n##")[0]
-    commands = re.findall(r"^ *(?:\$ )?roost node (.*)$", section, re.M)
+    commands = re.findall(r"^ *sudo roost node (.*)$", section, re.M)
     assert len(commands) == 3, "the status, the plan and the recovery"
     with Cluster(9, OPTIONS) as cluster:
         work = Workspace(cluster.start(240))
@@ -197,7 +197,7 @@ def test_nine_nodes_lose_three_and_the_runbook_brings_every_shard_back():
             until(lambda: all(writers.acked.values()), 60, "writes")
             work.kill(lost)
             for command in commands:
-                words = command.replace("--data ./roost-data", "").replace("n2,n3", ",".join(n.peer for n in lost))
+                words = command.replace("n2,n3", ",".join(n.peer for n in lost))
                 done = node_command(survivors[-1], *words.split())
                 assert done.returncode == 0, done.stdout + done.stderr
         assert forced(*survivors) == stopped

@@ -21,7 +21,7 @@ NAMES = "abcdef"
 INSTALL, DOCTOR = commands("install.md", "Install a cluster")
 (SET_SHARDS,) = commands("install.md", "Plan for more than four nodes")
 OPEN_PEER_PORT, DELETE_KEY, RESTART, STATUS = commands("install.md", "Grow from one node to three")
-REBUILD, _ = commands("../../RUNBOOK.md", "Rebuild a node")
+(REBUILD,) = commands("../../RUNBOOK.md", "Rebuild a node")
 UNIT = " ".join(re.findall(r"^Environment=(.*)", (ROOT / "cluster/roost.service").read_text(), re.M))
 SHELL = """sudo() { "$@"; }
 systemctl() { [ "$*" = "stop roost" ] || { [[ $* =~ ^(re)?start.roost$ ]] && touch restart; }; }

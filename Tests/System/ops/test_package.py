@@ -347,18 +347,18 @@ def test_the_backup_steps_work_under_systemd(debian):
     ada = register(server, "ada")
     channel = ada.channel()["id"]
     ada.say(channel, "hello")
-    turn_on, verify = commands("backup.md", "Back up with the Debian package")
-    debian.run(turn_on)
+    debian.run("".join(commands("backup.md", "Turn on backups")))
+    verify = commands("backup.md", "Check the backup")[1]
     server.wait_ready()
     eventually(lambda: "can be restored" in debian.attempt(verify).stdout, "a restore point")
 
-    restore_copy, serve_copy = commands("backup.md", "Rehearse with the Debian package")[0].splitlines()
+    restore_copy, serve_copy = commands("restore.md", "Rehearse a restore")[0].splitlines()
     debian.run(f"{restore_copy}; systemd-run --unit rehearsal {serve_copy}")
     copy = login(Server("http://127.0.0.1:8090").wait_ready(), "ada")
     assert [message["text"] for message in copy.history(channel)] == ["hello"]
     debian.run("systemctl stop rehearsal")
 
-    set_aside, restore = commands("backup.md", "Restore with the Debian package")
+    set_aside, restore, start = commands("restore.md", "Restore the workspace")
     # The data is on a volume of its own, and the first attempt is refused.
     debian.run("systemctl stop roost; mkdir /var/lib/roost/lost+found; mount --bind /var/lib/roost /var/lib/roost")
     debian.run(set_aside)
@@ -367,7 +367,8 @@ def test_the_backup_steps_work_under_systemd(debian):
     debian.run("systemctl start roost")
     eventually(lambda: debian.service("ExecMainStatus") == "2", "the node to refuse the directory")
     debian.run(set_aside)
-    assert "Restored" in debian.run(restore)
+    assert f"Start it with: {start}" in debian.run(restore)
+    debian.run(start)
     assert [message["text"] for message in login(server.wait_ready(), "ada").history(channel)] == ["hello"]
     assert len(debian.run("ls -d /var/lib/roost/before-restore.*/identity").split()) == 1
 

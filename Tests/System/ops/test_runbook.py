@@ -27,7 +27,9 @@ pytestmark = pytest.mark.heavy
 ADMIN = ROOT / "docs" / "admin"
 PAGES = [ROOT / "RUNBOOK.md"] + [
     ADMIN / f"{name}.md"
-    for name in ("install", "configuration", "monitoring", "cluster", "upgrade", "copies", "workspace")]
+    for name in ("install", "configuration", "monitoring", "cluster", "upgrade", "failures", "keys", "workspace")]
+# test_backup_manual.py runs the blocks of these pages.
+INLINE_PAGES = [ADMIN / f"{name}.md" for name in ("backup", "restore", "backup-reference")]
 FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.M | re.S)
 
 # These build or run the tests, so no test can run them.
@@ -37,13 +39,15 @@ UNCHECKED = {"scripts/dev", "scripts/cluster", "scripts/test", "roost serve", "r
 
 
 def commands():
-    """The commands in the pages' inline code and shell blocks."""
+    """The commands in the pages' inline code and shell blocks, without `sudo`."""
     found = []
-    for page in PAGES:
-        text = page.read_text()
+    for page in PAGES + INLINE_PAGES:
+        text = re.sub(r"\bsudo (-E )?(-u roost )?", "", page.read_text())
         inline = FENCE.sub("", text)
         found += re.findall(r"`((?:roost |scripts/|curl |prlimit |ctl |kill )[^`]*)`", inline)
-        for language, block in FENCE.findall(text):
+        for language, block in FENCE.findall(text) if page in PAGES else []:
+            if language == "text":
+                continue
             lines = [line.strip() for line in block.splitlines()]
             if language == "console":
                 found += [line.removeprefix("$ ") for line in lines if line.startswith("$ ")]
@@ -82,10 +86,13 @@ class Desk:
     def run(self, command, status=0, seconds=90, **stands_for):
         """Runs a command of the page with what its parts stand for; returns its standard output."""
         self.tried.add(command)
-        line = command.replace("http://127.0.0.1:8080", self.reached.http)
+        line = re.sub(r"http://127\.0\.0\.1:(8080|9400)", self.reached.http, command)
         for part, value in stands_for.items():
             assert part.replace("_", "-") in line or part in line, f"{part} is not in {line}"
             line = line.replace(part.replace("_", "-"), value).replace(part, value)
+        # On a machine with the package, these find the data directory themselves.
+        if line.startswith("roost node") and "--data" not in line:
+            line += " --data run/n1/data"
         if line.startswith("roost ctl"):
             if "--server" not in line:
                 line += f" --server {self.reached.http}"
@@ -164,9 +171,9 @@ def there(desk):
 def test_look(desk):
     states = desk.run("scripts/cluster status").splitlines()
     assert len(states) == 3 and all(state.endswith("  ready") for state in states), states
-    assert json.loads(desk.run("curl -s http://127.0.0.1:8080/health"))["status"] == "ok"
-    assert json.loads(desk.run("curl -s http://127.0.0.1:8080/ready"))["status"] == "ready"
-    assert "roost_raft_" in desk.run("curl -s http://127.0.0.1:8080/metrics")
+    assert json.loads(desk.run("curl -s http://127.0.0.1:9400/health"))["status"] == "ok"
+    assert json.loads(desk.run("curl -s http://127.0.0.1:9400/ready"))["status"] == "ready"
+    assert "roost_raft_" in desk.run("curl -s http://127.0.0.1:9400/metrics")
     until(desk.is_well, 60, "a cluster that is well")
     shards = desk.run("roost ctl --server http://127.0.0.1:8080 --user ada shards").splitlines()
     assert len(shards) >= 17, shards
@@ -175,8 +182,10 @@ def test_look(desk):
         assert "under-replicated 0" in desk.run(command)
     found = desk.run("roost ctl status --user ada --password-file FILE --json", FILE="password")
     assert len(json.loads(found)["nodes"]) == 3
-    assert 'roost_disk_state{state="full"} 0' in desk.run("curl -s n1/metrics | grep disk_state", n1=desk.nodes[0].http)
-    assert "roost_descriptors_limit " in desk.run("curl -s n1/metrics | grep roost_descriptors", n1=desk.nodes[0].http)
+    metrics = desk.run("curl -s http://127.0.0.1:9400/metrics")
+    assert 'roost_disk_state{state="full"} 0' in metrics and "roost_descriptors_limit " in metrics
+    desk.run("roost ctl status --check")
+    assert "ENABLED" in desk.run("roost ctl hooks")
     desk.run("roost login", login=f"login --server {desk.reached.http} --user ada --password-file password "
                                   "--session-file session")
     assert (desk.folder / "session").exists()
@@ -194,6 +203,8 @@ def test_keys(desk):
     shutil.copy(desk.folder / "cluster.key", desk.folder / "copy.key")
     assert one and one == desk.run("roost key fingerprint FILE", FILE="copy.key")
     assert one != desk.run("roost key fingerprint FILE", FILE="run/cluster.key")
+    desk.run("roost key new --out new.key")
+    assert "Old signatures stay valid" in desk.run("roost ctl keys rotate")
 
 
 @step
@@ -310,23 +321,22 @@ def test_two_of_three_are_gone_for_good(desk):
           "replication")
     for number in (2, 3):
         desk.run(f"kill -9 $(cat run/n{number}/pid)")
-    data = {"./roost-data": "run/n1/data"}
-    lost = {**data, "n2,n3": f"{desk.nodes[1].peer},{desk.nodes[2].peer}"}
-    until(lambda: desk.run("roost node status --data ./roost-data", **data).count(" dead ") >= 2, 30, "gossip")
-    assert "without leader 17" in desk.run("roost node status", **{"node status": "node status --data run/n1/data"})
-    assert desk.run("roost node recover --data ./roost-data --lost n2,n3 --dry-run", **lost).count(": force") == 17
-    done = desk.run("roost node force-quorum --data ./roost-data --shards 0 --accept-data-loss", **data)
+    lost = {"n2,n3": f"{desk.nodes[1].peer},{desk.nodes[2].peer}"}
+    until(lambda: desk.run("roost node status").count(" dead ") >= 2, 30, "gossip")
+    assert "without leader 17" in desk.run("roost node status")
+    assert desk.run("roost node recover --lost n2,n3 --dry-run", **lost).count(": force") == 17
+    done = desk.run("roost node force-quorum --shards 0 --accept-data-loss")
     assert done.startswith("1 groups resumed")
-    done = desk.run("roost node recover --data ./roost-data --lost n2,n3 --accept-data-loss", **lost)
+    done = desk.run("roost node recover --lost n2,n3 --accept-data-loss", **lost)
     assert "16 groups resumed, 0 recreated empty, 2 nodes removed" in done
     assert say(desk)
     # With nothing left to do, these change nothing.
-    done = desk.run("roost node recover --data ./roost-data --lost n2,n3 --accept-data-loss --recreate-empty", **lost)
+    done = desk.run("roost node recover --lost n2,n3 --accept-data-loss --recreate-empty", **lost)
     assert "0 groups resumed, 0 recreated empty, 0 nodes removed" in done
-    desk.run("roost node force-quorum --data ./roost-data --shards 7 --accept-data-loss --damaged", status=1, **data)
-    give_up = "roost node force-quorum --data ./roost-data --shards 7 --accept-data-loss --give-up-history"
-    desk.run(give_up, status=1, **data)
-    desk.run(f"{give_up} --damaged", status=2, **data)
+    desk.run("roost node force-quorum --shards 7 --accept-data-loss --damaged", status=1)
+    give_up = "roost node force-quorum --shards 7 --accept-data-loss --give-up-history"
+    desk.run(give_up, status=1)
+    desk.run(f"{give_up} --damaged", status=2)
     for number in (2, 3):
         desk.run(f"scripts/cluster wipe {number}")
         desk.run(f"scripts/cluster restart {number}", seconds=120)
