@@ -1668,6 +1668,9 @@ static const unsigned char web_worker_js[] = {
 static const unsigned char manual_admin_README_md[] = {
 #embed "../../../docs/admin/README.md"
 };
+static const unsigned char manual_admin_backup_reference_md[] = {
+#embed "../../../docs/admin/backup-reference.md"
+};
 static const unsigned char manual_admin_backup_md[] = {
 #embed "../../../docs/admin/backup.md"
 };
@@ -1686,14 +1689,11 @@ static const unsigned char manual_admin_configuration_md[] = {
 static const unsigned char manual_admin_containers_md[] = {
 #embed "../../../docs/admin/containers.md"
 };
-static const unsigned char manual_admin_copies_md[] = {
-#embed "../../../docs/admin/copies.md"
-};
-static const unsigned char manual_admin_degradation_md[] = {
-#embed "../../../docs/admin/degradation.md"
-};
 static const unsigned char manual_admin_doctor_md[] = {
 #embed "../../../docs/admin/doctor.md"
+};
+static const unsigned char manual_admin_failures_md[] = {
+#embed "../../../docs/admin/failures.md"
 };
 static const unsigned char manual_admin_files_md[] = {
 #embed "../../../docs/admin/files.md"
@@ -1706,9 +1706,6 @@ static const unsigned char manual_admin_import_md[] = {
 };
 static const unsigned char manual_admin_install_md[] = {
 #embed "../../../docs/admin/install.md"
-};
-static const unsigned char manual_admin_integrity_md[] = {
-#embed "../../../docs/admin/integrity.md"
 };
 static const unsigned char manual_admin_keys_md[] = {
 #embed "../../../docs/admin/keys.md"
@@ -1736,6 +1733,9 @@ static const unsigned char manual_admin_permissions_md[] = {
 };
 static const unsigned char manual_admin_push_md[] = {
 #embed "../../../docs/admin/push.md"
+};
+static const unsigned char manual_admin_restore_md[] = {
+#embed "../../../docs/admin/restore.md"
 };
 static const unsigned char manual_admin_restricted_network_md[] = {
 #embed "../../../docs/admin/restricted-network.md"
@@ -2437,20 +2437,19 @@ const struct page_file page_files[] = {
     {"style/writing.css", BYTES(web_style_writing_css)},
     {"worker.js", BYTES(web_worker_js)},
     {"manual/README.md", BYTES(manual_admin_README_md)},
+    {"manual/backup-reference.md", BYTES(manual_admin_backup_reference_md)},
     {"manual/backup.md", BYTES(manual_admin_backup_md)},
     {"manual/calls.md", BYTES(manual_admin_calls_md)},
     {"manual/capacity.md", BYTES(manual_admin_capacity_md)},
     {"manual/cluster.md", BYTES(manual_admin_cluster_md)},
     {"manual/configuration.md", BYTES(manual_admin_configuration_md)},
     {"manual/containers.md", BYTES(manual_admin_containers_md)},
-    {"manual/copies.md", BYTES(manual_admin_copies_md)},
-    {"manual/degradation.md", BYTES(manual_admin_degradation_md)},
     {"manual/doctor.md", BYTES(manual_admin_doctor_md)},
+    {"manual/failures.md", BYTES(manual_admin_failures_md)},
     {"manual/files.md", BYTES(manual_admin_files_md)},
     {"manual/holds.md", BYTES(manual_admin_holds_md)},
     {"manual/import.md", BYTES(manual_admin_import_md)},
     {"manual/install.md", BYTES(manual_admin_install_md)},
-    {"manual/integrity.md", BYTES(manual_admin_integrity_md)},
     {"manual/keys.md", BYTES(manual_admin_keys_md)},
     {"manual/kubernetes.md", BYTES(manual_admin_kubernetes_md)},
     {"manual/mail.md", BYTES(manual_admin_mail_md)},
@@ -2460,6 +2459,7 @@ const struct page_file page_files[] = {
     {"manual/options.md", BYTES(manual_admin_options_md)},
     {"manual/permissions.md", BYTES(manual_admin_permissions_md)},
     {"manual/push.md", BYTES(manual_admin_push_md)},
+    {"manual/restore.md", BYTES(manual_admin_restore_md)},
     {"manual/restricted-network.md", BYTES(manual_admin_restricted_network_md)},
     {"manual/scripts.md", BYTES(manual_admin_scripts_md)},
     {"manual/security.md", BYTES(manual_admin_security_md)},

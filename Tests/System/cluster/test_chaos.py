@@ -22,7 +22,6 @@ from chaoskit.link import Shape
 from chaoskit.people import COUNT, complaints
 from chaoskit.plan import Mix, make
 from chaoskit.verdict import EXTRA_SECONDS, LEAST_CHANGES, WARM_UP, gap_lines, spans, warm_up
-from roostkit.manual import runs
 from roostkit.model import ChannelModel, Model
 
 HERE = Path(__file__).parents[1]
@@ -51,7 +50,6 @@ def loses_nothing(out, *arguments):
     return begun | {fault.split()[0] for fault in run["left_out"]}
 
 
-@runs("scripts/chaos --mix crash", spelled="scripts/chaos --faults")
 def test_a_sample_of_faults_loses_nothing(tmp_path):
     """SIGSTOP, a partition and kill -9, one after the other."""
     assert loses_nothing(tmp_path / "sample", "--faults", "F1,F4,F5", "--every", "3-3", "--seconds", "9",

@@ -8,6 +8,7 @@ from roostkit import cleartext, clock
 from roostkit.archives import OPTIONS, roost
 from roostkit.files import announce, download, upload
 from roostkit.load import until
+from roostkit.manual import runs
 from roostkit.metrics import metric
 from roostkit.nodes import Cluster
 from roostkit.rest import PASSWORD, check_problem, login, register
@@ -80,6 +81,7 @@ def usages(person):
 
 
 @pytest.mark.parametrize("kind", ["tmpfs", pytest.param("ext4", marks=pytest.mark.long)])
+@runs("roost node release-reserve")
 def test_a_full_node_is_emptied_from_inside_and_takes_its_reserve_again(kind):
     with small_cluster(1, kind) as cluster:
         node, = cluster.nodes

@@ -34,8 +34,8 @@ FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.M | re.S)
 
 # These build or run the tests, so no test can run them.
 TOOLS = {"scripts/setup", "scripts/build release", "scripts/test --long", "scripts/upgrade-test OLD_BINARY"}
-# `scripts/dev` installs, builds and does `scripts/cluster start`, as scripts/test and this file do. The rest are names.
-UNCHECKED = {"scripts/dev", "scripts/cluster", "scripts/test", "roost serve", "roost node reset-password"}
+# These are names, not commands.
+UNCHECKED = {"scripts/cluster", "scripts/test", "roost serve", "roost node reset-password"}
 
 
 def commands():
@@ -43,6 +43,7 @@ def commands():
     found = []
     for page in PAGES + INLINE_PAGES:
         text = re.sub(r"\bsudo (-E )?(-u roost )?", "", page.read_text())
+        text = text.replace(" && systemctl restart roost", "")  # test_package.py has systemd.
         inline = FENCE.sub("", text)
         found += re.findall(r"`((?:roost |scripts/|curl |prlimit |ctl |kill )[^`]*)`", inline)
         for language, block in FENCE.findall(text) if page in PAGES else []:
@@ -229,7 +230,7 @@ def test_options_are_checked_before_a_start(desk):
     example = next(block for language, block in FENCE.findall((ADMIN / "configuration.md").read_text())
                    if language == "json")
     (desk.folder / "roost.json").write_text(example)
-    assert desk.run("roost config check --config roost.json") == "ok\n"
+    assert desk.run("roost config check --config roost.json") == desk.run("roost config check") == "ok\n"
     # These name other machines, so their options are checked without starting a node.
     for command in ("roost serve --config roost.json",
                     "roost serve --cluster-key-file cluster.key --seeds a:7400,b:7400,c:7400 --peer-listen 0.0.0.0:7400 "
