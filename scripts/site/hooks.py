@@ -23,8 +23,15 @@ WEIGHTS = {
         "Web/",
         "bench/",
         "sample/",
-    ): 0.2,
-    ("docs/admin/options", "docs/admin/metrics", "docs/api/", "CHANGELOG", "GLOSSARY"): 0.5,
+    ): 0.03,
+    (
+        "docs/admin/backup-reference",
+        "docs/admin/options",
+        "docs/admin/metrics",
+        "docs/api/",
+        "CHANGELOG",
+        "GLOSSARY",
+    ): 0.25,
 }
 
 
@@ -113,3 +120,15 @@ def on_page_markdown(markdown: str, page: Any, config: Any, files: Any) -> str:
     page.meta["search"] = {"boost": weight}
     config.mdx_configs["toc"]["slugify"] = forge.Anchors()
     return forge.with_regular_blocks(forge.with_links(markdown, link))
+
+
+def on_post_build(config: Any) -> None:
+    """Ranks a page about a subject above another page's section on it. The offline plugin copies the index later."""
+    path = Path(config.site_dir, "search/search_index.json")
+    index = json.loads(path.read_text())
+    for entry in index["docs"]:
+        if "#" not in entry["location"]:
+            entry["boost"] *= 2
+            if entry["location"].startswith("api/reference/"):
+                entry["title"] += " (API)"
+    path.write_text(json.dumps(index, separators=(",", ":")))

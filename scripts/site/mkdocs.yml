@@ -12,8 +12,18 @@ theme:
   logo: assets/mark.svg
   favicon: assets/mark.svg
   palette:
-    - {media: "(prefers-color-scheme: light)", scheme: default, primary: custom, accent: custom}
-    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: custom, accent: custom}
+    - media: "(prefers-color-scheme)"
+      toggle: {icon: material/brightness-auto, name: Use light colours}
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      primary: custom
+      accent: custom
+      toggle: {icon: material/brightness-7, name: Use dark colours}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      primary: custom
+      accent: custom
+      toggle: {icon: material/brightness-4, name: Follow the system}
   features: [navigation.tabs, navigation.sections, navigation.footer, content.code.copy]
 extra_css: [assets/site.css]
 extra:
@@ -22,9 +32,10 @@ extra:
 
 plugins:
   - search:
-      # Also splits ROOST_BACKUP_TO and /v1/messages into words.
-      separator: '[\s\-_/,:!=\[\]()"`]+|\.(?!\d)'
-      pipeline: [stemmer, stopWordFilter, trimmer]
+      # Splits /v1/messages into words, and keeps ROOST_BACKUP_TO whole.
+      separator: '[\s\-/,:!=\[\]()"`]+|\.(?!\d)'
+      # No stemmer: the theme searches by prefix, and "upgrade" is no prefix of its stem.
+      pipeline: [stopWordFilter, trimmer]
       # By default, one word in a heading outweighs any number of words in the text.
       fields: {title: {boost: 8}, text: {boost: 1}}
   - offline
@@ -69,7 +80,7 @@ nav:
           - docs/admin/tls-and-proxies.md
           - docs/admin/restricted-network.md
           - docs/admin/security.md
-      - Manage the workspace:
+      - Workspace:
           - docs/admin/workspace.md
           - docs/admin/permissions.md
           - docs/admin/import.md

@@ -115,6 +115,7 @@ def test_search_finds_tasks_first_and_asks_no_other_host(address):
             "ROOST_TURN_URL": "admin/calls.html",
             "import slack": "admin/import.html",
             "threads": "guide/messages.html",
+            "upgrade": "admin/upgrade.html",
         }.items():
             field.clear()
             field.send_keys(words)
