@@ -1761,6 +1761,9 @@ static const unsigned char manual_admin_upgrade_md[] = {
 static const unsigned char manual_admin_workspace_md[] = {
 #embed "../../../docs/admin/workspace.md"
 };
+static const unsigned char manual_concepts_md[] = {
+#embed "../../../docs/concepts.md"
+};
 static const unsigned char manual_guide_README_md[] = {
 #embed "../../../docs/guide/README.md"
 };
@@ -1829,6 +1832,24 @@ static const unsigned char manual_guide_notifications_md[] = {
 };
 static const unsigned char manual_guide_search_md[] = {
 #embed "../../../docs/guide/search.md"
+};
+static const unsigned char manual_images_backups_svg[] = {
+#embed "../../../docs/images/backups.svg"
+};
+static const unsigned char manual_images_nodes_svg[] = {
+#embed "../../../docs/images/nodes.svg"
+};
+static const unsigned char manual_images_shards_svg[] = {
+#embed "../../../docs/images/shards.svg"
+};
+static const unsigned char manual_images_zones_svg[] = {
+#embed "../../../docs/images/zones.svg"
+};
+static const unsigned char manual_tutorials_first_server_md[] = {
+#embed "../../../docs/tutorials/first-server.md"
+};
+static const unsigned char manual_tutorials_three_nodes_md[] = {
+#embed "../../../docs/tutorials/three-nodes.md"
 };
 
 #if !__has_embed("/usr/share/nodejs/prismjs/components/prism-core.min.js")
@@ -2468,6 +2489,7 @@ const struct page_file page_files[] = {
     {"manual/two-factor.md", BYTES(manual_admin_two_factor_md)},
     {"manual/upgrade.md", BYTES(manual_admin_upgrade_md)},
     {"manual/workspace.md", BYTES(manual_admin_workspace_md)},
+    {"manual/concepts.md", BYTES(manual_concepts_md)},
     {"manual/guide/README.md", BYTES(manual_guide_README_md)},
     {"manual/guide/account.md", BYTES(manual_guide_account_md)},
     {"manual/guide/calls.md", BYTES(manual_guide_calls_md)},
@@ -2491,6 +2513,12 @@ const struct page_file page_files[] = {
     {"manual/guide/messages.md", BYTES(manual_guide_messages_md)},
     {"manual/guide/notifications.md", BYTES(manual_guide_notifications_md)},
     {"manual/guide/search.md", BYTES(manual_guide_search_md)},
+    {"manual/images/backups.svg", BYTES(manual_images_backups_svg)},
+    {"manual/images/nodes.svg", BYTES(manual_images_nodes_svg)},
+    {"manual/images/shards.svg", BYTES(manual_images_shards_svg)},
+    {"manual/images/zones.svg", BYTES(manual_images_zones_svg)},
+    {"manual/tutorials/first-server.md", BYTES(manual_tutorials_first_server_md)},
+    {"manual/tutorials/three-nodes.md", BYTES(manual_tutorials_three_nodes_md)},
     {"vendor/prism.js", BYTES(prism)},
 };
 const size_t page_file_count = sizeof page_files / sizeof page_files[0];

@@ -1,4 +1,4 @@
-"""The cluster steps of docs/admin/install.md, on separate hosts that have Debian's /etc/hosts.
+"""The cluster steps of docs/admin/cluster.md, on separate hosts that have Debian's /etc/hosts.
 
 The test stands in for apt and systemd. test_package.py runs the real ones on one machine."""
 
@@ -18,9 +18,10 @@ from roostkit.sandbox import commands, wait_healthy
 pytestmark = pytest.mark.heavy
 
 NAMES = "abcdef"
-INSTALL, DOCTOR = commands("install.md", "Install a cluster")
-(SET_SHARDS,) = commands("install.md", "Plan for more than four nodes")
-OPEN_PEER_PORT, DELETE_KEY, RESTART, STATUS = commands("install.md", "Grow from one node to three")
+SETTINGS, INSTALL_FIRST, INSTALL_WITH_KEY, DOCTOR = commands("cluster.md", "Install a cluster")
+(SET_SHARDS,) = commands("cluster.md", "Choose the number of shards")
+(OPEN_PEER_PORT,) = commands("cluster.md", "Grow from one node to three")
+RESTART, STATUS = commands("cluster.md", "Add a node")
 (REBUILD,) = commands("../../RUNBOOK.md", "Rebuild a node")
 UNIT = " ".join(re.findall(r"^Environment=(.*)", (ROOT / "cluster/roost.service").read_text(), re.M))
 SHELL = """sudo() { "$@"; }
@@ -83,7 +84,7 @@ def install(cluster, names, key):
     machines = [Machine(cluster, name) for name in names]
     for machine in machines:
         shutil.copy(key, machine.folder / "cluster.key")
-        machine.type(INSTALL)
+        machine.type(SETTINGS + INSTALL_WITH_KEY)
     return [machine.wait_ready(120) for machine in machines]
 
 
@@ -101,7 +102,7 @@ def test_one_node_grows_to_three_and_to_six():
         a.wait_ready()
         for names, count in (("bc", 3), ("def", 6)):
             *_, last = install(cluster, names, a.folder / "cluster.key")
-            last.type(DELETE_KEY + RESTART)
+            last.type(RESTART)
             ada = login(last.wait_ready(120), "ada")
             wait_healthy(ada, count)
             until(lambda ada=ada: ada.get("/v1/cluster").json()["survives"] == "zone", 120, "a replica in each zone")
@@ -119,7 +120,11 @@ def test_one_node_grows_to_three_and_to_six():
 @pytest.mark.long
 def test_three_new_machines_form_a_cluster_and_one_is_rebuilt():
     with separate_hosts(0) as cluster:
-        machines = install(cluster, "cba", cluster.key_file)
+        # Any machine may create the key. The first seed comes last, so that the others wait for it.
+        c = Machine(cluster, "c")
+        c.type(SETTINGS + INSTALL_FIRST)
+        machines = [c, *install(cluster, "ba", c.folder / "cluster.key")]
+        c.wait_ready(120)
         ada = register(machines[0], "ada")
         wait_healthy(ada, 3)
         for machine in machines:

@@ -1,6 +1,5 @@
 """The Debian package, in Debian 12 and 13 under systemd, installed with the commands of docs/admin/install.md."""
 
-import contextlib
 import io
 import json
 import os
@@ -9,11 +8,11 @@ import shlex
 import subprocess
 import time
 import zipfile
-from pathlib import Path
 
 import pytest
 from PIL import Image
 from roostkit import cleartext, mail, media, saml
+from roostkit.debian import booted, build_package, require_debian
 from roostkit.directories import Slapd, providers_option
 from roostkit.manual import runs
 from roostkit.nodes import ROOT, binary
@@ -44,97 +43,15 @@ def packages(tmp_path_factory):
     """The package, and a later build of it."""
     require_release_build()
     out = tmp_path_factory.mktemp("packages")
-    return [
-        Path(
-            subprocess.run(
-                [ROOT / "scripts/package", "deb", out, "--fast", *options],
-                check=True,
-                text=True,
-                env={**os.environ, "ROOST_BIN": binary()},
-                stdout=subprocess.PIPE,
-            ).stdout.strip()
-        )
-        for options in ([], ["--build", "2"])
-    ]
-
-
-class Debian:
-    """A booted system that shares the sandbox's network, and sees neither the checkout nor Swift."""
-
-    def __init__(self, sandbox):
-        self.sandbox = sandbox
-        self.root = sandbox.folder / "root"
-
-    def boot(self, cgroups):
-        enter = "".join(f"echo $$ > {cgroup}/cgroup.procs; " for cgroup in cgroups)
-        self.process = self.sandbox.start(
-            "nspawn",
-            enter + "exec systemd-nspawn -D root --boot --register=no --keep-unit "
-            "--console=pipe --resolv-conf=off --link-journal=no --machine=server",
-        )
-        self.init = eventually(lambda: self.sandbox.attempt("pgrep -ox systemd").stdout.strip(), "systemd")
-        eventually(
-            lambda: self.attempt("systemctl is-system-running").stdout.strip() in ("running", "degraded"), "the boot"
-        )
-
-    def power_off(self):
-        self.sandbox.run(f"kill -RTMIN+4 {self.init}")
-        self.process.wait(timeout=120)
-
-    def _command(self, script):
-        return (
-            f"nsenter --target {self.init} --mount --pid --uts --ipc --root --wdns=/srv env -i HOME=/root "
-            f"PATH=/usr/local/bin:/usr/sbin:/usr/bin bash -euo pipefail -c {shlex.quote(script)}"
-        )
-
-    def attempt(self, script, stdin=""):
-        return self.sandbox.attempt(self._command(script), stdin)
-
-    def run(self, script, stdin=""):
-        return self.sandbox.run(self._command(script), stdin)
-
-    def receive(self, package):
-        self.sandbox.run(f"rm -f root/srv/*.deb; cp {package} root/srv")
-
-    def service(self, field):
-        return self.run(f"systemctl show --value --property {field} roost").strip()
-
-
-@contextlib.contextmanager
-def own_cgroups():
-    """Cgroups for systemd to manage, so that it leaves those of the test's caller alone."""
-    memberships = dict(line.split(":", 2)[1:] for line in Path("/proc/self/cgroup").read_text().splitlines())
-    mounts = {"name=systemd": "systemd", "": "unified"} if "name=systemd" in memberships else {"": ""}
-    cgroups = [
-        Path(f"/sys/fs/cgroup/{mount}/{memberships[name]}/roost-test-{os.getpid()}")
-        for name, mount in mounts.items()
-        if name in memberships
-    ]
-    for cgroup in cgroups:
-        cgroup.mkdir()
-    try:
-        yield cgroups
-    finally:
-        for cgroup in cgroups:
-            for folder, _, _ in os.walk(cgroup, topdown=False):
-                os.rmdir(folder)
+    return [build_package(out), build_package(out, "--build", "2")]
 
 
 @pytest.fixture
 def debian(request, tmp_path, packages):
-    root = DEBIAN_ROOTS[getattr(request, "param", 12)]
-    require("systemd-nspawn", root)
-    with own_cgroups() as cgroups, Sandbox(tmp_path) as sandbox:
-        sandbox.run(f"mkdir root; tar -C root -xf {root}; echo '127.0.0.1 localhost server a' > root/etc/hosts")
-        system = Debian(sandbox)
-        system.cgroups = cgroups
-        system.receive(packages[0])
-        system.boot(cgroups)
+    release = getattr(request, "param", 12)
+    require_debian(release)
+    with Sandbox(tmp_path) as sandbox, booted(sandbox, packages[0], release) as system:
         yield system
-        # Shown if the test has failed.
-        print(system.attempt("journalctl -u roost -n 40 --no-pager").stdout)
-        system.power_off()
-        sandbox.run("rm -r root")
 
 
 def test_lintian_finds_no_error_or_warning(packages):
@@ -211,7 +128,7 @@ def test_the_data_survives_a_reboot_an_upgrade_a_removal_and_a_purge(debian, pac
         assert {file: download(reader, file) for file in files} == files
 
     assert "The options in /etc/roost/roost.env are valid" in debian.run("sudo roost doctor")
-    debian.run(commands("install.md", "Run under systemd")[0])
+    debian.run(commands("configuration.md", "Change a setting")[0])
     too_large = login(server.wait_ready(), "ada").post(
         "/v1/files", {"name": "a", "size": 300 << 20, "channel_id": channel}
     )
@@ -223,7 +140,7 @@ def test_the_data_survives_a_reboot_an_upgrade_a_removal_and_a_purge(debian, pac
     debian.run(f"kill -KILL {pid}")
     eventually(lambda: debian.service("MainPID") not in (pid, "0"), "a restart after a crash")
     debian.power_off()
-    debian.boot(debian.cgroups)
+    debian.boot()
     assert_nothing_lost()
 
     configuration, pid = debian.run("sha256sum /etc/roost/*"), debian.service("MainPID")
@@ -433,11 +350,13 @@ def test_a_key_and_settings_from_before_the_installation_form_a_cluster(debian):
     )
     # The other nodes share the machine, and so need other ports.
     seeds = "a:7400,b:7401,c:7402"
-    debian.run(commands("install.md", "Install a cluster")[0].replace("a:7400,b:7400,c:7400", seeds))
+    settings, _, install_with_key, _ = commands("cluster.md", "Install a cluster")
+    debian.run("cp -p cluster.key others.key")
+    debian.run(settings.replace("a:7400,b:7400,c:7400", seeds) + install_with_key)
     for number, name in enumerate("bc", 1):
         sandbox.start(
             name,
-            f"exec {binary()} serve --data {name} --cluster-key-file root/srv/cluster.key "
+            f"exec {binary()} serve --data {name} --cluster-key-file root/srv/others.key "
             f"--seeds {seeds} --peer-listen {name}:{7400 + number} --listen {8080 + number}",
         )
     register(Server().wait_ready(), "ada")

@@ -32,10 +32,10 @@ PAGES = [ROOT / "RUNBOOK.md"] + [
 INLINE_PAGES = [ADMIN / f"{name}.md" for name in ("backup", "restore", "backup-reference")]
 FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.M | re.S)
 
-# These build or run the tests, so no test can run them.
-TOOLS = {"scripts/setup", "scripts/build release", "scripts/test --long", "scripts/upgrade-test OLD_BINARY"}
+# These build the program, so no test can run them.
+TOOLS = {"scripts/setup", "scripts/build release"}
 # These are names, not commands.
-UNCHECKED = {"scripts/cluster", "scripts/test", "roost serve", "roost node reset-password"}
+UNCHECKED = {"roost serve", "roost node reset-password"}
 
 
 def commands():
@@ -190,6 +190,8 @@ def test_look(desk):
     desk.run("roost login", login=f"login --server {desk.reached.http} --user ada --password-file password "
                                   "--session-file session")
     assert (desk.folder / "session").exists()
+    options = f"--server {desk.reached.http} --password-file password --session-file second-session"
+    assert desk.run("roost login --user ada", login=f"login {options}").startswith("Signed in as ada.")
     assert "--peer-listen" in desk.run("roost serve --help")
     assert "Example:" in desk.run("roost ctl drain --help")
     assert "data = ./roost-data" in desk.run("roost config print").splitlines()

@@ -49,6 +49,18 @@ def test_at_most_120_000_words_are_written_by_hand():
     assert int(counts.split()[-2]) <= 120_000, counts
 
 
+def test_the_reading_path_to_a_safe_installation_has_at_most_5_000_words():
+    index = ROOT / "docs/admin/README.md"
+    steps = re.findall(r"^\d\. .*", index.read_text(), re.M)
+    texts = [index.read_text()]
+    for path, anchor in re.findall(r"\]\(([^)#]+)#?([^)]*)\)", "\n".join(steps)):
+        text = (index.parent / path).read_text()
+        section = rf"^## {anchor.replace('-', ' ')}\n.*?(?=^## |\Z)"
+        texts.append(re.search(section, text, re.M | re.S | re.I)[0] if anchor else text)
+    assert len(texts) > 5
+    assert len(" ".join(texts).split()) <= 5_000
+
+
 def test_only_the_changelog_and_the_upgrade_page_remark_on_old_releases():
     _, *old = re.findall(r"^## (\S+)", (ROOT / "CHANGELOG.md").read_text(), re.M)
     assert "0.1.0" in old

@@ -188,6 +188,12 @@ class Sandbox:
         assert done.returncode == 0, f"{script}\n{done.stdout}{done.stderr}"
         return done.stdout
 
+    def open(self, script):
+        """Starts a script with pipes for its input and its output."""
+        return subprocess.Popen(
+            self._command(script), env=self.environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+        )
+
     def start(self, name, script):
         """Runs a server in the background, with its output in NAME.log."""
         with open(self.folder / f"{name}.log", "w") as log:
