@@ -1,5 +1,7 @@
 // @ts-check
 // The part of the service worker that shows pushes, and follows a click on a notification.
+// Every push shows one, because iOS ends a subscription whose pushes show nothing. One that was dismissed returns, silently.
+// The worker has no token: if the browser replaces the subscription while Roost is closed, push pauses until the next start.
 
 // What the page reads: see state/push.js.
 const announcedCache = "roost-announced"

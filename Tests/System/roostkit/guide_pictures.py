@@ -15,7 +15,8 @@ from roostkit.desk import DESKTOP
 from roostkit.views import ANEW, CLOSE, FIELD, IS_STILL, WATCH
 
 BOX = """
-const boxes = [...document.querySelectorAll(arguments[0])].map((each) => each.getBoundingClientRect()).filter((box) => box.width)
+const shown = [...document.querySelectorAll(arguments[0])].filter((each) => each.offsetWidth)
+const boxes = shown.map((each) => each.getBoundingClientRect())
 const edge = (side, pick) => pick(...boxes.map((box) => box[side]))
 return [edge("left", Math.min), edge("top", Math.min), edge("right", Math.max), edge("bottom", Math.max)]
 """

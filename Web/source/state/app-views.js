@@ -1,4 +1,5 @@
 // The modals that apps have opened in this tab, and their home tabs. Frames and responses may say the same, in any order.
+// A modal does not survive a reload, and an update that arrives during a reconnect is lost.
 
 import { clientId } from "./apps.js"
 import { changed } from "./changes.js"

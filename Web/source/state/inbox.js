@@ -1,5 +1,6 @@
 // How many notifications are unread. Only the server knows which entries a read marker settles, so each event that may
 // concern an unread entry leads to a new count.
+// Badges count only the newest entries. The API still counts a mention that was read in the Inbox, or edited away.
 
 import { changed } from "./changes.js"
 import { channels, counts, keywordHits, seenMentions } from "./channel.js"

@@ -1,6 +1,7 @@
 // @ts-check
 // What the outbox does to a message, and how the message looks until the log has that. Saving, following and marking as unread
 // are defined beside their state.
+// The API has no conditional edit, so an edit that is delayed in the network can still replace a newer one.
 
 import { phrases } from "../phrases.js"
 import { Problem } from "./http.js"

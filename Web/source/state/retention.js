@@ -1,5 +1,6 @@
 // @ts-check
 // Retention deletes messages without an event, so the device applies the rule to its own copies, also offline.
+// It does not notice a shorter period that was set and lifted again while the device was away.
 
 import { changed } from "./changes.js"
 import { channels } from "./channel.js"

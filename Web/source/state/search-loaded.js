@@ -1,5 +1,6 @@
 // @ts-check
 // Searches the messages that this device has loaded, while the server cannot search.
+// Its filters take only usernames, joined channels, numeric dates, `today` and `yesterday`.
 
 /** @import { Message } from "../../types/api.js" */
 /** @import { Token } from "./search-query.js" */

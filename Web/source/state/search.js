@@ -1,5 +1,6 @@
 // @ts-check
 // One search with the hits that it has found so far.
+// They do not follow later edits and deletions.
 
 import { Problem } from "./http.js"
 import { people, peopleIn } from "./people.js"

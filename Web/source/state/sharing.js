@@ -1,6 +1,7 @@
 // @ts-check
 // Whether any tab of this browser shares a screen. That tab holds a Web Lock, which the service worker can see too, and
 // which the browser releases if the tab crashes.
+// Other browser profiles and origins do not see it. Anything that appears unasked must check `sharing`.
 
 import { changed } from "./changes.js"
 

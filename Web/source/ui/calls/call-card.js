@@ -1,5 +1,6 @@
 // @ts-check
 // The message of a call: who is in it and the way in, or how long it lasted.
+// A past call lists its people only if it ended within the 30 events after its start.
 
 import { attention } from "../../state/attention.js"
 import { outcomes, readOutcome } from "../../state/call/outcome.js"

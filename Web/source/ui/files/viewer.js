@@ -1,4 +1,5 @@
 // Pictures in full size, over the page. Arrows go through all pictures of the channel, from the newest to the oldest.
+// An animated WebP or AVIF moves only here. A HEIC has at most 1,440 pixels.
 
 import { seqOf } from "../../state/events.js"
 import { addressOfFile } from "../../state/files.js"

@@ -1,5 +1,6 @@
 // @ts-check
 // "Mark as read" for conversations and threads, with a notice that offers to undo it.
+// It sends the markers slowly enough for the rate limits, so closing the tab early leaves the rest unread.
 
 import { channels, unavailable } from "../../state/channel.js"
 import { canMarkRead, markAllRead, unreadThreads } from "../../state/reading.js"

@@ -1,5 +1,6 @@
 // @ts-check
 // The reactions below a message, and the tip that says who reacted.
+// A message names the first 20 people of each. After a reload, a later person's own is highlighted only once they select it again.
 
 import { channels } from "../../state/channel.js"
 import { expectedReactions } from "../../state/message-changes.js"

@@ -1,4 +1,5 @@
 // The messages that the user has saved for later, the last saved first.
+// Like pins, they follow edits and deletions only in joined channels.
 
 import { watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"

@@ -1,4 +1,5 @@
 // This browser's Web Push subscription, and its device on the server.
+// Safari registers with `app_url`, so that the system shows its pushes without the worker, except while a screen is shared.
 
 import { changed, listen } from "../../state/changes.js"
 import { closeNotifications, deviceKey, signedOutTag, unsubscribe } from "../../state/push.js"

@@ -1,5 +1,6 @@
 // @ts-check
 // The Inbox's list of who reacted to the user's messages. Reactions notify nobody, so it comes from the search index.
+// It is in the order of the messages, and is read again only when the Inbox changes.
 
 import { me, people, peopleIn } from "../../state/people.js"
 import { get } from "../../state/rest.js"

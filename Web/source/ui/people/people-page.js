@@ -1,4 +1,5 @@
 // The people directory: everybody in the workspace, with presence, job title, status and local time.
+// A search by job title covers only the people whom the client has loaded.
 
 import { hasTitle } from "../../state/name-match.js"
 import { me, people } from "../../state/people.js"

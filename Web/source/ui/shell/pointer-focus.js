@@ -1,5 +1,6 @@
 // @ts-check
 // A click leaves the focus where the user did not ask for it. What they type next is meant for the message box.
+// While a button, a link or selected text has the focus, Chromium on Linux loses the accent of a first dead key.
 
 import { typeInto } from "../writing/text.js"
 

@@ -1,4 +1,5 @@
 // Cards below a message for the messages that it links to.
+// One for a channel that the user has not joined can be about a minute out of date.
 
 import { watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"

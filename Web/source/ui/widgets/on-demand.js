@@ -1,4 +1,5 @@
 // Calls a function of a module that is loaded when it is first needed, so that the first view does not wait for it.
+// Without a service worker, one that was first called during an outage may need a reload.
 
 import { phrases } from "../../phrases.js"
 import { say } from "./notice.js"

@@ -1,6 +1,7 @@
 // @ts-check
 // Keeps the rows in sight in their places when something above them changes its height. Safari has no such anchoring, and
 // that of other browsers loses a row that is drawn again.
+// Code that scrolls such a list calls `show`, `showEnd` or `reveal`.
 
 import { element } from "./element.js"
 

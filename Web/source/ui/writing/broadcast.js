@@ -1,4 +1,5 @@
 // The question before a message notifies a large channel with `@channel`, `@all` or `@here`.
+// Edits, forwards and scheduled messages do not ask. A member is asked even if the workspace denies them the right.
 
 import { me } from "../../state/people.js"
 import { get, post } from "../../state/rest.js"

@@ -4,6 +4,8 @@
 // painted: the field's text is transparent, and the copy shows it.
 // tinted: the field shows its text, and the copy only backgrounds. Input methods and touch screens draw on the field's text.
 // plain: the copy is hidden.
+//
+// No style of the copy may change a width, so bold is a stroke, and italic words are skewed in a layer of their own.
 
 import { changed, unwatch, watch } from "../../state/changes.js"
 import { channels } from "../../state/channel.js"
