@@ -26,6 +26,7 @@ WEIGHTS = {
     ): 0.03,
     (
         "docs/admin/backup-reference",
+        "docs/admin/sign-on-reference",
         "docs/admin/options",
         "docs/admin/metrics",
         "docs/api/",

@@ -125,6 +125,7 @@ nav:
       - docs/admin/options.md
       - docs/admin/metrics.md
       - docs/admin/backup-reference.md
+      - docs/admin/sign-on-reference.md
       - docs/api/errors.md
       - GLOSSARY.md
       - NOTICE.md

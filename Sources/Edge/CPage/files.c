@@ -1746,6 +1746,9 @@ static const unsigned char manual_admin_scripts_md[] = {
 static const unsigned char manual_admin_security_md[] = {
 #embed "../../../docs/admin/security.md"
 };
+static const unsigned char manual_admin_sign_on_reference_md[] = {
+#embed "../../../docs/admin/sign-on-reference.md"
+};
 static const unsigned char manual_admin_sign_on_md[] = {
 #embed "../../../docs/admin/sign-on.md"
 };
@@ -2484,6 +2487,7 @@ const struct page_file page_files[] = {
     {"manual/restricted-network.md", BYTES(manual_admin_restricted_network_md)},
     {"manual/scripts.md", BYTES(manual_admin_scripts_md)},
     {"manual/security.md", BYTES(manual_admin_security_md)},
+    {"manual/sign-on-reference.md", BYTES(manual_admin_sign_on_reference_md)},
     {"manual/sign-on.md", BYTES(manual_admin_sign_on_md)},
     {"manual/tls-and-proxies.md", BYTES(manual_admin_tls_and_proxies_md)},
     {"manual/two-factor.md", BYTES(manual_admin_two_factor_md)},
