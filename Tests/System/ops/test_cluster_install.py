@@ -139,8 +139,8 @@ def test_three_new_machines_form_a_cluster_and_one_is_rebuilt():
 
 
 @pytest.mark.parametrize("settings, reason, advice", [
-    ("ROOST_PEER_LISTEN=a:7400", "a:7400 resolves to the loopback address 127.0.1.1", "--peer-advertise to a:7400"),
-    ("ROOST_SEEDS=b:7400", "so b:7400 cannot reach this node", "--peer-listen to 0.0.0.0:7400"),
+    ("ROOST_PEER_LISTEN=a:7400", "a:7400 resolves to the loopback address 127.0.1.1", "ROOST_PEER_ADVERTISE to a:7400"),
+    ("ROOST_SEEDS=b:7400", "so b:7400 cannot reach this node", "ROOST_PEER_LISTEN to 0.0.0.0:7400"),
     ("ROOST_PEER_LISTEN=10.77.0.1:7400\nROOST_SEEDS=a.example.com:7400,b:7400",
      "a.example.com:7400 resolves to the loopback address 127.0.1.1", "/etc/hosts"),
 ], ids=["own name", "default address", "a seed's name"])

@@ -249,6 +249,8 @@ def test_two_commands_give_an_https_address(debian):
     sandbox.run("cp issuer.pem root/usr/local/share/ca-certificates/issuer.crt")
     assert "does not trust" not in debian.run(f"update-ca-certificates; {setup}")
     assert debian.run("stat -c %a /etc/roost/*; sort /etc/roost/roost.env") == settings
+    debian.run("umask 077; cat > password; sudo roost login --user ada --password-file password", password)
+    assert "127.0.0.1:7400" in debian.run("sudo roost ctl nodes")
 
     # After the data is lost, a visitor cannot take the public server, and the operator can.
     debian.run("systemctl stop roost; rm -r /var/lib/roost; systemctl start roost")

@@ -70,7 +70,8 @@ def test_doctor_allocates_a_relay_over_every_transport_and_names_each_failure(tm
             assert found == [("ok", f"{url} accepts the secret and allocates a relay.") for url in urls]
         found = doctor(tmp_path, urls, "wrong-one", *trust)
         assert found == [("failure", f"{url} refuses the secret.") for url in urls]
-        assert doctor(tmp_path, [f"stun:127.0.0.1:{port}"], "") == [("ok", f"stun:127.0.0.1:{port} responds.")]
+        stun, (status, message) = doctor(tmp_path, [f"stun:127.0.0.1:{port}"], "")
+        assert stun == ("ok", f"stun:127.0.0.1:{port} responds.") and status == "warning" and "no relay" in message
         [(status, message)] = doctor(tmp_path, urls[2:], SECRET)
         assert status == "failure" and "not trusted" in message
     assert doctor(tmp_path, urls[:2], SECRET) == [("failure", f"{url}: connection refused") for url in urls[:2]]

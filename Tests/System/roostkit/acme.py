@@ -131,7 +131,7 @@ class Pebble:
         except AssertionError:
             self.__exit__()
             raise
-        self.context = ssl.create_default_context(cadata=root)
+        self.root, self.context = root, ssl.create_default_context(cadata=root)
         return self
 
     def __exit__(self, *_):
