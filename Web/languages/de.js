@@ -436,6 +436,8 @@ export default {
   welcomePicture: "Bild hinzufügen",
   welcomeChannels: "Kanäle finden",
   welcomeAlerts: "Benachrichtigungen einrichten",
+  welcomeAddress: "E-Mail-Adresse hinzufügen",
+  welcomeNoAddress: "Du hast keine bestätigte E-Mail-Adresse",
   stepDone: "Erledigt",
 
   // All channels
@@ -1707,7 +1709,21 @@ export default {
     lastDay: "Letzter Tag",
     lastDayHint: "Für ein unbefristetes Konto leer lassen.",
   },
+  installation: {
+    change: {
+      package: (file) => `Füge auf jedem Knoten diese Zeilen zu ${file} hinzu:`,
+      kubernetes:
+        "Füge diese Variablen zum StatefulSet hinzu, binde die genannten Dateien ein und wende das Manifest an:",
+      container: "Gib dem Container jedes Knotens diese Variablen und die genannten Dateien und erstelle ihn neu:",
+      environment: "Setze diese Variablen für jeden Knoten und starte ihn neu:",
+      file: (file) => `Füge auf jedem Knoten diese Einträge zu ${file} hinzu und starte ihn neu:`,
+      arguments: "Starte jeden Knoten mit diesen Optionen:",
+    },
+    restart: "Prüfe dann die Datei und starte den Knoten neu:",
+  },
   importHint: {
+    menu: "Import",
+    first: "Du kommst von Slack oder Mattermost? Importiere zuerst",
     title: "Umzug von Slack oder Mattermost?",
     about:
       "Importiere Konten, Kanäle und Verlauf deines Teams, bevor du jemanden einlädst. Probiere es auf der Kommandozeile:",
@@ -2052,7 +2068,9 @@ export default {
       failing: "Das Backup schlägt fehl",
     },
     offAbout:
-      "Dieser Workspace wird nicht gesichert. Replikate schützen nicht vor Fehlbedienung, Ransomware oder dem Verlust eines Standorts. Erstelle mit „roost key new“ einen Schlüssel und starte einen Knoten mit diesen Optionen:",
+      "Dieser Workspace wird nicht gesichert. Replikate schützen nicht vor Fehlbedienung, Ransomware oder dem Verlust eines Standorts.",
+    createKey: "Erstelle einen Schlüssel und bewahre eine Kopie auf einem anderen Rechner auf:",
+    allowFolder: "Der Dienst kann erst in einen Ordner schreiben, wenn du es erlaubst. Das Handbuch zeigt, wie.",
     upgradeAbout:
       "Es wird noch nichts gesichert. Aktualisiere alle Knoten und führe dann „roost ctl upgrade finalize“ aus.",
     lastPoint: "Letzter Wiederherstellungspunkt",
@@ -2530,7 +2548,8 @@ export default {
     needsHTTPS:
       "Diese Seite wurde über unverschlüsseltes HTTP geladen. Browser erlauben Mikrofon, Kamera und Bildschirmfreigabe nur über HTTPS.",
     howToStart:
-      "Personen in verschiedenen Netzwerken brauchen ein Relay. Betreibe coturn und starte jeden Knoten mit dessen URL und Secret:",
+      "Personen in verschiedenen Netzwerken brauchen ein Relay. Betreibe coturn und gib Roost dessen URL und Secret.",
+    noRelay: "Es gibt kein Relay für Personen in verschiedenen Netzwerken.",
     toSettings: "Einstellungen für Anrufe ändern",
     test: "Relay testen",
     testAbout: "Der Test läuft in diesem Browser. Wiederhole ihn von außerhalb des Firmennetzwerks.",
@@ -2544,9 +2563,9 @@ export default {
   signOnAdmin: {
     title: "Single Sign-on",
     providers: "Anbieter",
-    providersAbout: "Anbieter werden in der Datei konfiguriert, die jeder Knoten mit --providers erhält.",
+    providersAbout: "Anbieter werden in einer Datei auf jedem Knoten konfiguriert.",
     noProviders:
-      "Es ist kein Anbieter konfiguriert. Für OpenID Connect, SAML oder LDAP starte jeden Knoten mit dieser Option:",
+      "Es ist kein Anbieter konfiguriert. Für OpenID Connect, SAML oder LDAP beschreibe den Anbieter in einer Datei.",
     needsPublicURL: "Lege die öffentliche URL fest. Ohne sie funktionieren OpenID Connect und SAML nicht.",
     available: "Verfügbar",
     unavailable: "Nicht verfügbar",
@@ -2652,7 +2671,7 @@ export default {
     stateOff: "E-Mail ist ausgeschaltet",
     stateFailing: "E-Mails können nicht gesendet werden",
     howToStart:
-      "Mit E-Mail können Personen per Adresse eingeladen werden, ihr Passwort zurücksetzen und ungelesene Benachrichtigungen erhalten. Starte jeden Knoten mit diesen Optionen:",
+      "Mit E-Mail können Personen per Adresse eingeladen werden, ihr Passwort zurücksetzen und ungelesene Benachrichtigungen erhalten.",
     needsPublicURL: "Lege die öffentliche URL des Workspace fest. Links in E-Mails beginnen damit.",
     server: "Server",
     sender: "Absender",

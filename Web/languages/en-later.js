@@ -301,6 +301,8 @@ export default {
   welcomePicture: "Add a picture",
   welcomeChannels: "Find channels to join",
   welcomeAlerts: "Set up notifications",
+  welcomeAddress: "Add your email address",
+  welcomeNoAddress: "You have no verified email address",
   stepDone: "Done",
 
   // All channels
@@ -1318,7 +1320,20 @@ export default {
     lastDay: "Last day",
     lastDayHint: "Leave it empty for an account without an end.",
   },
+  installation: {
+    change: {
+      package: (file) => `Add these lines to ${file} on every node:`,
+      kubernetes: "Add these variables to the StatefulSet, mount any file that they name, and apply the manifest:",
+      container: "Give every node’s container these variables and any file that they name, then create it again:",
+      environment: "Set these variables for every node, and restart it:",
+      file: (file) => `Add these keys to ${file} on every node, and restart it:`,
+      arguments: "Start every node with these options:",
+    },
+    restart: "Then check the file and restart the node:",
+  },
   importHint: {
+    menu: "Import",
+    first: "Coming from Slack or Mattermost? Import first",
     title: "Moving from Slack or Mattermost?",
     about: "Import your team’s accounts, channels and history before you invite anyone. Try it on the command line:",
   },
@@ -1650,8 +1665,9 @@ export default {
       ok: "Backup is on",
       failing: "Backup is failing",
     },
-    offAbout:
-      "This workspace is not backed up. Replicas do not protect against mistakes, ransomware or a lost site. Create a key with “roost key new”, and start a node with these options:",
+    offAbout: "This workspace is not backed up. Replicas do not protect against mistakes, ransomware or a lost site.",
+    createKey: "Create a key, and keep a copy of it on another machine:",
+    allowFolder: "The service can write to a folder only after you allow it. The manual shows how.",
     upgradeAbout: "Nothing is backed up yet. Upgrade all nodes, then run “roost ctl upgrade finalize”.",
     lastPoint: "Last restore point",
     noPoint: "None yet",
@@ -2077,8 +2093,8 @@ export default {
     relayRequired: "The settings require a relay, but there is none.",
     needsHTTPS:
       "This page came over plain HTTP. Browsers allow a microphone, a camera and screen sharing only over HTTPS.",
-    howToStart:
-      "People in different networks need a relay. Run coturn, and start every node with its URL and its secret:",
+    howToStart: "People in different networks need a relay. Run coturn, and give Roost its URL and its secret.",
+    noRelay: "There is no relay for people in different networks.",
     toSettings: "Change the settings for calls",
     test: "Test relay",
     testAbout: "The test runs in this browser. Repeat it from outside your company’s network.",
@@ -2092,8 +2108,8 @@ export default {
   signOnAdmin: {
     title: "Single sign-on",
     providers: "Providers",
-    providersAbout: "Providers are configured in the file that each node gets with --providers.",
-    noProviders: "No provider is configured. To use OpenID Connect, SAML or LDAP, start each node with this option:",
+    providersAbout: "Providers are configured in a file on each node.",
+    noProviders: "No provider is configured. To use OpenID Connect, SAML or LDAP, describe the provider in a file.",
     needsPublicURL: "Set the public URL. OpenID Connect and SAML do not work without it.",
     available: "Available",
     unavailable: "Not available",
@@ -2185,8 +2201,7 @@ export default {
     hasAccount: "This address already belongs to an account.",
     stateOff: "Email is off",
     stateFailing: "Email cannot be sent",
-    howToStart:
-      "With email, people can be invited by address, reset their password and get unread notifications. Start every node with these options:",
+    howToStart: "With email, people can be invited by address, reset their password and get unread notifications.",
     needsPublicURL: "Set the workspace's public URL. Links in emails start with it.",
     server: "Server",
     sender: "Sender",

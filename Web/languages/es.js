@@ -447,6 +447,8 @@ const phrases = {
   welcomePicture: "Añade una foto",
   welcomeChannels: "Busca canales a los que unirte",
   welcomeAlerts: "Configura las notificaciones",
+  welcomeAddress: "Añade tu dirección de correo",
+  welcomeNoAddress: "No tienes una dirección de correo verificada",
   stepDone: "Hecho",
 
   // All channels
@@ -1687,7 +1689,20 @@ const phrases = {
     lastDay: "Último día",
     lastDayHint: "Déjalo vacío para una cuenta sin fecha de fin.",
   },
+  installation: {
+    change: {
+      package: (file) => `Añade estas líneas a ${file} en cada nodo:`,
+      kubernetes: "Añade estas variables al StatefulSet, monta los archivos que nombren y aplica el manifiesto:",
+      container: "Da al contenedor de cada nodo estas variables y los archivos que nombren, y vuelve a crearlo:",
+      environment: "Define estas variables en cada nodo y reinícialo:",
+      file: (file) => `Añade estas claves a ${file} en cada nodo y reinícialo:`,
+      arguments: "Inicia cada nodo con estas opciones:",
+    },
+    restart: "Después, comprueba el archivo y reinicia el nodo:",
+  },
   importHint: {
+    menu: "Importar",
+    first: "¿Vienes de Slack o Mattermost? Importa primero",
     title: "¿Vienes de Slack o Mattermost?",
     about:
       "Importa las cuentas, los canales y el historial de tu equipo antes de invitar a nadie. Pruébalo en la línea de comandos:",
@@ -2219,7 +2234,8 @@ const phrases = {
     needsHTTPS:
       "Esta página llegó por HTTP sin cifrar. Los navegadores solo permiten el micrófono, la cámara y compartir la pantalla con HTTPS.",
     howToStart:
-      "Las personas en redes distintas necesitan un servidor de retransmisión. Ejecuta coturn e inicia cada nodo con su URL y su secreto:",
+      "Las personas en redes distintas necesitan un servidor de retransmisión. Ejecuta coturn e indica a Roost su URL y su secreto.",
+    noRelay: "No hay un servidor de retransmisión para personas en redes distintas.",
     toSettings: "Cambiar la configuración de las llamadas",
     test: "Probar la retransmisión",
     testAbout: "La prueba se ejecuta en este navegador. Repítela desde fuera de la red de tu empresa.",
@@ -2233,9 +2249,9 @@ const phrases = {
   signOnAdmin: {
     title: "Inicio de sesión único",
     providers: "Proveedores",
-    providersAbout: "Los proveedores se configuran en el archivo que cada nodo recibe con --providers.",
+    providersAbout: "Los proveedores se configuran en un archivo de cada nodo.",
     noProviders:
-      "No hay ningún proveedor configurado. Para usar OpenID Connect, SAML o LDAP, inicia cada nodo con esta opción:",
+      "No hay ningún proveedor configurado. Para usar OpenID Connect, SAML o LDAP, describe el proveedor en un archivo.",
     needsPublicURL: "Define la URL pública. OpenID Connect y SAML no funcionan sin ella.",
     available: "Disponible",
     unavailable: "No disponible",
@@ -2344,7 +2360,7 @@ const phrases = {
     stateOff: "El correo está desactivado",
     stateFailing: "No se pueden enviar correos",
     howToStart:
-      "Con el correo se puede invitar a personas por su dirección, restablecer contraseñas y recibir las notificaciones no leídas. Inicia cada nodo con estas opciones:",
+      "Con el correo se puede invitar a personas por su dirección, restablecer contraseñas y recibir las notificaciones no leídas.",
     needsPublicURL: "Define la URL pública del espacio de trabajo. Los enlaces de los correos empiezan por ella.",
     server: "Servidor",
     sender: "Remitente",
@@ -2531,7 +2547,9 @@ const phrases = {
       failing: "La copia de seguridad está fallando",
     },
     offAbout:
-      "Este espacio de trabajo no tiene copia de seguridad. Las réplicas no protegen de errores, ransomware ni la pérdida de un centro de datos. Crea una clave con “roost key new” e inicia un nodo con estas opciones:",
+      "Este espacio de trabajo no tiene copia de seguridad. Las réplicas no protegen de errores, ransomware ni la pérdida de un centro de datos.",
+    createKey: "Crea una clave y guarda una copia en otra máquina:",
+    allowFolder: "El servicio solo puede escribir en una carpeta si se lo permites. El manual explica cómo.",
     upgradeAbout: "Aún no se ha copiado nada. Actualiza todos los nodos y ejecuta “roost ctl upgrade finalize”.",
     lastPoint: "Último punto de restauración",
     noPoint: "Aún ninguno",

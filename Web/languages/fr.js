@@ -457,6 +457,8 @@ const phrases = {
   welcomePicture: "Ajouter une photo",
   welcomeChannels: "Trouver des canaux à rejoindre",
   welcomeAlerts: "Configurer les notifications",
+  welcomeAddress: "Ajouter votre adresse e-mail",
+  welcomeNoAddress: "Vous n’avez pas d’adresse e-mail vérifiée",
   stepDone: "Fait",
 
   // All channels
@@ -1708,7 +1710,22 @@ const phrases = {
     lastDay: "Dernier jour",
     lastDayHint: "Laissez vide pour un compte sans date de fin.",
   },
+  installation: {
+    change: {
+      package: (file) => `Ajoutez ces lignes à ${file} sur chaque nœud :`,
+      kubernetes:
+        "Ajoutez ces variables au StatefulSet, montez les fichiers qu’elles désignent, puis appliquez le manifeste :",
+      container:
+        "Donnez au conteneur de chaque nœud ces variables et les fichiers qu’elles désignent, puis recréez-le :",
+      environment: "Définissez ces variables pour chaque nœud, puis redémarrez-le :",
+      file: (file) => `Ajoutez ces clés à ${file} sur chaque nœud, puis redémarrez-le :`,
+      arguments: "Démarrez chaque nœud avec ces options :",
+    },
+    restart: "Vérifiez ensuite le fichier et redémarrez le nœud :",
+  },
   importHint: {
+    menu: "Importation",
+    first: "Vous venez de Slack ou de Mattermost ? Importez d’abord",
     title: "Vous venez de Slack ou de Mattermost ?",
     about:
       "Importez les comptes, les canaux et l’historique de votre équipe avant d’inviter qui que ce soit. Essayez en ligne de commande :",
@@ -2244,7 +2261,8 @@ const phrases = {
     needsHTTPS:
       "Cette page a été chargée en HTTP simple. Les navigateurs n’autorisent le micro, la caméra et le partage d’écran qu’en HTTPS.",
     howToStart:
-      "Les personnes sur des réseaux différents ont besoin d’un relais. Lancez coturn, puis démarrez chaque nœud avec son URL et son secret :",
+      "Les personnes sur des réseaux différents ont besoin d’un relais. Lancez coturn, puis donnez à Roost son URL et son secret.",
+    noRelay: "Il n’y a pas de relais pour les personnes sur des réseaux différents.",
     toSettings: "Modifier les paramètres des appels",
     test: "Tester le relais",
     testAbout: "Le test s’exécute dans ce navigateur. Répétez-le hors du réseau de votre entreprise.",
@@ -2258,9 +2276,9 @@ const phrases = {
   signOnAdmin: {
     title: "Authentification unique",
     providers: "Fournisseurs",
-    providersAbout: "Les fournisseurs se configurent dans le fichier que chaque nœud reçoit avec --providers.",
+    providersAbout: "Les fournisseurs se configurent dans un fichier sur chaque nœud.",
     noProviders:
-      "Aucun fournisseur n’est configuré. Pour utiliser OpenID Connect, SAML ou LDAP, démarrez chaque nœud avec cette option :",
+      "Aucun fournisseur n’est configuré. Pour utiliser OpenID Connect, SAML ou LDAP, décrivez le fournisseur dans un fichier.",
     needsPublicURL: "Définissez l’URL publique. OpenID Connect et SAML ne fonctionnent pas sans elle.",
     available: "Disponible",
     unavailable: "Indisponible",
@@ -2371,7 +2389,7 @@ const phrases = {
     stateOff: "Les e-mails sont désactivés",
     stateFailing: "Impossible d’envoyer des e-mails",
     howToStart:
-      "Avec les e-mails, on peut inviter par adresse, réinitialiser son mot de passe et recevoir ses notifications non lues. Démarrez chaque nœud avec ces options :",
+      "Avec les e-mails, on peut inviter par adresse, réinitialiser son mot de passe et recevoir ses notifications non lues.",
     needsPublicURL: "Définissez l’URL publique de l’espace de travail. Les liens des e-mails commencent par elle.",
     server: "Serveur",
     sender: "Expéditeur",
@@ -2560,7 +2578,9 @@ const phrases = {
       failing: "La sauvegarde échoue",
     },
     offAbout:
-      "Cet espace de travail n’est pas sauvegardé. Les réplicas ne protègent ni des erreurs, ni des rançongiciels, ni de la perte d’un site. Créez une clé avec « roost key new », puis démarrez un nœud avec ces options :",
+      "Cet espace de travail n’est pas sauvegardé. Les réplicas ne protègent ni des erreurs, ni des rançongiciels, ni de la perte d’un site.",
+    createKey: "Créez une clé et gardez-en une copie sur une autre machine :",
+    allowFolder: "Le service ne peut écrire dans un dossier que si vous l’y autorisez. Le manuel explique comment.",
     upgradeAbout:
       "Rien n’est encore sauvegardé. Mettez tous les nœuds à niveau, puis exécutez « roost ctl upgrade finalize ».",
     lastPoint: "Dernier point de restauration",

@@ -421,6 +421,8 @@ export default {
   welcomePicture: "写真を追加",
   welcomeChannels: "参加するチャンネルを探す",
   welcomeAlerts: "通知を設定",
+  welcomeAddress: "メールアドレスを追加",
+  welcomeNoAddress: "確認済みのメールアドレスがありません",
   stepDone: "完了",
 
   // All channels
@@ -1639,7 +1641,20 @@ export default {
     lastDay: "最終日",
     lastDayHint: "期限を設けない場合は空欄にします。",
   },
+  installation: {
+    change: {
+      package: (file) => `すべてのノードで ${file} に次の行を追加してください。`,
+      kubernetes: "次の変数を StatefulSet に追加し、指定したファイルをマウントして、マニフェストを適用してください。",
+      container: "各ノードのコンテナーに次の変数と指定したファイルを渡し、コンテナーを作り直してください。",
+      environment: "すべてのノードに次の変数を設定し、再起動してください。",
+      file: (file) => `すべてのノードで ${file} に次のキーを追加し、再起動してください。`,
+      arguments: "すべてのノードを次のオプションで起動してください。",
+    },
+    restart: "その後、ファイルを確認してノードを再起動してください。",
+  },
   importHint: {
+    menu: "インポート",
+    first: "Slack や Mattermost から移行しますか？先にインポートしてください",
     title: "Slack や Mattermost から移行しますか？",
     about:
       "メンバーを招待する前に、チームのアカウント、チャンネル、履歴をインポートしてください。コマンドラインで試せます。",
@@ -1969,7 +1984,9 @@ export default {
       failing: "バックアップに失敗しています",
     },
     offAbout:
-      "このワークスペースはバックアップされていません。レプリカでは、操作ミス、ランサムウェア、拠点の喪失からデータを守れません。「roost key new」で鍵を作成し、次のオプションでノードを起動してください。",
+      "このワークスペースはバックアップされていません。レプリカでは、操作ミス、ランサムウェア、拠点の喪失からデータを守れません。",
+    createKey: "鍵を作成し、そのコピーを別のマシンに保管してください。",
+    allowFolder: "サービスがフォルダーに書き込むには許可が必要です。手順はマニュアルにあります。",
     upgradeAbout:
       "まだバックアップされていません。すべてのノードをアップグレードしてから「roost ctl upgrade finalize」を実行してください。",
     lastPoint: "最新の復元ポイント",
@@ -2435,7 +2452,8 @@ export default {
     relayRequired: "設定ではリレーが必須ですが、リレーがありません。",
     needsHTTPS: "このページは HTTP で読み込まれました。ブラウザは HTTPS でのみマイク、カメラ、画面共有を許可します。",
     howToStart:
-      "異なるネットワークにいる人同士の通話にはリレーが必要です。coturn を実行し、その URL とシークレットを指定して各ノードを起動してください：",
+      "異なるネットワークにいる人同士の通話にはリレーが必要です。coturn を実行し、その URL とシークレットを Roost に設定してください。",
+    noRelay: "異なるネットワークにいる人のためのリレーがありません。",
     toSettings: "通話の設定を変更",
     test: "リレーをテスト",
     testAbout: "テストはこのブラウザで実行されます。社外のネットワークからも試してください。",
@@ -2449,9 +2467,9 @@ export default {
   signOnAdmin: {
     title: "シングルサインオン",
     providers: "プロバイダー",
-    providersAbout: "プロバイダーは、各ノードに --providers で渡すファイルで設定します。",
+    providersAbout: "プロバイダーは、各ノード上のファイルで設定します。",
     noProviders:
-      "プロバイダーは設定されていません。OpenID Connect、SAML、LDAP を使うには、各ノードを次のオプション付きで起動してください。",
+      "プロバイダーは設定されていません。OpenID Connect、SAML、LDAP を使うには、プロバイダーをファイルに記述してください。",
     needsPublicURL: "公開 URL を設定してください。未設定では OpenID Connect と SAML は動作しません。",
     available: "利用可能",
     unavailable: "利用不可",
@@ -2550,8 +2568,7 @@ export default {
     hasAccount: "このアドレスはすでにアカウントで使われています。",
     stateOff: "メールは無効です",
     stateFailing: "メールを送信できません",
-    howToStart:
-      "メールを有効にすると、アドレスでの招待、パスワードの再設定、未読通知の配信ができます。すべてのノードを次のオプションで起動してください。",
+    howToStart: "メールを有効にすると、アドレスでの招待、パスワードの再設定、未読通知の配信ができます。",
     needsPublicURL: "ワークスペースの公開 URL を設定してください。メール内のリンクに使われます。",
     server: "サーバー",
     sender: "送信元",

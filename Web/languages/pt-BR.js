@@ -443,6 +443,8 @@ const phrases = {
   welcomePicture: "Adicione uma foto",
   welcomeChannels: "Encontre canais para participar",
   welcomeAlerts: "Configure as notificações",
+  welcomeAddress: "Adicione seu endereço de e-mail",
+  welcomeNoAddress: "Você não tem um endereço de e-mail verificado",
   stepDone: "Feito",
 
   // All channels
@@ -1676,7 +1678,20 @@ const phrases = {
     lastDay: "Último dia",
     lastDayHint: "Deixe em branco para uma conta sem término.",
   },
+  installation: {
+    change: {
+      package: (file) => `Adicione estas linhas a ${file} em cada nó:`,
+      kubernetes: "Adicione estas variáveis ao StatefulSet, monte os arquivos que elas indicam e aplique o manifesto:",
+      container: "Passe ao contêiner de cada nó estas variáveis e os arquivos que elas indicam, e crie-o de novo:",
+      environment: "Defina estas variáveis em cada nó e reinicie-o:",
+      file: (file) => `Adicione estas chaves a ${file} em cada nó e reinicie-o:`,
+      arguments: "Inicie cada nó com estas opções:",
+    },
+    restart: "Depois, verifique o arquivo e reinicie o nó:",
+  },
   importHint: {
+    menu: "Importação",
+    first: "Vindo do Slack ou do Mattermost? Importe primeiro",
     title: "Vindo do Slack ou do Mattermost?",
     about:
       "Importe as contas, os canais e o histórico da sua equipe antes de convidar alguém. Experimente na linha de comando:",
@@ -2201,7 +2216,8 @@ const phrases = {
     needsHTTPS:
       "Esta página veio por HTTP simples. Os navegadores só permitem microfone, câmera e compartilhamento de tela com HTTPS.",
     howToStart:
-      "Pessoas em redes diferentes precisam de um retransmissor. Execute o coturn e inicie cada nó com a URL e o segredo dele:",
+      "Pessoas em redes diferentes precisam de um retransmissor. Execute o coturn e informe ao Roost a URL e o segredo dele.",
+    noRelay: "Não há retransmissor para pessoas em redes diferentes.",
     toSettings: "Alterar as configurações de chamadas",
     test: "Testar o retransmissor",
     testAbout: "O teste é executado neste navegador. Repita-o de fora da rede da sua empresa.",
@@ -2215,9 +2231,9 @@ const phrases = {
   signOnAdmin: {
     title: "Login único",
     providers: "Provedores",
-    providersAbout: "Os provedores são configurados no arquivo que cada nó recebe com --providers.",
+    providersAbout: "Os provedores são configurados em um arquivo em cada nó.",
     noProviders:
-      "Nenhum provedor está configurado. Para usar OpenID Connect, SAML ou LDAP, inicie cada nó com esta opção:",
+      "Nenhum provedor está configurado. Para usar OpenID Connect, SAML ou LDAP, descreva o provedor em um arquivo.",
     needsPublicURL: "Defina a URL pública. OpenID Connect e SAML não funcionam sem ela.",
     available: "Disponível",
     unavailable: "Indisponível",
@@ -2323,7 +2339,7 @@ const phrases = {
     stateOff: "O e-mail está desativado",
     stateFailing: "Não é possível enviar e-mails",
     howToStart:
-      "Com o e-mail, as pessoas podem ser convidadas pelo endereço, redefinir a senha e receber notificações não lidas. Inicie cada nó com estas opções:",
+      "Com o e-mail, as pessoas podem ser convidadas pelo endereço, redefinir a senha e receber notificações não lidas.",
     needsPublicURL: "Defina a URL pública do workspace. Os links dos e-mails começam com ela.",
     server: "Servidor",
     sender: "Remetente",
@@ -2507,7 +2523,9 @@ const phrases = {
       failing: "O backup está falhando",
     },
     offAbout:
-      "Este workspace não tem backup. Réplicas não protegem contra erros, ransomware ou a perda de um data center. Crie uma chave com “roost key new” e inicie um nó com estas opções:",
+      "Este workspace não tem backup. Réplicas não protegem contra erros, ransomware ou a perda de um data center.",
+    createKey: "Crie uma chave e guarde uma cópia em outra máquina:",
+    allowFolder: "O serviço só pode gravar em uma pasta depois que você permitir. O manual mostra como.",
     upgradeAbout: "Ainda não há backup de nada. Atualize todos os nós e execute “roost ctl upgrade finalize”.",
     lastPoint: "Último ponto de restauração",
     noPoint: "Nenhum ainda",

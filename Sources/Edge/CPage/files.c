@@ -201,6 +201,9 @@ static const unsigned char web_source_state_inbox_copy_js[] = {
 static const unsigned char web_source_state_inbox_js[] = {
 #embed "../../../Web/source/state/inbox.js"
 };
+static const unsigned char web_source_state_installation_js[] = {
+#embed "../../../Web/source/state/installation.js"
+};
 static const unsigned char web_source_state_invite_command_js[] = {
 #embed "../../../Web/source/state/invite-command.js"
 };
@@ -468,6 +471,9 @@ static const unsigned char web_source_ui_admin_holds_js[] = {
 static const unsigned char web_source_ui_admin_icon_field_js[] = {
 #embed "../../../Web/source/ui/admin/icon-field.js"
 };
+static const unsigned char web_source_ui_admin_import_js[] = {
+#embed "../../../Web/source/ui/admin/import.js"
+};
 static const unsigned char web_source_ui_admin_integration_review_js[] = {
 #embed "../../../Web/source/ui/admin/integration-review.js"
 };
@@ -524,6 +530,9 @@ static const unsigned char web_source_ui_admin_script_tokens_js[] = {
 };
 static const unsigned char web_source_ui_admin_select_js[] = {
 #embed "../../../Web/source/ui/admin/select.js"
+};
+static const unsigned char web_source_ui_admin_setting_advice_js[] = {
+#embed "../../../Web/source/ui/admin/setting-advice.js"
 };
 static const unsigned char web_source_ui_admin_setting_names_js[] = {
 #embed "../../../Web/source/ui/admin/setting-names.js"
@@ -1973,6 +1982,7 @@ const struct page_file page_files[] = {
     {"source/state/identities.js", BYTES(web_source_state_identities_js)},
     {"source/state/inbox-copy.js", BYTES(web_source_state_inbox_copy_js)},
     {"source/state/inbox.js", BYTES(web_source_state_inbox_js)},
+    {"source/state/installation.js", BYTES(web_source_state_installation_js)},
     {"source/state/invite-command.js", BYTES(web_source_state_invite_command_js)},
     {"source/state/keeping.js", BYTES(web_source_state_keeping_js)},
     {"source/state/known-names.js", BYTES(web_source_state_known_names_js)},
@@ -2062,6 +2072,7 @@ const struct page_file page_files[] = {
     {"source/ui/admin/hold-picker.js", BYTES(web_source_ui_admin_hold_picker_js)},
     {"source/ui/admin/holds.js", BYTES(web_source_ui_admin_holds_js)},
     {"source/ui/admin/icon-field.js", BYTES(web_source_ui_admin_icon_field_js)},
+    {"source/ui/admin/import.js", BYTES(web_source_ui_admin_import_js)},
     {"source/ui/admin/integration-review.js", BYTES(web_source_ui_admin_integration_review_js)},
     {"source/ui/admin/integrations.js", BYTES(web_source_ui_admin_integrations_js)},
     {"source/ui/admin/integrity.js", BYTES(web_source_ui_admin_integrity_js)},
@@ -2081,6 +2092,7 @@ const struct page_file page_files[] = {
     {"source/ui/admin/roles.js", BYTES(web_source_ui_admin_roles_js)},
     {"source/ui/admin/script-tokens.js", BYTES(web_source_ui_admin_script_tokens_js)},
     {"source/ui/admin/select.js", BYTES(web_source_ui_admin_select_js)},
+    {"source/ui/admin/setting-advice.js", BYTES(web_source_ui_admin_setting_advice_js)},
     {"source/ui/admin/setting-names.js", BYTES(web_source_ui_admin_setting_names_js)},
     {"source/ui/admin/sign-on.js", BYTES(web_source_ui_admin_sign_on_js)},
     {"source/ui/admin/table.js", BYTES(web_source_ui_admin_table_js)},

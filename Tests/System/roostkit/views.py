@@ -162,7 +162,7 @@ VIEWS = {
     "nowhere": ("nowhere",),
     **{f"admin-{part}": (f"admin/{part}",) for part in
        ("overview", "people", "invites", "channels", "integrations", "connected-apps", "emoji", "reports", "sign-on", "script-tokens", "holds", "audit", "settings",
-        "mail", "calls", "backup", "cluster", "manual")},
+        "import", "mail", "calls", "backup", "cluster", "manual")},
     "setup": ("setup",),
     "invite-new": ("", ".workspace", ".menu button"),
     "invite-created": ("admin/invites", ".admin-actions .primary", "dialog .primary"),

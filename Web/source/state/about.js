@@ -6,6 +6,7 @@ import { exchange } from "./http.js"
 const place = "roost.workspace"
 const iconPlace = "roost.workspace-icon"
 const lifetime = 30_000
+const mailLifetime = 3_600_000
 
 /** `name` is null until it is known, and empty until an administrator has set it. `icon` is a path, or empty. */
 export const about = {
@@ -18,10 +19,13 @@ export const about = {
   hasMeetings: false,
 }
 
+let mailKnownUntil = 0
+
 /** Takes the sign-in options or the workspace's settings. */
 export function learnAbout(facts) {
   const { workspace_name, name = workspace_name, registration, password_login, password_reset } = facts
   if (name === undefined) return // A node of an older release does not say.
+  if (password_reset !== undefined) mailKnownUntil = Date.now() + mailLifetime
   const before = JSON.stringify(about)
   Object.assign(about, {
     name,
@@ -43,6 +47,9 @@ export async function refreshAbout() {
   askedAt = Date.now()
   learnAbout(await exchange("GET", "/auth/options"))
 }
+
+/** Only the sign-in options say whether mail is on. */
+export const refreshMailIfOld = () => Date.now() >= mailKnownUntil && refreshAbout()
 
 let isAnnounced = false
 

@@ -21,6 +21,7 @@ import { callsPart } from "./calls.js"
 import { channelsPart } from "./channels.js"
 import { clusterPart } from "./cluster.js"
 import { holdsPart } from "./holds.js"
+import { importPart } from "./import.js"
 import { integrationsPart } from "./integrations.js"
 import { invitesPart } from "./invites.js"
 import { mailPart } from "./mail.js"
@@ -44,6 +45,7 @@ const parts = {
   overview: { group: "", icon: "home", title: texts.overview, make: overviewPart, width: "wide" },
   people: { group: "manage", icon: "people", title: phrases.people, make: peoplePart, width: "full" },
   invites: { group: "manage", icon: "personAdd", title: phrases.invites, make: invitesPart },
+  import: { group: "manage", icon: "download", title: phrases.importHint.menu, make: importPart },
   channels: { group: "manage", icon: "hash", title: phrases.channels, make: channelsPart, width: "full" },
   integrations: { group: "manage", icon: "bolt", title: texts.integrations, make: integrationsPart, width: "full" },
   "connected-apps": {

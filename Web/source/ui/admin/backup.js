@@ -10,11 +10,11 @@ import { form } from "../widgets/form.js"
 import { exactTime } from "../widgets/times.js"
 import { manualLink } from "./manual.js"
 import { redraw } from "./redraw.js"
+import { commandBlock, pathFor, readInstallation, settingAdvice } from "./setting-advice.js"
 
 const texts = phrases.backup
 const period = 2_000
 const nowTimeout = 40_000 // The node answers within 30 seconds.
-const options = "--backup-to DIR|s3://BUCKET\n--backup-key-file backup.key"
 const relative = new Intl.RelativeTimeFormat(locale)
 const units = [["day", 86_400], ["hour", 3_600], ["minute", 60], ["second", 1]]
 
@@ -27,10 +27,12 @@ export function backupPart() {
   const card = element("section.backup.admin-card", { hidden: true }, state, facts, button, manualLink("backup"))
   const made = element("div", {}, failure, card)
   let nodes = null
+  let installation = null
 
   async function refresh() {
     try {
       nodes ??= (await get("/v1/cluster")).nodes
+      installation ??= await readInstallation()
       draw(await get("/v1/admin/backup"))
       failure.hidden = true
     } catch ({ message }) {
@@ -49,7 +51,7 @@ export function backupPart() {
   function draw(status) {
     card.hidden = false
     card.dataset.state = status.state
-    redraw(state, describe(status))
+    redraw(state, describe(status, installation))
     redraw(facts, factsOf(status, nodes))
     button.hidden = !["ok", "failing"].includes(status.state)
     if (status.state !== "ok") result.replaceChildren()
@@ -74,11 +76,26 @@ export function backupPart() {
   return made
 }
 
-function describe({ state, error, problems = [] }) {
+function howToStart(installation) {
+  const key = pathFor(installation, "backup.key")
+  const isPackage = installation.kind === "package"
+  const create = `roost key new --out ${isPackage ? key : "backup.key"}`
+  return [
+    element("p.caution", {}, texts.offAbout),
+    element("p", {}, texts.createKey),
+    commandBlock(isPackage ? `sudo ${create}\nsudo chown roost: ${key}` : create),
+    isPackage && element("p", {}, texts.allowFolder),
+    settingAdvice(installation, [
+      { name: "backup-to", value: "DIR|s3://BUCKET" },
+      { name: "backup-key-file", value: key },
+    ]),
+  ]
+}
+
+function describe({ state, error, problems = [] }, installation) {
   return [
     element("h2", {}, texts.states[state] ?? state),
-    state === "off" && element("p.caution", {}, texts.offAbout),
-    state === "off" && element("pre", { dir: "ltr" }, options),
+    ...state === "off" ? howToStart(installation) : [],
     state === "upgrade_required" && element("p.caution", {}, texts.upgradeAbout),
     error && element("p.caution", { dir: "auto" }, error),
     ...problems.map(({ message }) => message !== error && element("p.caution", { dir: "auto" }, message)),

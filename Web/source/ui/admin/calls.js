@@ -9,16 +9,32 @@ import { element } from "../widgets/element.js"
 import { form } from "../widgets/form.js"
 import { manualLink } from "./manual.js"
 import { notLoaded } from "./paged-list.js"
+import { readInstallation, settingAdvice } from "./setting-advice.js"
 
 /** @import { Ice } from "../../state/call/relay.js" */
+/** @import { Installation } from "./setting-advice.js" */
 
 const texts = phrases.callsAdmin
 const icePath = "/v1/admin/calls/ice"
+const relaySettings = [
+  { name: "turn-url", value: "turn:turn.example.org:3478" },
+  { name: "turn-secret", value: "…", isSecret: true },
+]
+
+/** How far calls reach, here and in the overview. */
+export async function readCalls() {
+  /** @type {[Ice, { calls: boolean, call_relay_only: boolean }]} */
+  const [ice, { calls, call_relay_only }] = await Promise.all([get(icePath), get("/v1/admin/settings")])
+  const hasRelay = relaysIn(ice.ice_servers).length > 0
+  const isBroken = !hasRelay && call_relay_only
+  const state = hasRelay ? texts.stateRelay : isBroken ? texts.stateBroken : texts.stateLocal
+  return { ice, areOn: calls, hasRelay, isBroken, title: calls ? state : texts.stateOff }
+}
 
 export function callsPart() {
   const place = element("div.fields.admin-card")
   async function load() {
-    const responses = await attempt(Promise.all([get(icePath), get("/v1/admin/settings")]))
+    const responses = await attempt(Promise.all([readCalls(), readInstallation()]))
     if (!responses) return place.replaceChildren(element("ul.rows", {}, notLoaded(load)))
     place.replaceChildren(...describe(responses[0], responses[1]).filter(Boolean))
   }
@@ -27,18 +43,15 @@ export function callsPart() {
 }
 
 /**
- * @param {Ice} ice
- * @param {{ calls: boolean, call_relay_only: boolean }} settings
+ * @param {Awaited<ReturnType<typeof readCalls>>} calls
+ * @param {Installation} installation
  */
-function describe(ice, { calls, call_relay_only }) {
-  const hasRelay = relaysIn(ice.ice_servers).length > 0
-  const state = hasRelay ? texts.stateRelay : call_relay_only ? texts.stateBroken : texts.stateLocal
-  const options = "--turn-url turn:turn.example.org:3478\nROOST_TURN_SECRET=…"
+function describe({ ice, hasRelay, isBroken, title }, installation) {
   return [
-    element("h2", {}, calls ? state : texts.stateOff),
-    !hasRelay && call_relay_only && element("p.caution", {}, texts.relayRequired),
+    element("h2", {}, title),
+    isBroken && element("p.caution", {}, texts.relayRequired),
     !isSecureContext && element("p.caution", {}, texts.needsHTTPS),
-    ...hasRelay ? [testForm(ice)] : [element("p", {}, texts.howToStart), element("pre", { dir: "ltr" }, options)],
+    ...hasRelay ? [testForm(ice)] : [element("p", {}, texts.howToStart), settingAdvice(installation, relaySettings)],
     element("a", { href: "#/admin/settings" }, texts.toSettings),
     manualLink("calls"),
   ]

@@ -11,9 +11,15 @@ import { field, form } from "../widgets/form.js"
 import { isDelayed } from "./invite-list.js"
 import { manualLink } from "./manual.js"
 import { notLoaded } from "./paged-list.js"
+import { readInstallation, settingAdvice } from "./setting-advice.js"
 
 const texts = phrases.mail
 const testTimeout = 35_000 // The node answers within 30 seconds.
+const mailSettings = [
+  { name: "mail-url", value: "smtp://USER@HOST:587" },
+  { name: "mail-from", value: "Roost <chat@example.org>" },
+  { name: "mail-password", value: "…", isSecret: true },
+]
 
 export function mailPart() {
   const state = element("div.fields")
@@ -21,12 +27,12 @@ export function mailPart() {
   let test = null
   const load = async (tested = null) => {
     const paths = ["/v1/admin/mail", "/v1/admin/settings", "/v1/cluster", "/v1/admin/invites?limit=100"]
-    const answers = await attempt(Promise.all(paths.map((path) => get(path))))
+    const answers = await attempt(Promise.all([...paths.map((path) => get(path)), readInstallation()]))
     if (!answers) return state.replaceChildren(element("ul.rows", {}, notLoaded(() => load())))
-    const [mail, { public_url }, { nodes }, invites] = answers
+    const [mail, { public_url }, { nodes }, invites, installation] = answers
     const node = nodes.length > 1 && (nodes.find(({ id }) => id === mail.node_id)?.name ?? mail.node_id)
     const delayed = invites.items.filter(isDelayed).length
-    state.replaceChildren(...describe(mail, public_url, { node, delayed, tested }).filter(Boolean))
+    state.replaceChildren(...describe(mail, public_url, { node, delayed, tested, installation }).filter(Boolean))
     if (mail.server && public_url && !test) place.append(test = testForm(load))
   }
   load()
@@ -34,13 +40,12 @@ export function mailPart() {
 }
 
 /** `state` is one node's. The delayed invites are the same on every node, and the test may have gone to another. */
-function describe({ state, server, from }, publicURL, { node, delayed, tested }) {
+function describe({ state, server, from }, publicURL, { node, delayed, tested, installation }) {
   if (!server) {
-    const options = "--mail-url smtp://USER@HOST:587\n--mail-from 'Roost <chat@example.org>'"
     return [
       element("h2", {}, texts.stateOff),
       element("p", {}, texts.howToStart),
-      element("pre", { dir: "ltr" }, options),
+      settingAdvice(installation, mailSettings),
       manualLink("mail"),
     ]
   }

@@ -9,6 +9,7 @@ import { sizeOf } from "../files/naming.js"
 import { element } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
 import { briefTime } from "../widgets/times.js"
+import { readCalls } from "./calls.js"
 import { judgeShards, troubles } from "./cluster-health.js"
 import { isTooNew, tile } from "./table.js"
 
@@ -46,6 +47,7 @@ export function overviewPart() {
     check(texts.integrations, "bolt", "integrations", integrations()),
     check(texts.backup, "archive", "backup", backup()),
     check(phrases.mail.title, "mail", "mail", mail()),
+    check(phrases.calls.title, "phone", "calls", calls()),
     check(texts.storage, "folder", "cluster", cluster.then(storage)),
     check(phrases.cluster, "server", "cluster", cluster.then(health)),
     check(texts.version, "info", "cluster", cluster.then(version)),
@@ -129,6 +131,14 @@ async function mail() {
   if (!server) return { state: "note", text: phrases.mail.stateOff, detail: texts.withoutMail }
   if (state !== "ok") return { state: "bad", text: phrases.mail.stateFailing, detail: state }
   return { state: "good", text: phrases.mail.stateOn, detail: server }
+}
+
+/** @returns {Promise<Finding>} */
+async function calls() {
+  const { areOn, hasRelay, isBroken, title: text } = await readCalls()
+  if (!areOn || hasRelay) return { state: areOn ? "good" : "note", text }
+  if (isBroken) return { state: "bad", text, detail: phrases.callsAdmin.relayRequired }
+  return { state: "note", text, detail: phrases.callsAdmin.noRelay }
 }
 
 /** @type {(cluster: Cluster) => Promise<Finding>} */

@@ -17,6 +17,7 @@ import { manualLink } from "./manual.js"
 import { notLoaded } from "./paged-list.js"
 import { roles } from "./roles.js"
 import { select } from "./select.js"
+import { pathFor, readInstallation, settingAdvice } from "./setting-advice.js"
 import { workspaceCard } from "./workspace-card.js"
 
 const texts = phrases.signOnAdmin
@@ -37,12 +38,13 @@ export function signOnPart() {
       get(tokenPath).catch(ifRouteIsUnknown(() => null)),
       readStates(),
       get("/v1/admin/providers").catch(ifRouteIsUnknown(() => null)),
+      readInstallation(),
     ]))
     if (!answers) return place.replaceChildren(element("ul.rows", {}, notLoaded(load)))
-    const [offered, token, states, configured] = answers
+    const [offered, token, states, configured, installation] = answers
     const options = { ...offered, providers: configured?.items ?? offered.providers }
     const reload = () => load().then(() => place.querySelector(".scim .controls button")?.focus())
-    place.replaceChildren(providersSection(options, states), scimSection(options, token, reload))
+    place.replaceChildren(providersSection(options, states, installation), scimSection(options, token, reload))
   }
   load()
   return place
@@ -59,7 +61,7 @@ async function readStates() {
   return Object.fromEntries(Object.entries(states).filter(([, state]) => state !== "not checked yet"))
 }
 
-function providersSection(options, states) {
+function providersSection(options, states, installation) {
   const { providers = [], public_url } = options
   const lacksURL = !public_url && redirectProviders(options).length > 0
   return element(
@@ -67,7 +69,8 @@ function providersSection(options, states) {
     {},
     element("h2", {}, texts.providers),
     element("p.quiet", {}, providers.length ? texts.providersAbout : texts.noProviders),
-    providers.length === 0 && element("pre", { dir: "ltr" }, "--providers FILE"),
+    providers.length === 0 &&
+      settingAdvice(installation, [{ name: "providers", value: pathFor(installation, "providers.json") }]),
     lacksURL && element("p.caution", {}, element("a", { href: "#/admin/settings" }, texts.needsPublicURL)),
     providers.length > 0 &&
       element("ul.rows", {}, providers.map((provider) => providerRow(provider, states[provider.name], public_url))),

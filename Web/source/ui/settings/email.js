@@ -75,6 +75,11 @@ function addressRow(usesPassword) {
   )
 }
 
+/** The dialog without the page, for the welcome card. */
+export async function askForAddress() {
+  await attempt(hasPassword().then((usesPassword) => edit(me.email ? texts.verifyTitle : texts.address, usesPassword)))
+}
+
 function edit(title, usesPassword) {
   const address = element("input", {
     name: "email",

@@ -67,6 +67,8 @@ function setupForm({ public_url, default_channels }) {
     dir: "auto",
   })
   const fields = [
+    // Afterwards, the import would find #general and the invited people's names taken.
+    element("p.import-first", {}, element("a", { href: "#/admin/manual?page=import" }, phrases.importHint.first)),
     field(phrases.workspaceName, name, phrases.workspaceNameHint),
     publicURLField(public_url ?? ownURL()),
     needsChannel && element("p", {}, phrases.setupCreatesGeneral),
