@@ -18,6 +18,9 @@ from roostkit.tls import start_with_tls
 AS_ADA = "--user ada --password-file password"
 # Root without the right to read every file stands in for a user without sudo.
 WITHOUT_SUDO = "setpriv --bounding-set=-dac_override,-dac_read_search"
+WAIT_FOR_DEFAULT = (
+    "curl -fso /dev/null --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:8080/ready"
+)
 
 
 @pytest.fixture
@@ -75,6 +78,8 @@ def test_config_check_does_not_say_ok_beside_a_line_without_effect(node):
     assert done.stdout == "The node can start, but correct the warning above.\n" and "hunter2" not in done.stderr
     node.set(MAIL_ULR="x")
     assert "the warnings above" in node.run("roost config check").stdout
+    node.settings.chmod(0)
+    assert node.run(f"{WITHOUT_SUDO} roost config check").stdout.endswith("roost.env were not checked.\n")
 
 
 @pytest.mark.long
@@ -152,11 +157,34 @@ def test_without_sudo_ctl_reaches_the_default_address_or_says_what_to_pass(node)
     command = f"{WITHOUT_SUDO} roost ctl {AS_ADA}"
     error = node.run(command, 1, has_network=False).stderr
     assert "cannot read /etc/roost/roost.env; run the command with sudo" in error and "pass --server" in error
-    script = f"""roost serve --data other --shards 16 >log 2>&1 &
+    # The node starts only after the command has found the address silent.
+    script = f"""{command} 2>error & ctl=$!
+        for _ in {{1..300}}; do grep -qs 'waiting for a node' error && break; sleep 0.1; done
+        roost serve --data other --shards 16 >log 2>&1 &
         trap "kill -9 $!" EXIT
-        curl -fso /dev/null --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:8080/ready
+        wait $ctl; cat error
+        {WAIT_FOR_DEFAULT}
         {command}"""
+    done = node.run(script, 1, has_network=False)
+    assert "refused: " in done.stdout and "invalid_credentials" in done.stderr and "sudo" not in done.stderr
+
+
+@pytest.mark.long
+def test_ctl_reaches_a_node_at_the_default_address_whose_settings_were_edited(node):
+    script = f"""roost serve --data /var/lib/roost --shards 16 >log 2>&1 &
+        trap "kill -9 $!" EXIT
+        {WAIT_FOR_DEFAULT}
+        roost ctl {AS_ADA}"""
     assert "invalid_credentials" in node.run(script, 1, has_network=False).stderr
+
+
+@pytest.mark.long
+def test_a_session_for_the_local_node_does_not_follow_its_name_through_dns(node):
+    register(node.start().wait_ready(), "ada")
+    restart_with_certificate(node, "DNS:*.roost.test")
+    node.run(f"roost login {AS_ADA}")
+    # This directory hides the package's settings.
+    assert "whose settings were not found" in node.run("mkdir roost-data && roost ctl", 1, has_network=False).stderr
 
 
 @pytest.mark.long

@@ -22,11 +22,9 @@ enum LocalServer {
             node = try LocalNode.find()
         } catch {
             // Users who cannot read the settings still reach a node at the default address.
-            let response = try? await ReadyResponse.fetch(ofOwn: ServerOption.standard).get()
-            guard response?.isFromRoost == true else {
-                throw ClientFailure.noServer(
-                    "cannot find this machine's node: \(error). Or \(Self.remedy), such as https://chat.example.com")
-            }
+            try await Self.waitForDefault(
+                advice: "cannot find this machine's node: \(error). Or \(Self.remedy), such as https://chat.example.com"
+            )
             return nil
         }
         guard let node else { return nil }
@@ -36,7 +34,9 @@ enum LocalServer {
         }
         let port = Int(node.listen.port)
         let server = try node.usesTLS ? Self.secure(node, at: address) : (host: address, address: address)
-        try await Self.identify(node, at: ServerURL(isSecure: node.usesTLS, host: server.address, port: port))
+        let configured = ServerURL(isSecure: node.usesTLS, host: server.address, port: port)
+        if await Self.isStillAtDefault(node, insteadOf: configured) { return nil }
+        try await Self.identify(node, at: configured)
         return ServerURL(isSecure: node.usesTLS, host: server.host, port: port, localAddress: server.address)
     }
 
@@ -67,10 +67,33 @@ enum LocalServer {
         return address.withSockAddr { bind(descriptor, $0, socklen_t($1)) } == 0 ? address.ipAddress : nil
     }
 
+    /// Gives its advice at once, and then waits, because a script may have just restarted the node.
+    private static func waitForDefault(advice: String) async throws {
+        let server: ServerURL = ServerOption.standard
+        if (try? await ReadyResponse.fetch(ofOwn: server).get())?.isFromRoost == true { return }
+        complain("roost: \(advice)\nroost: waiting for a node at \(server)")
+        guard (try? await Self.waitForResponse(of: server))?.isFromRoost == true else {
+            throw ClientFailure.noServer("cannot reach a node at \(server)")
+        }
+    }
+
+    /// Whether the settings were edited, but the node has not been restarted. It never gives up HTTPS.
+    private static func isStillAtDefault(_ node: LocalNode, insteadOf configured: ServerURL) async -> Bool {
+        guard !node.usesTLS, configured != ServerOption.standard, let expected = Self.id(of: node) else { return false }
+        guard case .failure(let failure) = await ReadyResponse.fetch(ofOwn: configured), failure.isRefused else {
+            return false
+        }
+        return (try? await ReadyResponse.fetch(ofOwn: ServerOption.standard).get())?.nodeID == expected
+    }
+
+    private static func id(of node: LocalNode) -> String? {
+        (try? IdentityFile(dataDirectory: node.dataDirectory).load())?.node.description
+    }
+
     private static func identify(_ node: LocalNode, at server: ServerURL) async throws {
         let response: ReadyResponse = try await Self.waitForResponse(of: server)
         // A node that is not ready gives no id, and must still answer 'roost ctl status'.
-        let expected: String? = (try? IdentityFile(dataDirectory: node.dataDirectory).load())?.node.description
+        let expected: String? = Self.id(of: node)
         let isOtherNode: Bool = expected != nil && response.nodeID != nil && response.nodeID != expected
         guard response.isFromRoost, !isOtherNode else {
             throw ClientFailure.noServer(

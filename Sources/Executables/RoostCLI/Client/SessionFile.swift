@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Membership
+import NIOCore
 import RoostNode
 import SystemPackage
 
@@ -47,7 +48,17 @@ struct SessionFile: Sendable {
         let saved = try self.read()
         guard saved.isLocal == true else { return try ServerOption.parse(saved.servers) }
         try self.trust(saved.caFile)
-        guard let local = try await LocalServer.find() else { return try ServerOption.parse(saved.servers) }
+        guard let local = try await LocalServer.find() else {
+            let servers: [ServerURL] = try ServerOption.parse(saved.servers)
+            // The name came from a certificate. In DNS it may be another machine's.
+            guard servers.allSatisfy({ (try? SocketAddress(ipAddress: $0.host, port: 0)) != nil }) else {
+                throw ClientFailure.file(
+                    path: self.path,
+                    reason: "the session is for this machine's node, whose settings were not found; "
+                        + "run the command as you ran 'roost login', or run 'roost login --server URL'")
+            }
+            return servers
+        }
         guard saved.servers == [local.description] else {
             let own = saved.servers.joined(separator: ", ")
             throw ClientFailure.file(

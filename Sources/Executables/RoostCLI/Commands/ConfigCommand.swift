@@ -1,4 +1,5 @@
 import ArgumentParser
+import Deployment
 import Foundation
 import RoostNode
 
@@ -20,6 +21,9 @@ struct ConfigCommand: AsyncParsableCommand {
             let settings = try ServeSettings.resolve(self.options)
             _ = try Providers.make(settings)
             for warning in settings.warnings { Roost.complain(warning) }
+            if !ignored.isEmpty, access(Installation.packagedFile, R_OK) != 0 {
+                return print("The settings in \(Installation.packagedFile) were not checked.")
+            }
             let count: Int = ignored.count + settings.warnings.count
             print(count == 0 ? "ok" : "The node can start, but correct the warning\(count == 1 ? "" : "s") above.")
         }
