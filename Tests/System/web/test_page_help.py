@@ -146,6 +146,20 @@ def test_the_worker_stores_no_page_or_image(page: Browser) -> None:
 
 
 @pytest.mark.long
+def test_help_offers_another_try_when_an_older_node_lacks_the_page(page: Browser) -> None:
+    page.execute_script("""
+        const real = fetch
+        globalThis.fetch = async (url, options) => {
+          if (!`${url}`.includes("/manual/")) return real(url, options)
+          globalThis.fetch = real
+          return new Response("", { status: 404 })
+        }""")
+    page.go("#/help")
+    page.find(".manual li button").click()
+    shows(page, "Get started")
+
+
+@pytest.mark.long
 def test_an_administrator_reads_the_manual(address: str) -> None:
     with Browser(f"{address}/#/help/calls") as page:
         page.sign_in("ada")

@@ -54,7 +54,8 @@ export function manualView(path, section) {
 async function read(path) {
   if (!path) return null
   const response = await fetch(fileAddress(fileOf(path)))
-  if (response.status === 404) return null
+  // Help asks only for pages that exist. During an upgrade, an older node may lack them, and another try may work.
+  if (response.status === 404 && !path.startsWith("guide/")) return null
   if (!response.ok) throw new Error(`${path} got ${response.status}`)
   return response.text()
 }
