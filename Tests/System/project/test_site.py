@@ -134,3 +134,12 @@ def test_a_wide_table_scrolls_on_a_phone_and_the_page_does_not(site):
             const tables = [...document.querySelectorAll(".md-typeset__scrollwrap")]
             return tables.some((table) => (table.scrollLeft = 20) && table.scrollLeft > 0)""")
         assert browser.execute_script("return document.documentElement.scrollWidth") == 390
+
+
+def test_the_tools_accept_the_python_of_debian_12():
+    script = """
+from importlib.metadata import distributions
+from packaging.specifiers import SpecifierSet
+print([each.name for each in distributions() if "3.11.2" not in SpecifierSet(each.metadata.get("Requires-Python", ""))])
+"""
+    assert subprocess.check_output([ROOT / ".build/tools/mkdocs/bin/python", "-c", script], text=True) == "[]\n"
