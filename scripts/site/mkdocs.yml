@@ -61,6 +61,7 @@ nav:
       - About Roost: README.md
       - docs/concepts.md
       - CHANGELOG.md
+      - docs/support.md
       - Security policy: SECURITY.md
   - Tutorials:
       - docs/tutorials/first-server.md
@@ -72,6 +73,7 @@ nav:
       - RUNBOOK.md
       - Set up:
           - docs/admin/install.md
+          - docs/admin/verify.md
           - docs/admin/configuration.md
           - docs/admin/capacity.md
           - docs/admin/cluster.md
@@ -135,6 +137,7 @@ nav:
       - ARCHITECTURE.md
       - Contribute:
           - CONTRIBUTING.md
+          - docs/publishing.md
           - Web/README.md
           - bench/README.md
           - sample/README.md

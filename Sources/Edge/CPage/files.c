@@ -1770,6 +1770,9 @@ static const unsigned char manual_admin_two_factor_md[] = {
 static const unsigned char manual_admin_upgrade_md[] = {
 #embed "../../../docs/admin/upgrade.md"
 };
+static const unsigned char manual_admin_verify_md[] = {
+#embed "../../../docs/admin/verify.md"
+};
 static const unsigned char manual_admin_workspace_md[] = {
 #embed "../../../docs/admin/workspace.md"
 };
@@ -2504,6 +2507,7 @@ const struct page_file page_files[] = {
     {"manual/tls-and-proxies.md", BYTES(manual_admin_tls_and_proxies_md)},
     {"manual/two-factor.md", BYTES(manual_admin_two_factor_md)},
     {"manual/upgrade.md", BYTES(manual_admin_upgrade_md)},
+    {"manual/verify.md", BYTES(manual_admin_verify_md)},
     {"manual/workspace.md", BYTES(manual_admin_workspace_md)},
     {"manual/concepts.md", BYTES(manual_concepts_md)},
     {"manual/guide/README.md", BYTES(manual_guide_README_md)},

@@ -37,6 +37,20 @@ runroot = "/run/containers/storage"
 """
 
 
+def prepare_storage(sandbox):
+    """Gives podman and buildah a storage in the sandbox's folder, with Debian 12 as the image `localhost/base`."""
+    folder = sandbox.folder
+    (folder / "containers.conf").write_text(CONFIGURATION.format(folder=folder))
+    (folder / "storage.conf").write_text(STORAGE.format(folder=folder))
+    sandbox.environment |= {
+        "CONTAINERS_CONF": f"{folder}/containers.conf",
+        "TMPDIR": str(folder),
+        "CONTAINERS_STORAGE_CONF": f"{folder}/storage.conf",
+        "BUILDAH_ISOLATION": "chroot",
+    }
+    sandbox.run(f"podman import {DEBIAN_ROOT} localhost/base")
+
+
 @contextlib.contextmanager
 def podman_with_image(folder):
     """Yields a sandbox whose podman has loaded the archive of `scripts/package image`, and the image `base`."""
@@ -44,15 +58,7 @@ def podman_with_image(folder):
     require_release_build()
     with Sandbox(folder) as sandbox:
         sandbox.start("dns", shlex.join(["exec", sys.executable, "-c", NO_SUCH_NAME]))
-        (folder / "containers.conf").write_text(CONFIGURATION.format(folder=folder))
-        (folder / "storage.conf").write_text(STORAGE.format(folder=folder))
-        sandbox.environment |= {
-            "CONTAINERS_CONF": f"{folder}/containers.conf",
-            "TMPDIR": str(folder),
-            "CONTAINERS_STORAGE_CONF": f"{folder}/storage.conf",
-            "BUILDAH_ISOLATION": "chroot",
-        }
-        sandbox.run(f"podman import {DEBIAN_ROOT} localhost/base")
+        prepare_storage(sandbox)
         archive = sandbox.run(
             f"ROOST_BIN={binary()} {ROOT}/scripts/package image dist --base localhost/base --fast"
         ).strip()

@@ -12,12 +12,13 @@ from roostkit.nodes import ROOT, binary
 from roostkit.sandbox import DEBIAN_ROOTS, Sandbox, eventually, require
 
 
-def build_package(folder: Path, *options: str) -> Path:
+def build_package(folder: Path, *options: str, program: str | None = None) -> Path:
     done = subprocess.run(
         [ROOT / "scripts/package", "deb", folder, "--fast", *options],
         check=True,
         text=True,
-        env={**os.environ, "ROOST_BIN": binary()},
+        # lintian refuses the default, an address at localhost.
+        env={**os.environ, "ROOST_BIN": program or binary(), "DEBEMAIL": "roost@example.org"},
         stdout=subprocess.PIPE,
     )
     return Path(done.stdout.strip())
@@ -111,13 +112,14 @@ def require_debian(release: int = 12) -> None:
 
 
 @contextlib.contextmanager
-def booted(sandbox: Sandbox, package: Path, release: int = 12, host: str | None = None) -> Iterator[Debian]:
+def booted(sandbox: Sandbox, package: Path | None, release: int = 12, host: str | None = None) -> Iterator[Debian]:
     """A fresh system with the package's file in its working directory."""
     with own_cgroups(host or "server") as cgroups:
         system = Debian(sandbox, cgroups, host)
         sandbox.run(f"mkdir {system.root}; tar -C {system.root} -xf {DEBIAN_ROOTS[release]}")
         (system.root / "etc/hosts").write_text("127.0.0.1 localhost server a\n")
-        system.receive(package)
+        if package:
+            system.receive(package)
         system.boot()
         try:
             yield system
