@@ -19,6 +19,55 @@ VARYING = {
     r'"<number\??>"|(?<=[ \[])"…"(?=\s*\])': "…",
     r"<(id|token|cursor|hash|word|text|number)>": "…",
 }
+# The transcripts' names for ids, by the ids' prefix. Other names are written in capitals.
+IDS = {
+    "chn": ["general", "surprise", "harbor", "standup", "mistake", "ben and cleo"],
+    "dev": ["phone"],
+    "fil": ["card"],
+    "flg": ["flag"],
+    "grp": ["design"],
+    "hld": ["hold"],
+    "inv": ["invite.id"],
+    "ntf": ["note"],
+    "oac": ["wiki"],
+    "pky": ["laptop"],
+    "rem": ["cake reminder"],
+    "sch": ["stand-up"],
+    "ses": ["ben.session", "ben.phone session"],
+    "stk": ["script"],
+    "usr": ["ada.id", "ben.id", "cleo.id", "dora.id", "ann.id", "bot"],
+    "whk": ["hook", "outgoing"],
+}
+VALUES = {
+    **{name: f"{prefix}_{re.split('[. ]', name)[0]}" for prefix, names in IDS.items() for name in names},
+    **{
+        name: f"{name.upper()}_MESSAGE_ID"
+        for name in ("lunch", "menu", "reply", "slip", "cake", "today", "hats", "call")
+    },
+    **{f"n{number}": f"NODE_{number}" for number in (1, 2, 3)},
+    "ben and cleo": "chn_direct",
+    "in an hour": "2026-03-01T10:30:00.000Z",
+    "tomorrow": "2026-03-02T09:30:00.000Z",
+    "in a week": "2026-03-08T09:30:00.000Z",
+    "first code": "123456",
+    "created credential": "{…}",
+    "bot.message": "MESSAGE_TS",
+    "export": "EXPORT_TOKEN",
+    "hash 11": "PREVIOUS_HASH",
+    "way": "SIGNATURE",
+    "other signature": "SIGNATURE",
+    "ada.refresh": "REFRESH_TOKEN",
+    "ben.phone": "ACCESS_TOKEN",
+    "ben.phone again": "NEW_ACCESS_TOKEN",
+    "ben.phone refresh": "REFRESH_TOKEN",
+    "ben.phone refreshed": "NEW_REFRESH_TOKEN",
+    "cleo.borrowed": "CLEO_TOKEN",
+}
+
+
+def readable(placeholder: re.Match[str]) -> str:
+    name = placeholder[1]
+    return VALUES.get(name) or re.sub(r"\W", "_", name).upper()
 
 
 def formatted(value: Any, indent: str = "", taken: int = 0) -> str:
@@ -58,6 +107,7 @@ def shown(message: str, is_response: bool) -> str:
     if is_response:
         for pattern, replacement in VARYING.items():
             text = re.sub(pattern, replacement, text)
+    text = re.sub(r"\{\{([^{}]+)\}\}", readable, text)
     return f"```http\n{text}\n```"
 
 

@@ -35,6 +35,10 @@ class Subject:
 class Reference:
     def __init__(self, document: Document, transcripts: Path) -> None:
         self.schemas = document.schemas
+        # This route shares the description of `next_cursor` with all lists, but has no cursor.
+        [history] = [route for route in document.routes if route.name == "GET /v1/messages"]
+        page = history.operation["responses"]["200"]["content"]["application/json"]["schema"]
+        page["properties"]["next_cursor"]["description"] = "Always null. Page with `before` or `after`."
         self.examples = read_examples(transcripts, document.routes)
         entries = tomllib.loads((HERE / "subjects.toml").read_text())
         self.subjects = [Subject(page, **entry) for page, entry in entries.items()]

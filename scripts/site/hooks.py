@@ -29,11 +29,28 @@ WEIGHTS = {
         "docs/admin/sign-on-reference",
         "docs/admin/options",
         "docs/admin/metrics",
-        "docs/api/",
+        "docs/api/errors",
+        "docs/api/slack",
         "CHANGELOG",
         "GLOSSARY",
     ): 0.25,
+    ("docs/api/",): 0.5,
 }
+# The theme's search has no settings for these. Each replaces a piece of its minified worker, whose version is pinned.
+SEARCH_CHANGES = {
+    # It searches every word as a prefix, which turns off stop words and stemming: "do" finds "doctor".
+    # Search by the stem instead, and by prefix only if that is long or the word is not complete yet.
+    "e=ce(e),!e)": r"""e=ce(e).replace(/(?<!\S)(\w+)\*/g, (typed, word) => {
+        const token = new lunr.Token(word.toLowerCase())
+        if (!lunr.stopWordFilter(token)) return ""
+        const stem = lunr.stemmer(token).toString()
+        return stem in this.index.invertedIndex ? stem + (stem.length > 4 ? "*" : "") : typed
+    }).trim(),this.index.pipeline.reset(),!e)""",
+    # The share of the query's words that a hit has counts for more than one word in a title.
+    "score:a*(1+K(g,2))": "score:a*(c.parent?1:2)*(g-!c.parent)**3",
+}
+# The part of the manual that each page is in, by the page's address.
+PARTS: dict[str, str] = {}
 
 
 def site_path(path: str) -> str:
@@ -73,6 +90,14 @@ def navigation(entries: list[Any]) -> list[Any]:
     return result
 
 
+def with_search_changes(worker: str) -> str:
+    for old, new in SEARCH_CHANGES.items():
+        if worker.count(old) != 1:
+            raise LookupError(f"the theme's search has changed; adapt {old} in SEARCH_CHANGES")
+        worker = worker.replace(old, new)
+    return worker
+
+
 def on_config(config: Any) -> None:
     config.nav = navigation(config.nav)
     # Both need the site's address, which is not known.
@@ -97,6 +122,7 @@ def on_files(files: Any, config: Any) -> None:
         if re.search(r"^assets/(javascripts/lunr/|images/|.*\.map$)", file.src_uri):
             files.remove(file)
     [worker] = [file for file in files if file.src_uri.startswith("assets/javascripts/workers/search.")]
+    worker.content_string = with_search_changes(worker.content_string)
     script = (HERE / "file-search.js").read_text().replace('"@WORKER@"', json.dumps(worker.content_string))
     files.append(File.generated(config, "assets/file-search.js", content=script))
 
@@ -119,17 +145,30 @@ def on_page_markdown(markdown: str, page: Any, config: Any, files: Any) -> str:
 
     weight = next((weight for starts, weight in WEIGHTS.items() if source.startswith(starts)), 1)
     page.meta["search"] = {"boost": weight}
+    if page.ancestors:
+        PARTS[page.url] = page.ancestors[-1].title
+    if source == "docs/README.md":
+        # The browser's title is this and the site's name.
+        page.meta["title"] = "Home"
     config.mdx_configs["toc"]["slugify"] = forge.Anchors()
     return forge.with_regular_blocks(forge.with_links(markdown, link))
 
 
+def on_page_content(html: str, **_: Any) -> str:
+    """A block of plain text is a program's output, which nobody needs to copy."""
+    return html.replace('<div class="language-text highlight">', '<div class="output no-copy highlight">')
+
+
 def on_post_build(config: Any) -> None:
-    """Ranks a page about a subject above another page's section on it. The offline plugin copies the index later."""
+    """Gives each page's entry in the search index more weight, its part and an excerpt.
+
+    The offline plugin copies the index later.
+    """
     path = Path(config.site_dir, "search/search_index.json")
     index = json.loads(path.read_text())
-    for entry in index["docs"]:
+    for entry, following in zip(index["docs"], [*index["docs"][1:], {"text": ""}], strict=True):
         if "#" not in entry["location"]:
             entry["boost"] *= 2
-            if entry["location"].startswith("api/reference/"):
-                entry["title"] += " (API)"
+            entry["tags"] = [PARTS[entry["location"]]]
+            entry["text"] = entry["text"] or "".join(following["text"].partition("</p>")[:2])
     path.write_text(json.dumps(index, separators=(",", ":")))

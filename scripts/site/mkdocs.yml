@@ -34,17 +34,17 @@ plugins:
   - search:
       # Splits /v1/messages into words, and keeps ROOST_BACKUP_TO whole.
       separator: '[\s\-/,:!=\[\]()"`]+|\.(?!\d)'
-      # No stemmer: the theme searches by prefix, and "upgrade" is no prefix of its stem.
-      pipeline: [stopWordFilter, trimmer]
+      # hooks.py makes the theme stem the query too.
+      pipeline: [stemmer, stopWordFilter, trimmer]
       # By default, one word in a heading outweighs any number of words in the text.
-      fields: {title: {boost: 8}, text: {boost: 1}}
+      fields: {title: {boost: 5}, text: {boost: 1}, tags: {boost: 1}}
   - offline
 
 markdown_extensions:
   - sane_lists
   - tables
   - toc: {permalink: true, toc_depth: 3}
-  - pymdownx.highlight
+  - pymdownx.highlight: {pygments_lang_class: true}
   - pymdownx.saneheaders
   - pymdownx.superfences
 
@@ -123,16 +123,16 @@ nav:
           - docs/api/slack-apps.md
           - docs/api/slack.md
           - docs/api/slack-blocks.md
+  - API reference:
+      - docs/api/reference/
+      - docs/api/errors.md
   - Reference:
       - docs/admin/options.md
       - docs/admin/metrics.md
       - docs/admin/backup-reference.md
       - docs/admin/sign-on-reference.md
-      - docs/api/errors.md
       - GLOSSARY.md
       - NOTICE.md
-      - Routes:
-          - docs/api/reference/
   - Internals:
       - ARCHITECTURE.md
       - Contribute:

@@ -46,6 +46,10 @@ def test_no_page_of_the_api_reference_is_huge():
     assert [page.name for page in PAGES if len(page.read_text().split()) > WORDS_MAX] == [], "split the subject"
 
 
+def test_no_example_shows_a_placeholder_of_the_transcripts():
+    assert [page.name for page in PAGES if "{{" in page.read_text()] == []
+
+
 def test_every_workspace_setting_is_described():
     table = (ROOT / "docs/api/reference/workspace.md").read_text().partition("## WorkspaceSettings")[2]
     rows = dict(re.findall(r"^\| `(\w+)` \|[^|]*\| ?(.*)\|$", table, re.M))

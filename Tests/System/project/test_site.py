@@ -3,6 +3,7 @@
 import functools
 import html
 import http.server
+import json
 import re
 import runpy
 import subprocess
@@ -62,6 +63,20 @@ def test_no_page_loads_anything_from_another_host(site):
     assert [found for page in site.rglob("*.html") for found in outside.findall(page.read_text())] == []
 
 
+def test_output_has_no_copy_button_and_the_home_page_no_doubled_title(site):
+    tutorial = (site / "tutorials/first-server.html").read_text()
+    outputs = (ROOT / "docs/tutorials/first-server.md").read_text().count("```text")
+    assert tutorial.count("output no-copy") == outputs > 0
+    assert "<title>Home - Roost manual</title>" in (site / "index.html").read_text()
+
+
+def test_every_page_has_its_part_and_an_excerpt_in_search(site):
+    entries = json.loads((site / "search/search_index.json").read_text())["docs"]
+    pages = {entry["location"]: entry for entry in entries if "#" not in entry["location"]}
+    assert pages["guide/channels.html"]["tags"] == ["User guide"]
+    assert [name for name, entry in pages.items() if not entry["text"]] == []
+
+
 def test_lists_and_links_are_rewritten_but_code_is_not():
     forge = runpy.run_path(ROOT / "scripts/site/forge.py")
     steps = "Do:\n1. Run\n   ```sh\n   - a\n   ```\n   Then:\n   - this\n2. End"
@@ -116,6 +131,18 @@ def test_search_finds_tasks_first_and_asks_no_other_host(address):
             "import slack": "admin/import.html",
             "threads": "guide/messages.html",
             "upgrade": "admin/upgrade.html",
+            "change domain": "admin/tls-and-proxies.html",
+            "forgot admin password": "admin/workspace.html",
+            "delete old files disk space": "admin/files.html",
+            "invitation email not sent": "admin/mail.html",
+            "force password reset all users": "admin/workspace.html",
+            "do not disturb at night": "guide/notifications.html",
+            "read receipts": "guide/channels.html",
+            "delete my account": "guide/account.html",
+            "iOS app": "guide/devices.html",
+            "bots send images": "api/bots.html",
+            "bot rate limit too many requests": "api/bots.html",
+            "kuber": "admin/kubernetes.html",
         }.items():
             field.clear()
             field.send_keys(words)
