@@ -15,7 +15,6 @@ ROOT = HERE.parent.parent
 # Weights in search, by the start of a page's path. The first match counts, and other pages weigh 1.
 WEIGHTS = {
     (
-        "docs/api/reference/",
         "docs/internals/",
         "ARCHITECTURE",
         "CONTRIBUTING",
@@ -30,6 +29,7 @@ WEIGHTS = {
         "docs/admin/options",
         "docs/admin/metrics",
         "docs/api/errors",
+        "docs/api/reference/",
         "docs/api/slack",
         "CHANGELOG",
         "GLOSSARY",

@@ -37,7 +37,7 @@ plugins:
       # hooks.py makes the theme stem the query too.
       pipeline: [stemmer, stopWordFilter, trimmer]
       # By default, one word in a heading outweighs any number of words in the text.
-      fields: {title: {boost: 5}, text: {boost: 1}, tags: {boost: 1}}
+      fields: {title: {boost: 8}, text: {boost: 1}, tags: {boost: 1}}
   - offline
 
 markdown_extensions:
