@@ -105,7 +105,7 @@ def test_what_is_printed_can_be_read_again(tmp_path):
     ("ROOST_COLOUR", None)]))
 def test_an_unknown_variable_is_a_warning(tmp_path, variable, meant):
     checked = config("check", tmp_path, variables={variable: "1"})
-    assert checked.returncode == 0 and checked.stdout == "ok\n"
+    assert checked.returncode == 0 and checked.stdout == "The node can start, but correct the warning above.\n"
     assert variable in checked.stderr and (meant or "") in checked.stderr
 
 
