@@ -5,7 +5,7 @@ import RoostNode
 /// The bucket of uploaded files.
 struct BucketCheck: DoctorCheck {
     let name = "bucket"
-    let about = "Fails if there are no credentials for the bucket of files, or if listing, writing or deleting fails."
+    let about = "Fails if there are no credentials for the S3 bucket, or if listing, writing or deleting fails."
 
     func run(_ subject: DoctorSubject) async throws -> [Finding] {
         guard let bucket = subject.settings.bucket else { return [] }
