@@ -160,7 +160,10 @@ def test_a_refused_app_leaves_no_bot_behind(owner):
 
 
 def test_a_manifest_becomes_settings(admin, owner):
-    found = ok(translate(owner, MANIFEST))
+    # Other tests of this cluster have a /deploy, and a command that is taken is left out.
+    deploy = unique("deploy")
+    manifest = MANIFEST.replace("command: /Deploy", f"command: /{deploy.capitalize()}")
+    found = ok(translate(owner, manifest))
     ignored = {(each["field"], each["value"], each["reason"]) for each in found.pop("ignored")}
     about = {"about": "Starts a deployment", "escape": True}
     assert found == {
@@ -168,7 +171,7 @@ def test_a_manifest_becomes_settings(admin, owner):
         "display_name": "Deploy Bot",
         "scopes": ["read", "write", "manage"],
         "commands": [
-            {"name": "deploy", "hint": "", "url": None, **about},
+            {"name": deploy, "hint": "", "url": None, **about},
             {"name": "undo", "hint": "1984", "url": "https://app.example/undo", **about},
         ],
         "shortcuts": [
@@ -190,7 +193,7 @@ def test_a_manifest_becomes_settings(admin, owner):
         ("settings.event_subscriptions.bot_events", "link_shared", "unsupported"),
     }
     assert ok(translate(admin, MANIFEST))["read_email"]
-    app = ok(owner.post("/v1/apps", {"manifest": MANIFEST}))
+    app = ok(owner.post("/v1/apps", {"manifest": manifest}))
     assert {name: {**app["user"], **app}[name] for name in found} == found
 
     socket = {"settings": {"socket_mode_enabled": True, "event_subscriptions": {"request_url": URL}}}
