@@ -101,6 +101,9 @@ class Desk:
                 line += " --user ada"
             if "--password-file" not in line:
                 line += " --password-file password"
+        # It warns about variables that only the scripts know.
+        if line.startswith("roost config"):
+            line = f"env -u ROOST_BIN -u ROOST_CLUSTER_CONF {line}"
         # Nodes that the command starts keep its standard error open: only what was asked for is read.
         with open(self.folder / "stderr", "w+") as said:
             done = subprocess.run(["bash", "-c", line], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
