@@ -48,8 +48,10 @@ export async function refreshAbout() {
   learnAbout(await exchange("GET", "/auth/options"))
 }
 
-/** Only the sign-in options say whether mail is on. */
-export const refreshMailIfOld = () => Date.now() >= mailKnownUntil && refreshAbout()
+/** Only the sign-in options say whether mail is on. After a failure the known state stays, and the next call asks again. */
+export function refreshMailIfOld() {
+  if (Date.now() >= mailKnownUntil) refreshAbout().catch(() => {})
+}
 
 let isAnnounced = false
 
