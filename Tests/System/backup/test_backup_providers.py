@@ -15,6 +15,8 @@ from roostkit.rest import login, register
 from roostkit.rights import ok
 from roostkit.web_identity import RoleBucket
 
+pytestmark = pytest.mark.long
+
 FILES_KEY = {"ROOST_S3_ACCESS_KEY_ID": "files", "ROOST_S3_SECRET_ACCESS_KEY": "files-secret"}
 OWN_KEY = {"ROOST_BACKUP_S3_ACCESS_KEY_ID": BucketArchive.USER,
            "ROOST_BACKUP_S3_SECRET_ACCESS_KEY": BucketArchive.SECRET}
@@ -68,7 +70,6 @@ def test_files_use_a_role_and_the_archive_is_at_another_provider(role, tmp_path)
             assert download(login(restored.start().nodes[0], "ada"), file) == b"beans"
 
 
-@pytest.mark.long
 def test_credentials_are_renewed_without_a_failed_request(role):
     with role.cluster(1, "--files-store", "s3://files/renewed") as cluster:
         first = role.issue(seconds=20)
@@ -90,7 +91,6 @@ def test_credentials_are_renewed_without_a_failed_request(role):
     assert "can be restored" in role.run("verify").stdout
 
 
-@pytest.mark.long
 def test_a_refused_token_is_named_and_a_new_one_needs_no_restart(role):
     with role.cluster(1, "--files-store", "s3://files/refused") as cluster:
         role.issue(seconds=20)
@@ -114,7 +114,6 @@ def test_a_refused_token_is_named_and_a_new_one_needs_no_restart(role):
         assert download(ada, post_file(ada, room, b"again")) == b"again"
 
 
-@pytest.mark.long
 def test_a_file_that_the_store_calls_a_web_page_is_read_through_the_proxy(role):
     page = b"<html>The plan</html>"
     with squid.Squid([int(role.endpoint.rpartition(":")[2])]) as proxy:

@@ -14,7 +14,7 @@ from roostkit.hosts import separate_hosts
 from roostkit.load import until
 from roostkit.rest import login, register
 
-pytestmark = pytest.mark.heavy
+pytestmark = [pytest.mark.long, pytest.mark.heavy]
 
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 
@@ -114,7 +114,6 @@ def test_one_broken_link_fails_no_request(size, verdict):
             assert sorted(heard(one, len(sent))) == sorted(sent) == sorted(heard(other, len(sent)))
 
 
-@pytest.mark.long
 def test_a_node_starts_behind_a_broken_link():
     with separate_hosts(3, OPTIONS) as cluster:
         ada, channels = settled(cluster)
@@ -129,7 +128,6 @@ def test_a_node_starts_behind_a_broken_link():
                 write_and_read(ada.on(node), channels)
 
 
-@pytest.mark.long
 def test_before_version_5_a_node_without_the_directorys_leader_is_not_ready():
     with separate_hosts(3, (*OPTIONS, "--feature-versions", "1-4")) as cluster:
         ada, _ = settled(cluster)
@@ -142,7 +140,6 @@ def test_before_version_5_a_node_without_the_directorys_leader_is_not_ready():
         until(lambda: ready(far).status_code == 200, 60, "the node to return")
 
 
-@pytest.mark.long
 def test_a_node_that_is_cut_off_sends_its_clients_away():
     with separate_hosts(3, OPTIONS) as cluster:
         ada, channels = settled(cluster)

@@ -9,7 +9,7 @@ import pytest
 
 from chaoskit import sandbox
 
-pytestmark = pytest.mark.heavy
+pytestmark = [pytest.mark.long, pytest.mark.heavy]
 
 
 def passes(out: Path, *arguments: str) -> list[dict]:
@@ -29,7 +29,6 @@ def test_the_product_holds_with_a_paused_relay_and_a_stopped_shard(tmp_path: Pat
     assert {"post", "change role", "redact"} <= {operation["kind"] for operation in operations}
 
 
-@pytest.mark.long
 def test_the_product_holds_under_its_mix_of_faults(tmp_path: Path) -> None:
     operations = passes(tmp_path / "mix", "--mix", "product", "--seconds", "60", "--heal", "2", "--seed", "1692")
     assert any(len(operation["attempts"]) > 1 for operation in operations)

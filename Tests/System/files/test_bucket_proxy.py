@@ -12,6 +12,8 @@ from roostkit.load import until
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 
+pytestmark = pytest.mark.long
+
 CHUNK = 512 << 10
 
 

@@ -12,7 +12,7 @@ from roostkit.receiver import Receiver
 from roostkit.rest import login, register
 from roostkit.speed import also_timed
 
-pytestmark = pytest.mark.heavy
+pytestmark = [pytest.mark.long, pytest.mark.heavy]
 
 CHANNELS = 24
 # From an event to its arrival, in seconds.
@@ -51,7 +51,6 @@ def busiest(cluster, person):
     return next(node for node in cluster.nodes if node.peer == address)
 
 
-@pytest.mark.long
 @also_timed
 def test_deliveries_pause_for_two_seconds_at_most(tmp_path, speed):
     with Receiver() as receiver:

@@ -11,6 +11,8 @@ from roostkit.nodes import Cluster
 from roostkit.outgoing_hooks import ctl
 from roostkit.rest import register
 
+pytestmark = pytest.mark.long
+
 IDLE = {"queued": 0, "in_flight": 0, "retrying": 0, "next_retry_at": None, "throttled_until": None,
         "throttle_reason": None, "complete": True}
 REPLY = b'{"text": "from the receiver"}'

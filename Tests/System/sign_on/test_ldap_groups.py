@@ -13,7 +13,10 @@ from roostkit.nodes import Cluster, free_ports
 from roostkit.rest import PASSWORD, login, register
 from roostkit.rights import ok
 
-pytestmark = pytest.mark.skipif(not SLAPD, reason="slapd is missing; run scripts/setup --tests")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not SLAPD, reason="slapd is missing; run scripts/setup --tests"),
+]
 
 SEARCH = {"group_base_dn": "ou=groups,dc=example", "group_filter": "(member={dn})"}
 UNAVAILABLE = (503, "provider_unavailable")

@@ -13,7 +13,7 @@ from roostkit.rest import login
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
 
-pytestmark = pytest.mark.usefixtures("chromium")
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
 CURRENT = "return document.querySelector('.unread-group.current')?.dataset.id"
 CENTRE = """
 arguments[0].scrollIntoView({ block: "nearest" })
@@ -130,7 +130,6 @@ def test_a_monday_by_keyboard(monday):
     assert violations(at_rest(page)) == []
 
 
-@pytest.mark.long
 def test_a_monday_by_touch(monday):
     page, ada, ids, root = monday
     page.resize(*PHONE)
