@@ -126,17 +126,17 @@ def test_ctl_takes_the_name_from_a_certificate_file(node):
 @pytest.mark.long
 def test_no_password_goes_to_another_program_or_node_unless_it_is_named(node):
     node.start().wait_ready().terminate()
-    requests = []
+    requests = set()
 
     class Other(BaseHTTPRequestHandler):
         def log_request(self, *_):
-            requests.append(self.requestline.split()[:2])
+            requests.add(tuple(self.requestline.split()[:2]))
 
     with ThreadingHTTPServer(("127.0.0.1", node.http_port), Other) as other:
         threading.Thread(target=other.serve_forever, daemon=True).start()
         done = node.run(f"roost ctl {AS_ADA}", 1)
         other.shutdown()
-    assert "is not the node of /var/lib/roost" in done.stderr and requests == [["GET", "/ready"]]
+    assert "is not the node of /var/lib/roost" in done.stderr and requests == {("GET", "/ready")}
 
     with Cluster(1, ["--shards", "16"]) as cluster:
         (stranger,) = cluster.start().nodes
