@@ -68,7 +68,9 @@ def test_an_upgrade_ends_the_codes_in_the_audit_log_and_locks_no_member_out() ->
         node.program = None
         node.start().wait_ready()
 
-        [hidden] = audit.unverified(log := audit.entries(ada))
+        # The creator has the code in the list of invites too.
+        assert audit.unverified(log := audit.entries(ada)) == [] and code in json.dumps(log)
+        [hidden] = audit.unverified(log := audit.entries(member))
         assert hidden["redacted"] and hidden["target"] == audit.public_id(code) and code not in json.dumps(log)
         assert audit.hash_of({**hidden, "target": code}) == hidden["hash"] and admits(ada, code)
         check_public_ids(ada, ben)

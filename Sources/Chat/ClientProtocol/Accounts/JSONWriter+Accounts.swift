@@ -88,7 +88,7 @@ extension JSONWriter {
         self.endObject()
     }
 
-    /// - Parameter showsCode: true if the entry's invite is known to have ended, so that its code admits nobody.
+    /// - Parameter showsCode: true if the entry's invite has ended, or the reader created it.
     package mutating func audit(_ entry: AuditEntry, showsCode: Bool = false) {
         let target: String = showsCode ? entry.note.target : entry.note.publicTarget
         self.beginObject()

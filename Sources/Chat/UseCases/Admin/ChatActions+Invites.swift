@@ -70,14 +70,14 @@ extension ChatActions {
         try await self.performRepeatedly(RevokeInvite(invite, by: actor))
     }
 
-    /// The codes in these entries whose invites have ended. Call it after reading the entries.
-    package func endedInviteCodes(in entries: [AuditEntry], by actor: Principal, _ consistency: Consistency)
+    /// The codes in these entries whose invites have ended, or are the actor's own. Call it after reading the entries.
+    package func visibleInviteCodes(in entries: [AuditEntry], by actor: Principal, _ consistency: Consistency)
         async throws -> Set<InviteID>
     {
         let codes: [InviteID] = entries.compactMap(\.note.invite).filter { !$0.isPublic }
         guard !codes.isEmpty else { return [] }
         let open: [InviteRecord] = try await self.answer(ListInvites(by: actor), consistency)
-        return Set(codes).subtracting(open.map(\.id))
+        return Set(codes).subtracting(open.filter { $0.createdBy != actor.user }.map(\.id))
     }
 
     /// The actor with the role that the directory has now, or the refusal for someone who may not invite.

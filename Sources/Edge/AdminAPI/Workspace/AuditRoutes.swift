@@ -30,11 +30,11 @@ struct AuditRoutes: Sendable {
         let before = try page.position(call.query["cursor"]) { UInt64($0) }
         let query = ListAudit(filter, before: before, limit: limit, by: actor)
         let (entries, next) = try await self.actions.answer(query, call.consistency)
-        // An old entry's hash covers an invite's code, so the code is withheld only while it works.
-        let ended: Set<InviteID> = try await self.actions.endedInviteCodes(in: entries, by: actor, call.consistency)
+        // An old entry's hash covers an invite's code, so the code is withheld only where it would be a key.
+        let codes: Set<InviteID> = try await self.actions.visibleInviteCodes(in: entries, by: actor, call.consistency)
         return .json { writer in
             page.write(entries, next: next.map { "\($0)" }, to: &writer) { writer, entry in
-                writer.audit(entry, showsCode: entry.note.invite.map { ended.contains($0) } ?? false)
+                writer.audit(entry, showsCode: entry.note.invite.map { codes.contains($0) } ?? false)
             }
         }
     }
