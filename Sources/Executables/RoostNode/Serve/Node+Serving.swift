@@ -1,5 +1,6 @@
 import ACME
 import Deployment
+import Gateway
 import Logging
 import UnixSignals
 
@@ -7,6 +8,7 @@ extension Node {
     /// `roost serve`: runs a node until it is stopped.
     package static func serve(_ options: ServeOptions) async throws {
         Allocator.keepLargeBuffers()
+        DecoderTypes.load()
         let settings = try ServeSettings.resolve(options)
         Installation.current = ServiceEnvironment.ownInstallation(options)
         settings.bootstrapLogging()
