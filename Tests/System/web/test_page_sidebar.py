@@ -25,7 +25,9 @@ const dataTransfer = new DataTransfer()
 const send = (element, type) =>
   element.dispatchEvent(new DragEvent(type, { bubbles: true, cancelable: true, dataTransfer }))
 send(row, "dragstart")
-setTimeout(() => {
+const timer = setInterval(() => {
+  if (!row.closest(".dragging")) return
+  clearInterval(timer)
   const isAccepted = !send(target, "dragover")
   if (isAccepted !== Boolean(target.closest(".drop-section"))) throw new Error("The mark and the drop disagree.")
   if (isAccepted) send(target, "drop")

@@ -3,6 +3,7 @@
 
 import { onDemand } from "../widgets/on-demand.js"
 
+export const dragBetweenSections = onDemand(() => import("../sidebar/dragging.js"), "dragBetweenSections")
 export const newChannel = onDemand(() => import("../channels/directory.js"), "newChannel", { hasField: true })
 export const openChannelMenu = onDemand(() => import("../channels/channel-actions.js"), "openChannelMenu")
 export const openChannelPanel = onDemand(() => import("../channels/channel-panel.js"), "openChannelPanel")

@@ -153,3 +153,9 @@ export const badge = ({ calls, isDirect }) =>
 
 export const upTo99 = (count) => (count > 99 ? "99+" : numeral(count))
 export const unseen = (text) => element("span.unseen", {}, ` ${text}`)
+
+/** @param {EventTarget | null} target */
+export function channelOfRow(target) {
+  const link = target instanceof Element ? target.closest("li")?.querySelector("a") : null
+  return link ? channels.get(link.hash.slice("#/c/".length)) : undefined
+}

@@ -1,22 +1,18 @@
 // @ts-check
 // Dragging a conversation into another section. Its menu does the same without a mouse.
 
-import { channels } from "../../state/channel.js"
 import { sections } from "../../state/sections.js"
 
-/** @param {EventTarget | null} target */
-export function channelOfRow(target) {
-  const link = target instanceof Element ? target.closest("li")?.querySelector("a") : null
-  return link ? channels.get(link.hash.slice("#/c/".length)) : undefined
-}
-
 /**
- * Each section in the list has its id in `data-section`.
+ * Follows one drag. Each section in the list has its id in `data-section`.
  * @param {HTMLElement} list
+ * @param {{ id: string, isDirect: boolean }} dragged
+ * @param {AbortController} drag aborted when the drag ends, which may be before this module has loaded
  */
-export function dragBetweenSections(list) {
-  /** @type {{ id: string, isDirect: boolean } | undefined} */
-  let dragged
+export function dragBetweenSections(list, dragged, drag) {
+  const { signal } = drag
+  if (signal.aborted) return
+  const usualPlace = dragged.isDirect ? "direct" : "channels"
   /** @type {HTMLElement | null} */
   let over = null
 
@@ -27,42 +23,33 @@ export function dragBetweenSections(list) {
     over = section
   }
 
-  function end() {
-    dragged = undefined
-    mark(null)
-    list.classList.remove("dragging")
-  }
-
-  const usualPlace = () => (dragged?.isDirect ? "direct" : "channels")
-
   /** @param {DragEvent} event */
   function hover(event) {
-    if (!dragged || !(event.target instanceof Element)) return
+    if (!(event.target instanceof Element)) return
     const section = event.target.closest("[data-section]")
     const id = section?.getAttribute("data-section") ?? "earlier"
-    const fits = id === usualPlace() || !["channels", "direct", "earlier"].includes(id)
-    const isNew = id !== (sections.of(dragged) ?? usualPlace())
+    const fits = id === usualPlace || !["channels", "direct", "earlier"].includes(id)
+    const isNew = id !== (sections.of(dragged) ?? usualPlace)
     mark(fits && isNew && section instanceof HTMLElement ? section : null)
     if (over) event.preventDefault()
   }
 
-  list.addEventListener("dragstart", (event) => {
-    // With a finger, the long press belongs to the menu.
-    if (matchMedia("(pointer: coarse)").matches) return event.preventDefault()
-    dragged = channelOfRow(event.target)
-    event.target?.addEventListener("dragend", end, { once: true }) // The row may have left the list by then.
-    setTimeout(() => dragged && list.classList.add("dragging")) // Chromium cancels a drag whose row moves at its start.
+  // Chromium cancels a drag whose row moves at its start.
+  setTimeout(() => signal.aborted || list.classList.add("dragging"))
+  signal.addEventListener("abort", () => {
+    mark(null)
+    list.classList.remove("dragging")
   })
-  list.addEventListener("dragenter", hover)
-  list.addEventListener("dragover", hover)
+  list.addEventListener("dragenter", hover, { signal })
+  list.addEventListener("dragover", hover, { signal })
   list.addEventListener("dragleave", ({ relatedTarget }) => {
     if (relatedTarget instanceof Node && !list.contains(relatedTarget)) mark(null)
-  })
+  }, { signal })
   list.addEventListener("drop", (event) => {
-    if (!dragged || !over) return
+    if (!over) return
     event.preventDefault()
     const { section } = over.dataset
-    sections.put(dragged, section === usualPlace() ? null : section)
-    end()
-  })
+    sections.put(dragged, section === usualPlace ? null : section)
+    drag.abort()
+  }, { signal })
 }

@@ -7,14 +7,20 @@ import { drafts } from "../../state/drafts.js"
 import { me, people, presence } from "../../state/people.js"
 import { favorites, sections } from "../../state/sections.js"
 import { phrases } from "../../phrases.js"
-import { newChannel, openAddMenu, openNewMessage, openRowMenu, openSectionMenu } from "../shell/later.js"
+import {
+  dragBetweenSections,
+  newChannel,
+  openAddMenu,
+  openNewMessage,
+  openRowMenu,
+  openSectionMenu,
+} from "../shell/later.js"
 import { route } from "../shell/route.js"
 import { arrange, element, iconButton, named } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
 import { onContextMenu } from "../widgets/long-press.js"
 import { say } from "../widgets/notice.js"
-import { ChannelRows } from "./channel-rows.js"
-import { channelOfRow, dragBetweenSections } from "./dragging.js"
+import { channelOfRow, ChannelRows } from "./channel-rows.js"
 import { SteadyList } from "./steady-list.js"
 
 const { compare } = new Intl.Collator()
@@ -100,7 +106,14 @@ export function sidebarSections() {
   watch(channels, made, () => (rooms.forget(), draw()))
   watch([counts, route], made, draw)
   hasRoom.addEventListener("change", () => draw())
-  dragBetweenSections(made)
+  made.addEventListener("dragstart", (event) => {
+    // With a finger, the long press belongs to the menu.
+    if (matchMedia("(pointer: coarse)").matches) return event.preventDefault()
+    const channel = channelOfRow(event.target)
+    const drag = new AbortController()
+    event.target.addEventListener("dragend", () => drag.abort(), { once: true }) // The row may have left the list by then.
+    if (channel) dragBetweenSections(made, channel, drag)
+  })
   return made
 }
 
