@@ -147,6 +147,9 @@ def test_apt_refuses_one_changed_byte_and_installs_from_the_intact_folder(debian
         debian.run("rm -rf /var/lib/apt/lists/*; apt-get clean")
 
     debian.run(INSTALL)
+    # An object store would take "./" in a URL literally.
+    uris = debian.run("apt-get update --print-uris; apt-get download --print-uris roost")
+    assert f"{STEM}.deb" in uris and "InRelease" in uris and "/./" not in uris, uris
     assert debian.run("roost version") == printed(binary(), "version")
     ada = register(Server().wait_ready(), "ada")
     assert ada.say(ada.channel()["id"], "hello")["text"] == "hello"

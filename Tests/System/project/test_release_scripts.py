@@ -85,6 +85,12 @@ def test_a_release_names_every_setting_that_is_missing_or_wrong(ready):
     ready.refuses("gpg does not have the key", RELEASE_KEY="0" * 40)
 
 
+@pytest.mark.parametrize("kind", [["rsa2048"], ["dsa2048"], ["rsa3072", "--cert-digest-algo", "SHA1"]], ids=" ".join)
+def test_a_release_refuses_a_key_that_apt_would_refuse(ready, kind):
+    with signing_key(*kind) as weak:
+        ready.refuses("make an Ed25519 key", **weak)
+
+
 def test_a_release_refuses_a_dirty_tree_and_a_version_without_notes(ready):
     (ready.tree / "new.txt").touch()
     ready.refuses("?? new.txt")
@@ -193,6 +199,16 @@ def test_the_bill_of_materials_validates_and_names_what_is_inside(ready):
         "roost/swift-crypto/BoringSSL",
         "roost/swift-nio-ssl/BoringSSL",
     }
+
+    # These licenses ask for their notice in each copy. A Swift package has its own file, which scripts/package ships.
+    notice = (ROOT / "NOTICE.md").read_text()
+    owed = {
+        each["name"]
+        for each in components
+        if each["licenses"][0]["expression"] in ("MIT", "BSD-3-Clause", "Unicode-3.0", "Unicode-DFS-2016")
+        and not each.get("purl", "").startswith("pkg:swift/")
+    }
+    assert {name for name in owed if name.removeprefix("HTML named ") not in notice} == set()
 
 
 def test_a_release_stops_at_c_code_that_the_bill_of_materials_does_not_know(ready):

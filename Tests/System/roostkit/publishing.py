@@ -51,14 +51,14 @@ def swift_that_resolves_nothing(folder):
 
 
 @contextlib.contextmanager
-def signing_key():
+def signing_key(algorithm="ed25519", *options):
     """Yields the settings for a new key in a keyring of its own."""
     # Not in the test's folder, whose path may be too long for the agent's socket.
     with tempfile.TemporaryDirectory() as home:
         gpg = ["gpg", "--homedir", home, "--batch", "--quiet"]
         try:
-            new = ["--passphrase", "", "--quick-generate-key", "Ada Publisher <ada@publisher.test>", "ed25519", "sign"]
-            subprocess.run([*gpg, *new], check=True)
+            new = ["--passphrase", "", "--quick-generate-key", "Ada Publisher <ada@publisher.test>", algorithm, "sign"]
+            subprocess.run([*gpg, *options, *new], check=True)
             keys = subprocess.check_output([*gpg, "--with-colons", "--list-secret-keys"], text=True)
             yield {"GNUPGHOME": home, "RELEASE_KEY": re.search(r"^fpr:+(\w+)", keys, re.M)[1]}
         finally:

@@ -13,7 +13,7 @@ from urllib.parse import quote
 
 from websockets.sync.client import connect
 
-from roostkit import audit, cleartext, erasing, factors, files, load, oauth, sample_fourth, sample_import
+from roostkit import cleartext, erasing, factors, files, load, oauth, sample_fourth, sample_import
 from roostkit.nodes import Node, binary, free_ports
 from roostkit.rest import PASSWORD, login, register
 
@@ -120,8 +120,6 @@ def lost(then, now, place):
         # An invite may have expired since the node answered.
         now = [item for item in now if not has_expired(item)]
     if isinstance(then, dict) and isinstance(now, dict):
-        if now.get("redacted"):
-            then = {**then, "target": audit.public_id(then["target"])}
         for key, value in then.items():
             if key not in now:
                 yield f"{place}.{key} is missing"
