@@ -172,3 +172,5 @@ def on_post_build(config: Any) -> None:
             entry["tags"] = [PARTS[entry["location"]]]
             entry["text"] = entry["text"] or "".join(following["text"].partition("</p>")[:2])
     path.write_text(json.dumps(index, separators=(",", ":")))
+    # MkDocs copies a template that it has not rendered.
+    Path(config.site_dir, "sitemap.xml").unlink()

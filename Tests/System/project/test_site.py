@@ -46,6 +46,11 @@ def test_the_site_builds_without_a_warning(built):
     assert done.returncode == 0 and "warning" not in done.stderr.lower(), done.stderr
 
 
+def test_no_template_is_left_unrendered(site):
+    pages = [*site.rglob("*.html"), *site.rglob("*.xml")]
+    assert [page for page in pages if re.search(r"\{%-? (for|if|block|extends) ", page.read_text())] == []
+
+
 def test_every_page_is_in_the_navigation(site):
     listed = re.findall(r'<a href="([^"#]+)" class="md-nav__link', (site / "index.html").read_text())
     assert {built_name(page) for page in PAGES} == set(listed)

@@ -25,8 +25,8 @@ struct StatusCommand: CtlSubcommand {
             throw ClientFailure.refused(
                 status: 503, code: code,
                 detail: """
-                    cannot sign in, probably because too many nodes are down. Run 'roost node status' on the machine of \
-                    a running node: it needs no sign-in
+                    cannot sign in, probably because the node is starting or too many nodes are down. Run \
+                    'roost node status' on the machine of a running node: it needs no sign-in
                     """)
         }
         var printer = StatusPrinter(report: try await session.report())
