@@ -217,7 +217,7 @@ def use_web_client(workspace, node):
         page.sees("roots", "dialog .full-topic")
         page.press("[data-part=settings]")
         page.find("dialog [name=retention_days]")
-        page.click("Close")
+        page.click("Close", "dialog button")
         page.sees("roots", ".channel .head")
         page.go(f"#/c/{workspace.room}/t/{workspace.root['seq']}")
         page.sees("and swedes", ".thread")
