@@ -37,8 +37,7 @@ def test_an_old_tab_reloads_into_the_same_place_and_keeps_its_draft(tmp_path, ol
         with Browser(f"{node.http.replace('127.0.0.1', OTHER_NAME)}/#/c/{room}") as page:
             page.sign_in("ada")
             page.find(".channel .composer textarea").send_keys("unfinished")
-            if old == "folder":
-                page.wait_for_outage_modules()
+            page.wait_for_outage_modules()
             page.execute_script("window.isOld = true")
             node.terminate()
             node.program, node.options = None, options
@@ -53,6 +52,12 @@ def test_an_old_tab_reloads_into_the_same_place_and_keeps_its_draft(tmp_path, ol
             if page.execute_script("return window.isOld"):
                 # The previous release may have loaded the thread panel in advance, and then needs no reload.
                 assert old == "release"
+                # Its other pages may need one by hand, as upgrade.md says.
+                page.go("#/settings")
+                page.driver.refresh()
+                page.find("main[aria-label=Settings]")
+                page.go(f"#/c/{room}")
+                assert page.find(".channel .composer textarea").get_attribute("value") == "unfinished"
                 return
 
             # A second reload so soon could be the start of a loop, so the import fails instead.
