@@ -30,7 +30,7 @@ struct AuditRoutes: Sendable {
         let before = try page.position(call.query["cursor"]) { UInt64($0) }
         let query = ListAudit(filter, before: before, limit: limit, by: actor)
         let (entries, next) = try await self.actions.answer(query, call.consistency)
-        // An old entry's hash covers an invite's code, so the code is withheld only where it would be a key.
+        // An old entry's hash covers an invite's code, so only other people's working codes are hidden.
         let codes: Set<InviteID> = try await self.actions.visibleInviteCodes(in: entries, by: actor, call.consistency)
         return .json { writer in
             page.write(entries, next: next.map { "\($0)" }, to: &writer) { writer, entry in
