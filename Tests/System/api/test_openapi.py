@@ -288,7 +288,12 @@ checks.positive_data_acceptance.expected-statuses = ["2xx", 302, 401, 403, 404, 
 @pytest.mark.parametrize("phases", [pytest.param("examples,coverage", marks=pytest.mark.heavy), "examples,coverage,fuzzing"])
 def test_a_node_does_what_the_contract_says(node, contract, things, tmp_path, phases):
     ada, known = things
-    (tmp_path / "contract.json").write_text(json.dumps(strict(contract)))
+    described = strict(contract)
+    # The contract says in words that only `dnd` may have `until`. As an unknown field, it would count as harmless here.
+    choice = described["paths"]["/v1/presence"]["put"]["requestBody"]["content"]["application/json"]["schema"]
+    _, without_end = choice["anyOf"]
+    without_end["properties"]["until"] = {"type": "null"}
+    (tmp_path / "contract.json").write_text(json.dumps(described))
     (tmp_path / "schemathesis.toml").write_text(CONFIGURATION)
     # One worker: of two threads that parse, one ends with a SystemError now and then (CPython 3.11, gh-106905).
     argv = [sys.executable, "-m", "schemathesis.cli", "run", "contract.json", "--url", node.http, "--checks", "all",
