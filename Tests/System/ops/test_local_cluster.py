@@ -80,8 +80,9 @@ def test_invalid_zones_start_nothing(local, tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.serial
+@pytest.mark.release
 def test_twenty_five_nodes_form_one_cluster(local):
+    """So many nodes of the debug build saturate two cores, and then suspect each other."""
     local("start", "--nodes", str(MAXIMUM))
     wait_active(sign_up(local), MAXIMUM)
 
