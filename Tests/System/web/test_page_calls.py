@@ -12,6 +12,15 @@ from roostkit.timing import assert_within
 
 pytestmark = pytest.mark.usefixtures("chromium")
 
+# Two cores cannot encode 56 streams of Opus. The browser sends the other side's first codec, here PCMU in long packets.
+CHEAP_SOUND = r"""
+const { setRemoteDescription } = RTCPeerConnection.prototype
+RTCPeerConnection.prototype.setRemoteDescription = function ({ type, sdp }) {
+  sdp = sdp.replace(/^(m=audio \S+ \S+)(.*) 0\b/m, "$1 0$2").replace("a=rtpmap:0 ", "a=ptime:60\r\n$&")
+  return setRemoteDescription.call(this, { type, sdp })
+}
+"""
+
 
 def test_two_browsers_talk_and_share_a_screen_also_through_coturn_and_while_a_node_dies():
     with Coturn() as relay, Cluster(3) as cluster:
@@ -73,15 +82,17 @@ def test_eight_browsers_hear_each_other(monkeypatch):
         pages = [browsers.enter_context(Caller(node.http, each.name, (800, 600))) for each in people]
         first, *others = pages
         for page in pages:
+            page.driver.set_script_timeout(browser.PATIENCE)
             page.execute_script("recorded.audio = arguments[0]", unfiltered)
+            page.execute_script(CHEAP_SOUND)
             page.visit(room)
         first.call(room)
         for number, page in enumerate(others, 2):
             if number == 5:
                 first.press("Start video")
                 first.until(lambda: "video" in first.captures())
-            page.join(room)
-            page.press("Minimize")
+            page.click("Join call", ".channel-head button")
+            page.receives("microphone", peers=number - 1)
         for page in pages:
             page.receives("microphone", peers=7)
         assert len(first.all(".call-tile")) == 8
