@@ -289,7 +289,7 @@ checks.positive_data_acceptance.expected-statuses = ["2xx", 302, 401, 403, 404, 
 def test_a_node_does_what_the_contract_says(node, contract, things, tmp_path, phases):
     ada, known = things
     described = strict(contract)
-    # The contract says in words that only `dnd` may have `until`. As an unknown field, it would count as harmless here.
+    # Only the description says that `until` needs `dnd`. The fuzzer reads the schema, so it must be told too.
     choice = described["paths"]["/v1/presence"]["put"]["requestBody"]["content"]["application/json"]["schema"]
     _, without_end = choice["anyOf"]
     without_end["properties"]["until"] = {"type": "null"}

@@ -82,7 +82,7 @@ def test_invalid_zones_start_nothing(local, tmp_path):
 @pytest.mark.long
 @pytest.mark.release
 def test_twenty_five_nodes_form_one_cluster(local):
-    """So many nodes of the debug build saturate two cores, and then suspect each other."""
+    """Needs the release build: 25 debug nodes saturate two cores, and gossip then reports them as failed."""
     local("start", "--nodes", str(MAXIMUM))
     wait_active(sign_up(local), MAXIMUM)
 

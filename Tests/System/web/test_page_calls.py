@@ -12,7 +12,7 @@ from roostkit.timing import assert_within
 
 pytestmark = pytest.mark.usefixtures("chromium")
 
-# Two cores cannot encode 56 streams of Opus. The browser sends the other side's first codec, here PCMU in long packets.
+# Two cores cannot encode 56 Opus streams. A browser sends with the first codec of its peer, so this puts PCMU first.
 CHEAP_SOUND = r"""
 const { setRemoteDescription } = RTCPeerConnection.prototype
 RTCPeerConnection.prototype.setRemoteDescription = function ({ type, sdp }) {
