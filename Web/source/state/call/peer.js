@@ -19,6 +19,7 @@ import { configurationOf, Gathering } from "./relay.js"
 /** @type {Source[]} */
 const sources = ["microphone", "camera", "screen"]
 const connectTimeout = 15_000
+const connectTimeoutMax = 60_000
 const restartDelay = 5_000 // A short loss of packets heals by itself.
 const resendDelay = 1_000
 const candidatesMax = 50
@@ -155,6 +156,7 @@ export class Peer {
     } else if (description?.type === "answer" && round === this.#round && round > this.#answeredRound) {
       await this.#connection.setRemoteDescription(description)
       this.#answeredRound = round
+      if (!this.isConnected) this.#wait() // Only now can the routes be tried.
     }
     if (round !== this.#answeredRound) return
     // One that this browser cannot use, such as a late one of the round before, leaves the others.
@@ -213,11 +215,14 @@ export class Peer {
 
   #wait() {
     clearTimeout(this.#timer)
+    if (this.#isClosed) return
+    // A new offer voids the answer that is on its way, so a slow device needs more time with each one.
+    const unanswered = this.hasConnected ? 0 : this.#round - this.#answeredRound
     this.#timer = setTimeout(() => {
       this.trouble = this.#findTrouble()
       this.host.changed()
       this.#retry()
-    }, connectTimeout)
+    }, Math.min(connectTimeout * 2 ** unanswered, connectTimeoutMax))
   }
 
   #retry() {
