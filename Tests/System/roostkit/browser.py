@@ -44,6 +44,7 @@ window.setTimeout.usual = usual
 class Browser:
     ARGUMENTS = ()
     ENVIRONMENT = None  # With a DISPLAY, the browser has a real window.
+    SERVICE = webdriver.ChromeService
 
     def __init__(self, address, size=(1440, 900), theme="light", scale=1):
         options = webdriver.ChromeOptions()
@@ -59,7 +60,7 @@ class Browser:
         vendor = "MAP *.google.com ~NOTFOUND, MAP *.googleapis.com ~NOTFOUND"
         options.add_argument(f"--host-resolver-rules=MAP {OTHER_NAME} 127.0.0.1, {vendor}")
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-        self.driver = webdriver.Chrome(options, webdriver.ChromeService(DRIVER, env=self.ENVIRONMENT))
+        self.driver = webdriver.Chrome(options, self.SERVICE(DRIVER, env=self.ENVIRONMENT))
         self.resize(*size)
         self.theme(theme)
         # The browser lists only the first 250 requests, and a client that is served from its folder makes more.

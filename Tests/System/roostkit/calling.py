@@ -1,5 +1,10 @@
 """A browser with fake devices, which reports what arrives in a call."""
 
+import os
+import shutil
+
+from selenium import webdriver
+
 from roostkit.browser import Browser
 from roostkit.desk import DESKTOP
 
@@ -37,7 +42,19 @@ Promise.all(open.map(async (connection) => {
 """
 
 
+class WithoutPriorities(webdriver.ChromeService):
+    """As root, Chromium raises the priority of its media threads, which starve every page when the CPU is full."""
+
+    def __init__(self, driver, env):
+        self.driver = driver
+        super().__init__(shutil.which("setpriv"), env=env)
+
+    def command_line_args(self):
+        return ["--bounding-set=-sys_nice", "--inh-caps=-sys_nice", self.driver, *super().command_line_args()]
+
+
 class Caller(Browser):
+    SERVICE = WithoutPriorities if os.geteuid() == 0 else Browser.SERVICE
     # Without the last, Chromium has no candidate on a machine that has only loopback, and reports no error.
     ARGUMENTS = (
         "use-fake-device-for-media-stream=device-count=2",

@@ -20,6 +20,7 @@ RTCPeerConnection.prototype.setRemoteDescription = function ({ type, sdp }) {
   return setRemoteDescription.call(this, { type, sdp })
 }
 """
+CONNECTED = "return recorded.connections.filter((each) => each.connectionState === 'connected').length"
 
 
 def test_two_browsers_talk_and_share_a_screen_also_through_coturn_and_while_a_node_dies():
@@ -92,6 +93,10 @@ def test_eight_browsers_hear_each_other(monkeypatch):
                 first.press("Start video")
                 first.until(lambda: "video" in first.captures())
             page.click("Join call", ".channel-head button")
+            if page is not others[-1]:
+                page.driver.minimize_window()
+            # Statistics are gathered on the thread that makes the connections, so they are read afterwards.
+            page.until(lambda page=page, peers=number - 1: page.execute_script(CONNECTED) == peers, f"seat {number} connects")
             page.receives("microphone", peers=number - 1)
         for page in pages:
             page.receives("microphone", peers=7)
