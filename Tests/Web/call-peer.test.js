@@ -43,12 +43,20 @@ Deno.test("a late answer leaves the routes their full time", async () => {
   assert.deepEqual([peer.isConnected, rounds], [true, [1]])
 })
 
-Deno.test("a device that needs 40 seconds for an answer connects", async () => {
-  const { browser, peer } = await offerTo({ answerDelay: 40_000, routeDelay: 1_000 })
-  await browser.advance(16_000)
-  assert.equal(peer.trouble, "silent")
-  await browser.advance(80_000)
-  assert.deepEqual([peer.isConnected, peer.trouble], [true, null])
+for (const step of ["answerDelay", "routeDelay"]) {
+  Deno.test(`a device whose ${step} is 40 seconds connects`, async () => {
+    const { browser, peer } = await offerTo({ answerDelay: 1_000, routeDelay: 1_000, [step]: 40_000 })
+    await browser.advance(17_000)
+    assert.notEqual(peer.trouble, null)
+    await browser.advance(100_000)
+    assert.deepEqual([peer.isConnected, peer.trouble], [true, null])
+  })
+}
+
+Deno.test("the first lost offers are replaced after 15 seconds each", async () => {
+  const { browser, rounds } = await offerTo({ answerDelay: null })
+  await browser.advance(45_000)
+  assert.deepEqual(rounds, [1, 2, 3, 4])
 })
 
 Deno.test("a long outage does not delay the return of a connection", async () => {

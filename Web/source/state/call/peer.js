@@ -216,13 +216,13 @@ export class Peer {
   #wait() {
     clearTimeout(this.#timer)
     if (this.#isClosed) return
-    // A new offer voids the answer that is on its way, so a slow device needs more time with each one.
-    const unanswered = this.hasConnected ? 0 : this.#round - this.#answeredRound
+    // A new offer voids what is under way, so a slow device needs longer rounds. The first failures may be lost signals.
+    const doublings = this.hasConnected ? 0 : Math.max(this.#round - 2, 0)
     this.#timer = setTimeout(() => {
       this.trouble = this.#findTrouble()
       this.host.changed()
       this.#retry()
-    }, Math.min(connectTimeout * 2 ** unanswered, connectTimeoutMax))
+    }, Math.min(connectTimeout * 2 ** doublings, connectTimeoutMax))
   }
 
   #retry() {
