@@ -75,7 +75,15 @@ def compose(sandbox, engine):
     sandbox.run(f"cp {ROOT}/cluster/compose.yaml .")
     yield
     print(sandbox.attempt(DOCKER + "docker compose logs --tail 15").stdout)
+    network = "ip -brief link; ip neighbour; ss -lunp; cat /run/containers/networks/aardvark-dns/*"
+    print(sandbox.attempt(network).stdout)
     sandbox.run(DOCKER + "docker compose down --volumes; rm -f .env compose.override.yaml")
+
+
+def pin_bridge_address(sandbox):
+    """Without udev, the bridge borrows a container's MAC address, so the gateway's can change in an upgrade."""
+    for bridge in json.loads(sandbox.run("ip -json link show type bridge")):
+        sandbox.run(f"ip link set {bridge['ifname']} address {bridge['address']}")
 
 
 def test_compose_runs_three_nodes_behind_https(sandbox, compose):
@@ -83,6 +91,7 @@ def test_compose_runs_three_nodes_behind_https(sandbox, compose):
     build_proxy_image(sandbox)
     start_nodes, start_proxy, _ = commands("containers.md", "Run three nodes with Compose")
     sandbox.run(DOCKER + start_nodes)
+    pin_bridge_address(sandbox)
     ada = register(Server(), "ada")
     wait_healthy(ada, 3)
     channel = ada.channel()["id"]
