@@ -279,6 +279,9 @@ static const unsigned char web_source_state_outbox_js[] = {
 static const unsigned char web_source_state_overview_js[] = {
 #embed "../../../Web/source/state/overview.js"
 };
+static const unsigned char web_source_state_paced_js[] = {
+#embed "../../../Web/source/state/paced.js"
+};
 static const unsigned char web_source_state_pages_js[] = {
 #embed "../../../Web/source/state/pages.js"
 };
@@ -317,6 +320,9 @@ static const unsigned char web_source_state_push_js[] = {
 };
 static const unsigned char web_source_state_reading_js[] = {
 #embed "../../../Web/source/state/reading.js"
+};
+static const unsigned char web_source_state_recent_messages_js[] = {
+#embed "../../../Web/source/state/recent-messages.js"
 };
 static const unsigned char web_source_state_recent_searches_js[] = {
 #embed "../../../Web/source/state/recent-searches.js"
@@ -2035,6 +2041,7 @@ const struct page_file page_files[] = {
     {"source/state/outbox-store.js", BYTES(web_source_state_outbox_store_js)},
     {"source/state/outbox.js", BYTES(web_source_state_outbox_js)},
     {"source/state/overview.js", BYTES(web_source_state_overview_js)},
+    {"source/state/paced.js", BYTES(web_source_state_paced_js)},
     {"source/state/pages.js", BYTES(web_source_state_pages_js)},
     {"source/state/passkeys.js", BYTES(web_source_state_passkeys_js)},
     {"source/state/people.js", BYTES(web_source_state_people_js)},
@@ -2048,6 +2055,7 @@ const struct page_file page_files[] = {
     {"source/state/public-channels.js", BYTES(web_source_state_public_channels_js)},
     {"source/state/push.js", BYTES(web_source_state_push_js)},
     {"source/state/reading.js", BYTES(web_source_state_reading_js)},
+    {"source/state/recent-messages.js", BYTES(web_source_state_recent_messages_js)},
     {"source/state/recent-searches.js", BYTES(web_source_state_recent_searches_js)},
     {"source/state/reminder-text.js", BYTES(web_source_state_reminder_text_js)},
     {"source/state/reports.js", BYTES(web_source_state_reports_js)},

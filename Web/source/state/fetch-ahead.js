@@ -7,6 +7,7 @@ import { awaited, channels, counts, unavailable } from "./channel.js"
 import { inbox } from "./inbox.js"
 import { inboxCopy } from "./inbox-copy.js"
 import { conversationsOnDevice } from "./on-device.js"
+import { idleFactor, spreadOf } from "./paced.js"
 import { people, peopleIn } from "./people.js"
 import { get } from "./rest.js"
 import { sections } from "./sections.js"
@@ -17,12 +18,9 @@ import { threads } from "./threads.js"
 /** @typedef {{ key: string, spread: number, run: () => Promise<unknown> }} Job */
 
 const pauseMin = 250 // At most 40 of the 300 requests that a user may make in ten seconds.
-const idleFactor = 3 // After a request, the link rests three times as long as it took.
 const slowRequest = 2_000
 const retryDelay = 60_000
 const reconnectSpread = 10_000
-const spreadPerMember = 20 // All members get the same event. Together they then make 50 requests a second.
-const spreadMax = 600_000
 const inboxLifetime = 86_400_000
 const threadsMax = 10
 const repliesMax = 50
@@ -91,9 +89,6 @@ async function step() {
 /** @param {any} channel */
 const isReadable = (channel) =>
   channel && !unavailable.has(channel.id) && !awaited.has(channel.id) && channel.seq >= channel.countedTo
-
-/** @param {any} channel */
-const spreadOf = ({ member_count }) => Math.min(member_count * spreadPerMember, spreadMax)
 
 /**
  * The most urgent first.

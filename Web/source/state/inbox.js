@@ -1,5 +1,5 @@
-// How many notifications are unread. Only the server knows which entries a read marker settles, so each event that may
-// concern an unread entry leads to a new count.
+// How many notifications are unread. A new entry is counted from its frame. Only the server knows which entries a read marker
+// settles, so an event that may settle one leads to a new count.
 // Badges count only the newest entries. The API still counts a mention that was read in the Inbox, or edited away.
 
 import { changed } from "./changes.js"
@@ -8,12 +8,18 @@ import { mentionsMe, seqOf } from "./events.js"
 import { missed } from "./missed.js"
 import { inboxCopy } from "./inbox-copy.js"
 import { notifySettings } from "./notify-settings.js"
+import { Paced, spreadOf } from "./paced.js"
 import { me, presence } from "./people.js"
+import { recentMessages } from "./recent-messages.js"
 import { get, lasting, put } from "./rest.js"
+import { connection } from "./socket.js"
+import { threads } from "./threads.js"
 import { keepOverReload } from "./unsent-markers.js"
 
 const pause = 300
 const quietPause = 3_000
+const spreadMax = 10_000
+const entriesMax = 1_000 // Beyond them, the server may drop old entries.
 const pageLength = 100
 const keywordPagesMax = 10
 const rowPagesMax = 3
@@ -21,17 +27,18 @@ const idsMax = 100
 const listeners = new Set()
 const gapListeners = new Set()
 let hasGap = false
-let timer = null
-let timerEnd = Infinity
 let turn = 0
 let mentionsHeard = 0
-let isCounting = false
+let arrived = null // The entries whose frames came during the count that is under way.
+let listedIds = new Set() // Those that the last count found. Their frames may still follow.
+let callEntries = [] // The unread mentions, keywords and direct messages.
 let isCurrent = false
 let unreadRows = new Set() // their `rowKey`s
 let unreadEntries = null // All of them, or null while they are unknown or more than a page.
 let calls = new Map() // channel or thread id → the seqs of its unread mentions, keywords and direct messages
 const outdated = new Map() // channel id → the last count that may lack one of its keywords
 const readEarly = new Set() // IDs of entries that are shown as read before the server is told
+const recounts = new Paced(() => inbox.count(false), () => connection.state === "live")
 const takeUnsent = keepOverReload("entries", () => [...readEarly])
 
 /** Changes with `callsIn`, `knows`, `hasCalls` and `threadCalls`. */
@@ -43,6 +50,8 @@ export const inbox = {
   rows: 0,
   /** Rises whenever the list may have changed. */
   revision: 0,
+  /** Rises whenever entries may have become read. */
+  timesCounted: 0,
 
   /** Whether an unread entry is a mention, a keyword or a direct message. */
   hasCalls: false,
@@ -63,30 +72,19 @@ export const inbox = {
   /** `isAfterGap`: events may have been missed since the last count. `given` is the list of a `ready`. */
   async count(isAfterGap = true, given = null) {
     const asked = (turn += 1)
-    isCounting = !given
+    arrived = []
     unreadEntries = null
-    if (isAfterGap) isCurrent = false
+    if (isAfterGap) {
+      isCurrent = false
+      recounts.restart()
+      recentMessages.forget()
+    }
     hasGap ||= isAfterGap
-    const { answer, rows } = given ? withRows(asShown(given, { unread: true })) : await newestUnread().finally(() => {
-      if (asked === turn) isCounting = false
-    })
-    if (asked !== turn) return
-    if (given) inboxCopy.take(answer, { unread: true })
-    unreadRows = rows
-    // Entries of a stopped shard count as unread until a later count.
-    if (!answer.next_cursor && !answer.unavailable_channel_ids?.length) unreadEntries = [...answer.items]
-    show(answer.unread, rows.size)
-    if (hasGap) { for (const hear of gapListeners) hear(answer.items) }
-    hasGap = false
-    const entries = answer.next_cursor
-      ? (await Promise.all([unreadOf("mention"), unreadOf("direct"), unreadOf("keyword", keywordPagesMax)])).flat()
-      : answer.items.filter(({ type }) => ["mention", "direct", "keyword"].includes(type))
-    if (asked !== turn) return
-    isCurrent = true
-    for (const [id, last] of outdated) if (last < asked) outdated.delete(id)
-    showCalls(entries.filter(({ message }) => message))
-    showKeywords(entries.filter(({ type }) => type === "keyword"))
-    await findSeenMentions(entries)
+    try {
+      await takeCount(asked, given)
+    } finally {
+      if (asked === turn) arrived = null
+    }
   },
 
   /** A page of `GET /v1/notifications`. */
@@ -127,16 +125,8 @@ export const inbox = {
   /** All unread entries, newest first. */
   listUnread: () => unreadOf(null, keywordPagesMax),
 
-  /** Counts soon, once for a burst of events. After a failure, the next connection counts. */
-  recount(delay = pause) {
-    if (timerEnd <= Date.now() + delay) return
-    clearTimeout(timer)
-    timerEnd = Date.now() + delay
-    timer = setTimeout(() => {
-      timerEnd = Infinity
-      this.count(false).catch(() => {})
-    }, delay)
-  },
+  /** Counts soon, once for a burst of events. A delay of 0 is for a user who waits for the result. */
+  recount: (delay = pause) => recounts.request(delay),
 
   /** Calls with each new notification, at once. */
   listen: (hear) => listeners.add(hear),
@@ -146,20 +136,21 @@ export const inbox = {
 
   /** Takes every frame of the socket. */
   hear(frame) {
+    recentMessages.hear(frame)
     switch (frame.type) {
       case "notification.created":
-        return add({ ...frame.notification, message: frame.message })
+        return add({ ...frame.notification, message: frame.message ?? recentMessages.of(frame.notification) })
       case "notification.read":
         return this.recount()
       case "message.deleted":
         inboxCopy.noteDeleted(frame.message.id)
-        return follow(mayHave(({ message_id, message }) => [message_id, message?.thread_id].includes(frame.message.id)))
+        return follow(frame, ({ message_id, message }) => [message_id, message?.thread_id].includes(frame.message.id))
       case "message.edited": {
         const { thread_id, channel_id, seq } = frame.message
-        return this.callsIn(thread_id ?? channel_id).includes(seq) && this.recount()
+        return this.callsIn(thread_id ?? channel_id).includes(seq) && recountWithOthers(frame)
       }
       case "channel.left":
-        return follow(mayHave(({ channel_id }) => channel_id === frame.channel_id))
+        return follow(frame, ({ channel_id }) => channel_id === frame.channel_id)
       case "read.updated":
         return (mayMoveBack(frame) || mayHave((entry) => mayBeReadBy(frame, entry))) && this.recount()
       case "thread.read":
@@ -172,9 +163,35 @@ export const inbox = {
           missed.notePause(frame.message.created_at)
         }
         outdated.set(frame.message.channel_id, turn)
-        return this.recount(quietPause)
+        return recountWithOthers(frame, quietPause)
     }
   },
+}
+
+async function takeCount(asked, given) {
+  const isWanted = () => asked === turn
+  const { answer, rows, all } = given ? withRows(asShown(given, { unread: true })) : await newestUnread(isWanted)
+  if (!isWanted()) return
+  if (given) inboxCopy.take(answer, { unread: true })
+  unreadRows = rows
+  listedIds = new Set(all.map(({ id }) => id))
+  // Entries of a stopped shard count as unread until a later count.
+  if (!answer.next_cursor && !answer.unavailable_channel_ids?.length) unreadEntries = [...answer.items]
+  inbox.timesCounted += 1
+  show(answer.unread, rows.size)
+  // The response may be older than these frames.
+  if (arrived.length) inboxCopy.add(arrived)
+  arrived.forEach(countIn)
+  if (hasGap) { for (const hear of gapListeners) hear(answer.items) }
+  hasGap = false
+  const entries = answer.next_cursor && all.length < answer.unread
+    ? (await Promise.all([unreadOf("mention"), unreadOf("direct"), unreadOf("keyword", keywordPagesMax)])).flat()
+    : all
+  if (!isWanted()) return
+  isCurrent = true
+  for (const [id, last] of outdated) if (last < asked) outdated.delete(id)
+  showCalls([...arrived, ...entries])
+  await findSeenMentions(callEntries)
 }
 
 /** A group or `@here` may have meant the user when the message was sent. */
@@ -210,7 +227,11 @@ function asShown(given, query) {
 const mayHave = (test) => inbox.unread > 0 && (unreadEntries?.some(test) ?? true)
 
 /** An open Inbox must drop a text that is gone, also of entries that are read. */
-const follow = (needsCount) => (needsCount ? inbox.recount() : changed(inbox))
+const follow = (frame, isConcerned) => (mayHave(isConcerned) ? recountWithOthers(frame) : changed(inbox))
+
+/** For an event that all members of its channel may have got. */
+const recountWithOthers = ({ channel_id }, delay = pause) =>
+  recounts.request(delay, Math.min(spreadOf(channels.get(channel_id)), spreadMax))
 
 /** The channel still has the counts from before the frame. */
 function mayMoveBack({ channel_id, read_seq, unread }) {
@@ -223,18 +244,32 @@ const mayBeReadBy = ({ channel_id, read_seq }, entry) =>
 
 function add(notification) {
   inboxCopy.add([notification])
-  // A `ready` may list an entry whose frame follows it.
-  if (!unreadEntries?.some(({ id }) => id === notification.id)) countIn(notification)
+  arrived?.push(notification)
+  countIn(notification)
   for (const hear of listeners) hear(notification)
 }
 
+/** An entry comes from another shard than its message, so it may arrive after the marker that settles it. */
+function mayBeSettled(entry) {
+  const { type, channel_id, message_id, message } = entry
+  if (!message_id) return false
+  if (!message || isEditedAway(entry)) return true
+  const channel = channels.get(channel_id)
+  const isPassed = message.seq <= channel?.read_seq
+  if (!message.thread_id) return isPassed
+  // A marker from before this connection is not known.
+  if (!(message.seq > channel?.countedTo) || message.seq <= threads.markerOf(message.thread_id)) return true
+  // Who does not follow a thread reads its replies with the channel.
+  return isPassed && (message.also_in_channel || type !== "thread")
+}
+
 function countIn(notification) {
-  const { channel_id, message_id, message } = notification
+  const { id, channel_id, message } = notification
+  if (listedIds.has(id) || unreadEntries?.some((entry) => entry.id === id)) return
   if (unreadEntries?.push(notification) > pageLength) unreadEntries = null
-  const mayBeRead = message_id && (message?.thread_id || seqOf(message_id) <= channels.get(channel_id)?.read_seq)
-  // A count that is under way may or may not include the entry.
-  if (isCounting || mayBeRead || (message_id && !message) || notification.type === "keyword") inbox.recount()
-  if (notification.type === "keyword") outdated.set(channel_id, turn)
+  if (mayBeSettled(notification) || inbox.unread >= entriesMax) recountWithOthers(notification)
+  if (notification.type === "keyword" && !message) outdated.set(channel_id, turn)
+  if (isCall(notification)) showCalls([notification, ...callEntries])
   if (["mention", "direct"].includes(notification.type)) inbox.hasCalls = true
   if (notification.type === "mention") mentionsHeard += 1
   const key = rowKey(notification)
@@ -248,17 +283,22 @@ export function rowKey({ id, type, channel_id, message }) {
   return isGrouped ? message.thread_id ?? channel_id : id
 }
 
-const withRows = (answer) => ({ answer, rows: new Set(answer.items.map(rowKey)) })
+const withRows = (answer) => ({ answer, rows: new Set(answer.items.map(rowKey)), all: [...answer.items] })
 
 /** The first page of unread entries, and the rows of the first few pages. A badge shows no more than "99+". */
-async function newestUnread() {
+async function newestUnread(isWanted) {
   const query = { limit: pageLength, unread: true }
-  const { answer, rows } = withRows(await inbox.page(query))
-  for (let page = answer, read = 1; page.next_cursor && rows.size < 100 && read < rowPagesMax; read += 1) {
+  const { answer, rows, all } = withRows(await inbox.page(query))
+  for (
+    let page = answer, read = 1;
+    page.next_cursor && rows.size < 100 && read < rowPagesMax && isWanted();
+    read += 1
+  ) {
     page = await inbox.page({ ...query, cursor: page.next_cursor })
     for (const item of page.items) rows.add(rowKey(item))
+    all.push(...page.items)
   }
-  return { answer, rows }
+  return { answer, rows, all }
 }
 
 async function unreadOf(type, pagesMax = 1) {
@@ -273,17 +313,22 @@ async function unreadOf(type, pagesMax = 1) {
   return items
 }
 
-function showCalls(entries) {
+const isCall = ({ type, message }) => message && ["mention", "direct", "keyword"].includes(type)
+
+/** The list may have other types, and an entry twice. */
+function showCalls(list) {
+  const entries = callEntries = [...new Map(list.filter(isCall).map((entry) => [entry.id, entry])).values()]
   calls = new Map()
   inbox.hasCalls = entries.length > 0
   inbox.threadCalls = 0
-  const note = (id, seq) => calls.set(id, [...inbox.callsIn(id), seq])
+  const note = (id, seq) => calls.get(id)?.push(seq) ?? calls.set(id, [seq])
   for (const { message: { channel_id, thread_id, also_in_channel, seq } } of entries) {
     if (thread_id) note(thread_id, seq)
     if (!thread_id || also_in_channel) note(channel_id, seq)
     else inbox.threadCalls += 1
   }
   changed(inboxCalls)
+  showKeywords(entries.filter(({ type }) => type === "keyword"))
 }
 
 /** Replies count in their threads, not in the channel. */
@@ -291,7 +336,7 @@ function showKeywords(entries) {
   const before = [...keywordHits.keys()]
   keywordHits.clear()
   for (const { channel_id, message } of entries) {
-    if (!message || (message.thread_id && !message.also_in_channel)) continue
+    if (message.thread_id && !message.also_in_channel) continue
     keywordHits.set(channel_id, [...keywordHits.get(channel_id) ?? [], message.seq])
   }
   redraw([...before, ...keywordHits.keys()])

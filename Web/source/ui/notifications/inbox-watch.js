@@ -34,8 +34,11 @@ export function watchInbox() {
   sharing.check()
   watch([inbox, counts, channels], document.body, drawMarks)
   // Without a connection the notifications stay until the next count.
+  let timesCounted = 0
   watch(inbox, document.body, () => {
-    if (inbox.revision > 0 && permission.state === "granted") withAlerts((module) => module.closeRead().catch(() => {}))
+    if (timesCounted === inbox.timesCounted) return
+    timesCounted = inbox.timesCounted
+    if (permission.state === "granted") withAlerts((module) => module.closeRead().catch(() => {}))
   })
   watch(notifySettings, document.body, () => {
     if (!Object(notifySettings.current).keywords?.length) return

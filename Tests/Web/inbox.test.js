@@ -1,0 +1,139 @@
+// What a new notification costs, and how the remaining counts are paced.
+
+import assert from "node:assert/strict"
+import { openClient } from "./kit/client.js"
+import { ben, created, general, message, revised, timeOf, tombstone } from "./kit/frames.js"
+
+const route = "GET /v1/notifications"
+const root = `${general}.1`
+const inThread = { thread_id: root }
+const entry = (seq, type, fields) => ({
+  id: `ntf_${seq}`,
+  type,
+  at: timeOf(seq),
+  channel_id: general,
+  message_id: `${general}.${seq}`,
+  message: message(seq, fields),
+})
+const notified = ({ message, ...notification }) => ({ type: "notification.created", notification, message })
+const withoutMessage = (item) => notified({ ...item, message: undefined })
+const listOf = (...items) => ({ items, unread: items.length, next_cursor: null })
+const readElsewhere = { type: "notification.read" }
+const channelMarker = { type: "read.updated", channel_id: general, read_seq: 3, unread: 0, mentions: 0 }
+
+async function open(channel = {}) {
+  const client = await openClient([channel], undefined, { notifications: listOf() })
+  Object.assign(client, await client.import("inbox", "people"))
+  client.people.learn({ id: ben, display_name: "Ben" })
+  await client.request("GET /v1/users/me/settings").then((each) => each.respond({ notifications: { channels: {} } }))
+  return client
+}
+
+async function countsAfter(client, milliseconds) {
+  await client.advance(milliseconds)
+  return (await client.pending(route)).length
+}
+
+for (const frameOf of [notified, withoutMessage]) {
+  Deno.test(`250 replies cause no count (${frameOf.name})`, async () => {
+    const client = await open()
+    for (let seq = 3; seq < 253; seq += 1) {
+      const reply = entry(seq, "thread", inThread)
+      await client.receive(created(reply.message), frameOf(reply))
+    }
+    assert.deepEqual([await countsAfter(client, 1_000), client.inbox.unread, client.inbox.rows], [0, 250, 1])
+  })
+}
+
+Deno.test("a keyword and a mention in a thread get their badges from their frames", async () => {
+  const client = await open()
+  for (const each of [entry(3, "keyword"), entry(4, "mention", inThread)]) {
+    await client.receive(created(each.message), notified(each))
+  }
+  const { inbox, channel } = client
+  assert.deepEqual([channel.calls, inbox.callsIn(root), inbox.threadCalls, inbox.knows(general)], [1, [4], 1, true])
+  assert.equal(await countsAfter(client, 1_000), 0)
+})
+
+for (
+  const [name, before, item, counts] of [
+    [
+      "its thread's marker",
+      { type: "thread.read", message_id: root, seq: 3, unread: 0 },
+      entry(3, "thread", inThread),
+      1,
+    ],
+    ["the channel's marker, for a follower", channelMarker, entry(3, "thread", inThread), 0],
+    ["the channel's marker, for anybody", channelMarker, entry(3, "mention", inThread), 1],
+    [
+      "the marker of a channel that shows it",
+      channelMarker,
+      entry(3, "thread", { ...inThread, also_in_channel: true }),
+      1,
+    ],
+    ["its deletion", revised(4, "deleted", tombstone(3)), entry(3, "thread", inThread), 1],
+    ["a reset", { type: "channel.reset", channel_id: general, seq: 9 }, entry(3, "thread", inThread), 1],
+  ]
+) {
+  Deno.test(`a reply's entry that comes after ${name} causes ${counts} counts`, async () => {
+    const client = await open()
+    await client.receive(created(item.message), before, withoutMessage(item))
+    assert.equal(await countsAfter(client, 1_000), counts)
+  })
+}
+
+Deno.test("entries that cross a count are counted once, and cause no further count", async () => {
+  const client = await open()
+  const [listed, late, newer] = [3, 4, 5].map((seq) => entry(seq, "mention", inThread))
+  await client.receive(readElsewhere)
+  await client.advance(300)
+  await client.receive(notified(listed), notified(newer))
+  await (await client.request(route)).respond(listOf(late, listed))
+  await client.receive(notified(late))
+  const { inbox } = client
+  assert.deepEqual([inbox.unread, inbox.threadCalls, inbox.storedPage({ unread: true }).items.length], [3, 3, 3])
+  assert.equal(await countsAfter(client, 1_000), 0)
+})
+
+Deno.test("a slow node gets one count at a time, and then three times as long to rest", async () => {
+  const client = await open()
+  for (let event = 0; event < 3; event += 1) {
+    await client.receive(readElsewhere)
+    assert.equal(await countsAfter(client, 400), 1)
+  }
+  await (await client.request(route)).respond(listOf())
+  assert.deepEqual([await countsAfter(client, 1_500), await countsAfter(client, 4_000)], [0, 1])
+})
+
+Deno.test("a refused count is repeated later, unless the user waits for it", async () => {
+  for (const isAwaited of [false, true]) {
+    const client = await open()
+    await client.receive(readElsewhere)
+    await client.advance(300)
+    await (await client.request(route)).refuse("overloaded")
+    if (isAwaited) client.inbox.recount(0)
+    assert.deepEqual([await countsAfter(client, 1_000), await countsAfter(client, 3_100)], [Number(isAwaited), 1])
+  }
+})
+
+Deno.test("a count that hangs on a lost link does not delay the next", async () => {
+  const client = await open()
+  await client.receive(readElsewhere)
+  await client.advance(300)
+  await client.reconnect([{}], { notifications: listOf() })
+  await client.receive(readElsewhere)
+  assert.equal(await countsAfter(client, 400), 2)
+})
+
+Deno.test("the members of a large channel do not count together, also after many events", async () => {
+  const { random } = Math
+  try {
+    Math.random = () => 0.5
+    const client = await open({ member_count: 300 })
+    Math.random = () => 0
+    await client.receive(...[3, 4, 5].map((seq) => withoutMessage(entry(seq, "mention"))))
+    assert.deepEqual([await countsAfter(client, 2_000), await countsAfter(client, 1_400)], [0, 1])
+  } finally {
+    Math.random = random
+  }
+})
