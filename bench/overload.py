@@ -32,7 +32,9 @@ SCENES = ("monday", "day", "thread", "alerts", "all_hands", "restart")
 # Events a second.
 MESSAGES, REPLIES, ALERTS, REACTIONS = 2, 1, 5, 10
 EMOJI = "👍🎉👏🙌🔥🚀"
-CALM_CORES, CALM_SECONDS, RECOVERY_SECONDS_MAX = 0.25, 3, 300
+CALM_CORES, RECOVERY_SECONDS_MAX = 0.25, 300
+# Clients spread their counts over ten seconds.
+CALM_SECONDS = 11
 
 Figures = dict[str, Any]
 
@@ -44,7 +46,8 @@ def post(company: Company, number: int, text: str, **fields: object) -> Any:
 
 def read_everywhere(company: Company, path: str, seq: int) -> None:
     """As on each person's other device."""
-    in_parallel(lambda number: company.request(number, "PUT", f"{path}/read", {"seq": seq}), range(company.records.active))
+    everybody = range(company.records.active)
+    in_parallel(lambda number: company.request(number, "PUT", f"{path}/read", {"seq": seq}), everybody)
 
 
 def read_general(company: Company) -> None:
@@ -90,11 +93,15 @@ class Run:
         self.company, self.devices, self.seconds = company, devices, seconds
         self.count: int = len(devices.usernames)
         self.bystander: Bystander = Bystander(company)
+        with self.bystander.timing():
+            before = company.cpu()
+            time.sleep(CALM_SECONDS)
+            self.idle_cores: float = (company.cpu() - before) / CALM_SECONDS
 
-    def wait_calm(self) -> float:
+    def wait_calm(self, seconds: int = 2) -> float:
         """Returns the seconds until everybody was connected and the nodes were nearly idle."""
         began = calm_since = time.monotonic()
-        while time.monotonic() - calm_since < CALM_SECONDS:
+        while time.monotonic() - calm_since < seconds:
             if calm_since - began > RECOVERY_SECONDS_MAX:
                 raise SystemExit(f"the nodes are not calm after {RECOVERY_SECONDS_MAX} s")
             before = self.company.cpu()
@@ -107,12 +114,13 @@ class Run:
     def measure(self, play: Callable[[], int]) -> Figures:
         """`play` returns its number of events. The figures include the recovery."""
         running = [node for node in self.company.cluster.nodes if node.is_running()]
-        before, cpu = self.devices.command("totals"), self.company.cpu(running)
+        before, cpu, began = self.devices.command("totals"), self.company.cpu(running), time.monotonic()
         with self.bystander.timing() as times:
             events = play()
             played = {name: len(each) for name, each in times.items()}
-            recovery = self.wait_calm()
+            recovery = self.wait_calm(CALM_SECONDS)
         after, cpu = self.devices.command("totals"), self.company.cpu() - cpu
+        cpu -= self.idle_cores * (time.monotonic() - began)
         sent = Counter(after["sent"]) - Counter(before["sent"])
         figures: Figures = {
             "events": events,
@@ -129,8 +137,8 @@ class Run:
 
     def wrong_badges(self) -> int:
         """A client could save its requests by showing a wrong count."""
-        shown = enumerate(self.devices.command("badges"))
-        return sum(self.company.request(n, "GET", "/v1/notifications?limit=1")["unread"] != unread for n, unread in shown)
+        shown, path = enumerate(self.devices.command("badges")), "/v1/notifications?limit=1"
+        return sum(self.company.request(number, "GET", path)["unread"] != unread for number, unread in shown)
 
     def spread(self, count: int, event: Callable[[int], object]) -> int:
         """Events begin on time, also while earlier ones wait for a slow node."""

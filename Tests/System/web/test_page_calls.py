@@ -96,7 +96,7 @@ def test_eight_browsers_hear_each_other(monkeypatch):
             if page is not others[-1]:
                 page.driver.minimize_window()
             # Statistics are gathered on the thread that makes the connections, so they are read afterwards.
-            page.until(lambda page=page, peers=number - 1: page.execute_script(CONNECTED) == peers, f"seat {number} connects")
+            page.until(lambda page=page, peers=number - 1: page.execute_script(CONNECTED) == peers, "it has connected")
             page.receives("microphone", peers=number - 1)
         for page in pages:
             page.receives("microphone", peers=7)
