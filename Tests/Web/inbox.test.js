@@ -82,6 +82,24 @@ for (
   })
 }
 
+Deno.test("a frame that its message's deletion has overtaken announces no text, and causes a count", async () => {
+  const client = await open()
+  const [reply, announced] = [entry(3, "thread", inThread), []]
+  client.inbox.listen(({ message }) => announced.push(message))
+  await client.receive(created(reply.message), revised(4, "deleted", tombstone(3)), notified(reply))
+  assert.deepEqual([announced, await countsAfter(client, 1_000)], [[undefined], 1])
+})
+
+Deno.test("a count that fails at a connect is repeated", async () => {
+  const client = await open()
+  await client.reconnect([{}])
+  await (await client.request(route)).refuse("overloaded")
+  await client.receive(...client.socket.sent.filter(({ ref }) => ref).map(({ ref }) => ({ type: "ok", ref })))
+  let seconds = 1
+  while (seconds < 20 && !await countsAfter(client, 1_000)) seconds += 1
+  assert.ok(seconds >= 3 && seconds <= 14, `after ${seconds} s`)
+})
+
 Deno.test("entries that cross a count are counted once, and cause no further count", async () => {
   const client = await open()
   const [listed, late, newer] = [3, 4, 5].map((seq) => entry(seq, "mention", inThread))

@@ -78,6 +78,9 @@ export const inboxCopy = {
   },
 
   /** @param {string} id */
+  isDeleted: (id) => deleted.has(id),
+
+  /** @param {string} id */
   noteDeleted(id) {
     if (deleted.add(id).size > deletedMax) deleted.delete(deleted.values().next().value)
   },

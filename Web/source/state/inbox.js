@@ -51,7 +51,7 @@ export const inbox = {
   /** Rises whenever the list may have changed. */
   revision: 0,
   /** Rises whenever entries may have become read. */
-  timesCounted: 0,
+  timesSettled: 0,
 
   /** Whether an unread entry is a mention, a keyword or a direct message. */
   hasCalls: false,
@@ -82,6 +82,10 @@ export const inbox = {
     hasGap ||= isAfterGap
     try {
       await takeCount(asked, given)
+    } catch (problem) {
+      // Frames only add to a count, so the first one must succeed.
+      if (isAfterGap && problem.passes) recounts.request(quietPause, spreadMax)
+      throw problem
     } finally {
       if (asked === turn) arrived = null
     }
@@ -139,7 +143,7 @@ export const inbox = {
     recentMessages.hear(frame)
     switch (frame.type) {
       case "notification.created":
-        return add({ ...frame.notification, message: frame.message ?? recentMessages.of(frame.notification) })
+        return add({ ...frame.notification, message: messageOf(frame) })
       case "notification.read":
         return this.recount()
       case "message.deleted":
@@ -177,7 +181,7 @@ async function takeCount(asked, given) {
   listedIds = new Set(all.map(({ id }) => id))
   // Entries of a stopped shard count as unread until a later count.
   if (!answer.next_cursor && !answer.unavailable_channel_ids?.length) unreadEntries = [...answer.items]
-  inbox.timesCounted += 1
+  inbox.timesSettled += 1
   show(answer.unread, rows.size)
   // The response may be older than these frames.
   if (arrived.length) inboxCopy.add(arrived)
@@ -226,8 +230,14 @@ function asShown(given, query) {
 /** Whether an unread entry passes the test, or may do so. */
 const mayHave = (test) => inbox.unread > 0 && (unreadEntries?.some(test) ?? true)
 
-/** An open Inbox must drop a text that is gone, also of entries that are read. */
-const follow = (frame, isConcerned) => (mayHave(isConcerned) ? recountWithOthers(frame) : changed(inbox))
+/** An open Inbox and system notifications must drop a text that is gone, without waiting for the count. */
+function follow(frame, isConcerned) {
+  if (mayHave(isConcerned)) {
+    inbox.timesSettled += 1
+    recountWithOthers(frame)
+  }
+  changed(inbox)
+}
 
 /** For an event that all members of its channel may have got. */
 const recountWithOthers = ({ channel_id }, delay = pause) =>
@@ -241,6 +251,10 @@ function mayMoveBack({ channel_id, read_seq, unread }) {
 
 const mayBeReadBy = ({ channel_id, read_seq }, entry) =>
   entry.channel_id === channel_id && entry.message_id && seqOf(entry.message_id) <= read_seq
+
+/** A deletion may overtake the frame. */
+const messageOf = ({ notification, message }) =>
+  inboxCopy.isDeleted(notification.message_id) ? undefined : message ?? recentMessages.of(notification)
 
 function add(notification) {
   inboxCopy.add([notification])

@@ -34,10 +34,10 @@ export function watchInbox() {
   sharing.check()
   watch([inbox, counts, channels], document.body, drawMarks)
   // Without a connection the notifications stay until the next count.
-  let timesCounted = 0
+  let timesSettled = 0
   watch(inbox, document.body, () => {
-    if (timesCounted === inbox.timesCounted) return
-    timesCounted = inbox.timesCounted
+    if (timesSettled === inbox.timesSettled) return
+    timesSettled = inbox.timesSettled
     if (permission.state === "granted") withAlerts((module) => module.closeRead().catch(() => {}))
   })
   watch(notifySettings, document.body, () => {
@@ -68,7 +68,7 @@ async function alertLate(unread) {
 /** What is on the screen goes when sharing begins. The count afterwards finds what was held back and is still unread. */
 function followSharing() {
   if (sharing.isOn) withAlerts((module) => module.closeUnlessHeld())
-  else inbox.count().catch(() => {}) // The next connection counts.
+  else inbox.count().catch(() => {}) // It is repeated.
 }
 
 let badge = -1
