@@ -49,7 +49,9 @@ struct PreviewTests {
     }
 
     @Test func `too many pixels are refused by the header`() {
-        let header = Pictures.pngHeader(width: 15_000, height: 14_000) + [0, 0, 0, 0]
+        // Newer versions of stb read past the checksum, to the start of the pixel data.
+        let rest = [UInt8](repeating: 0, count: 8) + Array("IDAT".utf8)
+        let header = Pictures.pngHeader(width: 15_000, height: 14_000) + rest
         #expect(self.preview(header).outcome == ROOST_PREVIEW_TOO_LARGE)
         #expect(self.preview(Pictures.pngHeader(width: 11, height: 10)).outcome == ROOST_PREVIEW_UNREADABLE)
         #expect(self.preview([]).outcome == ROOST_PREVIEW_UNREADABLE)
