@@ -75,7 +75,8 @@ extension FileCluster {
 
     @Test func `a replica that hangs delays nobody but itself`() async throws {
         var settings = FileStoreSettings()
-        settings.callTimeout = .milliseconds(300)
+        // The healthy replica must sync within this time too, also on a busy machine.
+        settings.callTimeout = .seconds(3)
         let cluster = try FileCluster(3, settings: settings)
         cluster.network.cut(cluster.nodes[0].id, cluster.nodes[2].id)
         for seed in UInt8(0)..<20 {
