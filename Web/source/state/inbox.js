@@ -273,7 +273,7 @@ function mayBeSettled(entry) {
   if (!message.thread_id) return isPassed
   // A marker from before this connection is not known.
   if (!(message.seq > channel?.countedTo) || message.seq <= threads.markerOf(message.thread_id)) return true
-  // Who does not follow a thread reads its replies with the channel.
+  // If the user does not follow the thread, the channel's marker also settles its replies.
   return isPassed && (message.also_in_channel || type !== "thread")
 }
 

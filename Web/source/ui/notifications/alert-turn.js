@@ -10,6 +10,11 @@ const tieBreak = Math.random() // The same for each bid, so that one tab gets al
 const highest = new Map() // notification id → the highest bid of another tab
 const won = new Set()
 
+// A closing tab keeps running for a moment. If it won then, no tab would announce the notification.
+let isClosing = false
+addEventListener("pagehide", () => (isClosing = true))
+addEventListener("pageshow", () => (isClosing = false))
+
 const line = lazy(() => {
   const made = new BroadcastChannel(`roost.alerts.${owner()}`)
   made.onmessage = ({ data: { id, bid } }) => {
@@ -26,6 +31,7 @@ export const joinBidding = () => void line()
 
 /** Resolves with true in one tab, that with the highest whole number as `rank`. */
 export async function isOurTurn(id, rank) {
+  if (isClosing) return false
   const bid = rank + tieBreak
   line().postMessage({ id, bid })
   await new Promise((resolve) => setTimeout(resolve, biddingTime))

@@ -68,7 +68,7 @@ async function alertLate(unread) {
 /** What is on the screen goes when sharing begins. The count afterwards finds what was held back and is still unread. */
 function followSharing() {
   if (sharing.isOn) withAlerts((module) => module.closeUnlessHeld())
-  else inbox.count().catch(() => {}) // It is repeated.
+  else inbox.count().catch(() => {}) // The inbox retries by itself.
 }
 
 let badge = -1
